@@ -67,7 +67,10 @@ export function createValidatorSets(options: {
   return {
     async at(epoch) {
       while (newest.validators.set.epoch < epoch) {
-        const answer = await options.ask(newest.validators.set.epoch);
+        const from = newest.validators.set.epoch;
+        const answer = await options.ask(from);
+        // Another question has followed the same ends meanwhile.
+        if (newest.validators.set.epoch !== from) continue;
         if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
         if (answer.value.length === 0) return { ok: false, reason: "wrongEpoch" };
         for (const bytes of answer.value) {

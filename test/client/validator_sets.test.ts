@@ -55,3 +55,9 @@ t.test("E25: an end of long ago needs a checkpoint above it, and that has to fit
   t.equal(await follow(old, { epoch: nextSet.epoch, validatorSetHash: next.hash }), next.hash);
   t.equal(await follow(old, "genesis"), next.hash);
 });
+
+t.test("E25: questions at the same time follow each end once", async (t) => {
+  const ask = async () => ({ ok: true, value: [proof([0, 1, 2])] }) as const;
+  const sets = createValidatorSets({ genesis: trust, checkpoint: undefined, ask, nowMs: () => NOW_MS });
+  t.match(await Promise.all([sets.at(nextSet.epoch), sets.at(nextSet.epoch)]), [{ ok: true }, { ok: true }]);
+});
