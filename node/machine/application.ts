@@ -124,6 +124,7 @@ const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
   supplyOverflow: "the balances of one asset add up to 2^128 or more; lower them",
   depositTooHigh: 'lower "parameters.accountDeposit" and "parameters.assetDeposit" below 2^64',
   marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
+  marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
   marketsBand: 'set "markets.bandPpm" between 1 and 999999',
   marketsFeeLevels:
     'let "markets.feeLevels" begin at 0 units and ascend, with rates between 0 and 100 % for takers, none of them below what a maker gets',
