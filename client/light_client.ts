@@ -48,6 +48,8 @@ export interface LightClient {
   block(height: Height): Promise<Proven<readonly TransactionHash[]>>;
   /** Where a transaction stands in the chain, but for one of a builder's bundle, which no header names by its hash. Its result is the word of the node; the balance shows it a few blocks later. */
   place(hash: TransactionHash): Promise<Proven<{ readonly height: Height; readonly index: number }>>;
+  /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt`, `verifyKeyProof` and the like. */
+  trustOf(shown: { readonly header: Uint8Array }): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
 }
 
 const AGE_MS_MAX = 30_000;
@@ -113,8 +115,15 @@ export function createLightClient(options: LightClientOptions): LightClient {
     return bodyRootOf(hashes.value) === header.bodyRoot ? { ok: true, value: hashes.value, header } : refuse("otherBody");
   }
 
+  async function trustOf(shown: { readonly header: Uint8Array }): ReturnType<LightClient["trustOf"]> {
+    const header = blockHeaderCodec.decode(shown.header);
+    const trust = header.ok ? await trustFor(header.value) : refuse("malformedHeader");
+    return "ok" in trust ? trust : { ok: true, trust };
+  }
+
   return {
     block,
+    trustOf,
     async head() {
       const status = await rpc.status();
       if (!status.ok) return unanswered(status);
@@ -128,11 +137,9 @@ export function createLightClient(options: LightClientOptions): LightClient {
       const shown = await rpc.account(query);
       if (!shown.ok) return unanswered(shown);
       if (shown.value.certified === undefined) return refuse("notCertified");
-      const certified = blockHeaderCodec.decode(shown.value.certified.header);
-      if (!certified.ok) return refuse("malformedHeader");
-      const known = await trustFor(certified.value);
-      if ("ok" in known) return known;
-      const proven = verifyAccount({ ...query, certified: shown.value.certified }, known);
+      const known = await trustOf(shown.value.certified);
+      if (!known.ok) return known;
+      const proven = verifyAccount({ ...query, certified: shown.value.certified }, known.trust);
       if (!proven.ok) return refuse(proven.reason);
       return isStale(proven.header, CERTIFIED_BLOCKS_MAX) ? refuse("stale") : { ok: true, value: proven.available, header: proven.header };
     },
