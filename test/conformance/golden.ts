@@ -34,7 +34,7 @@ import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/inclusion_list.ts";
 import { type KeygenMessage, keygenMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
-import { marketEventProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
@@ -94,6 +94,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(marketParametersCodec, [samples.marketParameters]),
   codecCases(marketEventProofCodec, [samples.marketEventProof]),
   codecCases(subaccountProofCodec, [samples.subaccountProof]),
+  codecCases(receiptProofCodec, [samples.receiptProof]),
+  codecCases(orderProofCodec, [samples.orderProof]),
   codecCases(safetyRecordCodec, samples.safetyRecords),
   codecCases(transactionPayloadCodec, [samples.payload]),
   codecCases(signedTransactionCodec, [samples.signedTransaction]),

@@ -19,7 +19,7 @@ import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_list.ts";
 import { keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
-import { marketEventProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
@@ -112,6 +112,8 @@ export const CODECS: readonly WireType[] = [
   wireType(marketParametersCodec, arbitraries.marketParameters),
   wireType(marketEventProofCodec, markets.marketEventProofs),
   wireType(subaccountProofCodec, markets.subaccountProofs),
+  wireType(receiptProofCodec, markets.receiptProofs),
+  wireType(orderProofCodec, markets.orderProofs),
   wireType(safetyRecordCodec, arbitraries.safetyRecords),
   wireType(transactionPayloadCodec, arbitraries.transactionPayloads),
   wireType(signedTransactionCodec, arbitraries.signedTransactions),

@@ -279,7 +279,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
     [6, undefined],
   ] as const) {
     const again = start(bandPpm);
-    t.equal(again.history.eventsAt(block.height)?.length, count);
+    t.equal(again.history.eventsAt(block.height, "rested")?.length, count);
     again.stop();
   }
 });
