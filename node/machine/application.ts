@@ -47,12 +47,19 @@ export interface NodeApplication {
   account(query: AccountQuery): AccountAnswer;
   /** Blocks were executed; in order. */
   noteFinal(blocks: readonly FinalizedBlock[], nowMs: number): void;
-  /** Does this chain have markets, now or later? */
-  readonly takesMarkets: boolean;
+  /** Undefined: this chain has no markets, neither now nor later. */
+  readonly marketsPlan: MarketsPlan | undefined;
   /** The state after the last executed block; undefined while there are none. */
   readonly markets: CertifiedMarkets | undefined;
   /** Tells of each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
+}
+
+/** X8: what all nodes of a chain must agree on. */
+export interface MarketsPlan {
+  /** 0: from genesis. */
+  readonly fromHeight: number;
+  readonly parametersHash: string;
 }
 
 export interface CertifiedMarkets {
@@ -99,7 +106,7 @@ export async function createApplication(chain: ApplicationChain, log: Logger): P
         isFailedContent: () => false,
         account: () => ({ ok: false, reason: "notSupported" }),
         noteFinal: () => undefined,
-        takesMarkets: false,
+        marketsPlan: undefined,
         markets: undefined,
         listen: () => undefined,
       };
@@ -186,7 +193,7 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
   return {
     application,
     listen,
-    takesMarkets: genesis.markets !== undefined || marketsSwitch !== undefined,
+    marketsPlan: marketsPlanOf(genesis, marketsSwitch),
     get markets() {
       const { latest } = certified;
       const frozen = latest?.accounts.markets;
@@ -299,4 +306,9 @@ function jsonValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return toHex(value);
   if (Array.isArray(value)) return value.map(jsonValue);
   return typeof value === "object" && value !== null ? jsonOf(value) : value;
+}
+
+function marketsPlanOf({ markets }: Genesis, marketsSwitch: MarketsSwitch | undefined): MarketsPlan | undefined {
+  const parameters = markets ?? marketsSwitch?.parameters;
+  return parameters && { fromHeight: marketsSwitch?.fromHeight ?? 0, parametersHash: hashMarketParameters(parameters) };
 }

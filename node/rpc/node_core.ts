@@ -71,7 +71,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get closed() {
       return parts.door.refusal;
     },
-    transaction,
+    ...{ transaction, sealedTimesOf: sealed.timesOf, marketsPlan: application.marketsPlan },
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
     ...{ views: parts.views, viewsOf: (height) => parts.views.viewsOf(height), joining: parts.joining },

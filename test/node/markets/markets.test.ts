@@ -261,7 +261,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
         typeof startMarkets
       >[0]["config"],
       chainId: world.ledger.chainId,
-      application: { takesMarkets: true, listen: (listener) => void listeners.push(listener) },
+      application: { marketsPlan: { fromHeight: 3, parametersHash: "" }, listen: (listener) => void listeners.push(listener) },
       store: { finality: () => undefined, oldestHeight: Height.of(1) },
       log,
     });
