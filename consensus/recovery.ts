@@ -1,6 +1,7 @@
 /** From what storage held to a running state (R9): all records, the highest admitted view, the certificates that the records
  *  name, and the blocks above the final head. R13: records of another epoch take no part. */
 
+import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
 import { createBoundedMap } from "../types/bounded_map.ts";
@@ -12,7 +13,6 @@ import { createBlockTree, type ParentFacts } from "./block_tree.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
-import { isHeaderSigned } from "./evidence.ts";
 import { askForSignatures, createHearing } from "./hearing.ts";
 import type { ConsensusOptions, RecoveredConsensus } from "./interface.ts";
 import type { ScheduleBlock } from "./leader_schedule.ts";

@@ -24,6 +24,7 @@ import { type NodeIdentity, readIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { Passphrase } from "../operator/passphrase.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
+import { seatSentence } from "../rpc/seat_sentence.ts";
 import { stopSentence } from "../rpc/stop_sentence.ts";
 import { createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
@@ -108,7 +109,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     resumesSigning: options.resumeSigning,
   });
   store.releaseRecovered();
-  if (replica.status.hasStoppedSigning) log.error(stopSentence(replica.status));
+  const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
+  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopSentence(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
     identity,

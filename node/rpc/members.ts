@@ -4,7 +4,7 @@ import type { Hono } from "hono";
 import { z } from "zod";
 import { seatOf } from "../../replica/epochs/choose_set.ts";
 import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
-import type { OwnKeys } from "../../replica/epochs/epochs.ts";
+import { isOwnSeat, type OwnKeys } from "../../replica/epochs/epochs.ts";
 import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../../types/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch } from "../../types/ids.ts";
@@ -51,7 +51,7 @@ export function addMemberRoutes(app: Hono, core: NodeCore): void {
 
 export function membersJson({ machine: { state, next, validators }, members, own }: MembersCore) {
   const seats = state.set.validators.map(seatJson);
-  const seat = own === undefined ? -1 : seats.findIndex(({ key }) => key === own.ed25519PublicKey);
+  const seat = state.set.validators.findIndex((validator) => isOwnSeat(own, validator));
   return {
     epoch: state.set.epoch,
     validatorSetHash: validators.hash,

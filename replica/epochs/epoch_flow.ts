@@ -51,7 +51,12 @@ export function noteClosed(
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
+  const hadStopped = context.consensus.status.hasStoppedSigning;
   context.place = epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place);
+  if (hadStopped && !context.consensus.status.hasStoppedSigning) {
+    outbox.durable.stop = { type: "resumed" };
+    outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
+  }
   const { validators, self } = context.place;
   const blockHash = hashHeader(proof.closing);
   blocks.tipView = proof.closing.view;

@@ -63,7 +63,7 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"]):
 }
 
 /** E24: is it the seat of this key, and may this store sign for it? */
-export function isOwnSeat(own: OwnKeys | undefined, validator: Validator): boolean {
+export function isOwnSeat(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
   const { store } = seatOf(validator);
   return validator.ed25519PublicKey === own?.ed25519PublicKey && (store === ANY_STORE || store === own.store);
 }
@@ -80,4 +80,10 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
     self: self < 0 ? undefined : ValidatorIndex.of(self),
     start,
   };
+}
+
+/** E24: does this epoch give the seat to our store by name, which the one before did not? Then nothing that our key has signed so far counts in it. */
+export function isNewlyNamed({ self, validators, start }: Seating): boolean {
+  if (self === undefined || start?.newcomers.includes(self) !== true) return false;
+  return seatOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
 }
