@@ -77,7 +77,13 @@ function membersOf(json: JsonObject | undefined): MembersParameters | undefined 
   const [epochMsMin, answerMs, absentMs] = [integerOf(json?.epochMsMin), integerOf(json?.answerMs), integerOf(json?.absentMs)];
   const [voiceMs, seatsMax] = [integerOf(json?.voiceMs), uint(json?.seatsMax, VALIDATORS_MAX)];
   if (epochMsMin === undefined || answerMs === undefined || absentMs === undefined) return undefined;
-  return voiceMs === undefined || seatsMax === undefined ? undefined : { epochMsMin, answerMs, absentMs, voiceMs, seatsMax };
+  const [evidenceMs, jailMs, absenceHeights] = [integerOf(json?.evidenceMs), integerOf(json?.jailMs), integerOf(json?.absenceHeights)];
+  const [finePercent, bondMin] = [uint(json?.finePercent, 100), amountOf(json?.bondMin)];
+  if (voiceMs === undefined || seatsMax === undefined || finePercent === undefined) return undefined;
+  if (evidenceMs === undefined || jailMs === undefined || absenceHeights === undefined) return undefined;
+  const figures = { epochMsMin, answerMs, absentMs, voiceMs, seatsMax, evidenceMs, jailMs, finePercent, absenceHeights };
+  if (json?.bondMin === undefined) return figures;
+  return bondMin === undefined ? undefined : { ...figures, bondMin };
 }
 
 function marketsOf(json: JsonObject | undefined): MarketParameters | undefined {

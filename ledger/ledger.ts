@@ -31,9 +31,9 @@ import { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import { MarketBlock } from "./markets/market_block.ts";
 import { createMarketsReader } from "./markets/market_reader.ts";
-import { MEMBERS_OFF, parseMemberRequest } from "./member_bytes.ts";
-import { MemberExecutor, type MemberSuites } from "./member_executor.ts";
-import { MemberStore } from "./member_store.ts";
+import { createMembers, type Members } from "./member_block.ts";
+import { MEMBERS_OFF, parseMemberRequest, parseReport } from "./member_bytes.ts";
+import type { MemberSuites } from "./member_executor.ts";
 import { releasePending } from "./operation_executor.ts";
 import type { PairHasher } from "./pair_hasher.ts";
 import { wasmPairHasher } from "./pair_hasher_wasm.ts";
@@ -111,7 +111,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   applyGenesis(state, genesis);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state.meta);
+  const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state);
   let { executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members });
   const takesSealed = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
   const takesBuilders = genesis.parameters.builderBondMin > 0n;
@@ -142,9 +142,9 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));
     const paid = block.built && executor.settleShare();
     const events = marketBlock?.finish([...lane, ...receiptsOf(bundle), ...open]);
+    members?.end(block);
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
-    members?.end(block);
     root = toHex<StateRoot>(state.root());
     const builders = state.builders.changes(genesis.parameters.builderBondMin);
     return {
@@ -221,7 +221,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       return root;
     },
     takesSealed,
-    parse: (bytes) => parseKind(bytes, { takesSealed, takesMembers: members !== undefined }),
+    parse: (bytes) => parseKind(bytes, chainId, { takesSealed, takesMembers: members !== undefined }),
     members: members?.store,
     check,
     checkSealed,
@@ -270,33 +270,6 @@ function receiptsOf(bundle: readonly GroupResult[] | undefined): readonly Transa
   return bundle?.flatMap((group) => (group.isIncluded ? group.receipts : [])) ?? [];
 }
 
-interface Members {
-  readonly store: MemberStore;
-  readonly executor: MemberExecutor;
-  /** Before and after the transactions of a block. */
-  readonly begin: (block: ExecutableBlock) => void;
-  readonly end: (block: ExecutableBlock) => void;
-}
-
-function createMembers(
-  { genesis, ...rules }: MembersOptions & { readonly chainId: ChainId; readonly genesis: Genesis },
-  meta: () => LedgerState["meta"],
-): Members {
-  const store = new MemberStore(meta);
-  const executor = new MemberExecutor(store, rules);
-  return {
-    store,
-    executor,
-    begin({ epoch, timeMs }) {
-      if (epoch !== undefined && store.count === 0) executor.begin(genesis, timeMs);
-    },
-    end({ epoch }) {
-      if (epoch?.seated !== undefined) store.seat(epoch.seated);
-      if (epoch !== undefined) store.write(epoch.digest);
-    },
-  };
-}
-
 const SEALING_OFF: ParseResult = {
   ok: false,
   refusal: { code: "sealingOff", canRetry: false, advice: "This chain takes no sealed transactions. Send an open one." },
@@ -305,9 +278,11 @@ const SEALING_OFF: ParseResult = {
 /** By the first byte. Key generation messages are parsed by whoever runs the key generation. */
 function parseKind(
   bytes: Uint8Array,
+  chainId: ChainId,
   { takesSealed, takesMembers }: Readonly<Record<"takesSealed" | "takesMembers", boolean>>,
 ): ParseResult {
   if (bytes[0] === TRANSACTION_KINDS.member) return takesMembers ? parseMemberRequest(bytes) : MEMBERS_OFF;
+  if (bytes[0] === TRANSACTION_KINDS.report && takesMembers) return parseReport(bytes, chainId);
   if (bytes[0] !== TRANSACTION_KINDS.sealed) return parseTransaction(bytes);
   return takesSealed ? parseSealedTransaction(bytes) : SEALING_OFF;
 }

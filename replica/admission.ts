@@ -12,6 +12,7 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { admitAnswer } from "./epochs/answer_flow.ts";
+import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
 import { flawOfKeygen, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
@@ -62,6 +63,7 @@ function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBa
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
     if (refusal !== undefined) return refusal;
   }
+  if (transaction.report !== undefined) return admitReport(context, transaction, transaction.report);
   if (transaction.seatAnswer !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;

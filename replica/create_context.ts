@@ -24,6 +24,7 @@ import { createBuilders } from "./builders/builders.ts";
 import { openPoolFees } from "./builders/promises.ts";
 import type { Context, ReplicaConfig } from "./context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, seatingOf } from "./epochs/epochs.ts";
+import { createReports } from "./epochs/report_flow.ts";
 import { createOutbox } from "./outbox.ts";
 import { createPlace, type Place, type Seating } from "./place.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
@@ -52,7 +53,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   /** R17: an operator vouches for one start. What stopped us since then stays, until the chain names this store (E24). */
   const nextPlace: Epochs["placeOf"] = (seating, before) =>
     createPlace({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
-  const epochs = options.epochs && createEpochs(options.epochs, nextPlace);
+  const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
   const seating: Seating =
     options.epochs === undefined ? { domain, validators, self: options.self, start: undefined } : seatingOf(options.epochs, domain.chainId);
   const place = createPlace(options, seating, recovered.consensus);

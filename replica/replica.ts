@@ -17,6 +17,7 @@ import { isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { effectToLink, inputFromLink } from "./epochs/border.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
+import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
@@ -208,7 +209,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return;
     case "persistEvidence":
       durable.evidence.push(effect.evidence);
-      return;
+      return noteEvidence(context, effect.evidence);
     case "persistStop":
       durable.stop = effect.change;
       effects.push({ type: "signingStop", change: effect.change });

@@ -220,7 +220,18 @@ export const marketParametersCodec: Codec<MarketParameters> = defineCodec({
 });
 
 const membersType = ssz.container(
-  { epochMsMin: ssz.uint64, answerMs: ssz.uint64, absentMs: ssz.uint64, voiceMs: ssz.uint64, seatsMax: ssz.uint16 },
+  {
+    epochMsMin: ssz.uint64,
+    answerMs: ssz.uint64,
+    absentMs: ssz.uint64,
+    voiceMs: ssz.uint64,
+    seatsMax: ssz.uint16,
+    evidenceMs: ssz.uint64,
+    jailMs: ssz.uint64,
+    finePercent: ssz.uint8,
+    absenceHeights: ssz.uint64,
+    bondMin: ssz.uint128,
+  },
   "MembersParameters",
 );
 
@@ -232,11 +243,12 @@ export const membersGenesisCodec: Codec<Genesis> = defineCodec({
   bytesMax: GENESIS_BYTES_MAX,
   toSsz({ members, ...genesis }: Genesis) {
     assert(members !== undefined, "this format is for chains whose validator set can change");
-    return { genesis: plainGenesisCodec.encode(genesis), members };
+    return { genesis: plainGenesisCodec.encode(genesis), members: { ...members, bondMin: members.bondMin ?? 0n } };
   },
   fromSsz(value) {
     const plain = plainGenesisCodec.decode(value.genesis);
-    return plain.ok ? { ...plain.value, members: value.members } : undefined;
+    const { bondMin, ...byVotes } = value.members;
+    return plain.ok && byVotes.finePercent <= 100 ? { ...plain.value, members: bondMin === 0n ? byVotes : value.members } : undefined;
   },
 });
 

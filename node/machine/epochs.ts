@@ -3,6 +3,7 @@
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../replica/epochs/epochs.ts";
+import { storedAccusations } from "../../replica/epochs/report_flow.ts";
 import type { Store } from "../../storage/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -22,7 +23,7 @@ export function startEpochMachine({ members, timeMs }: Genesis, genesis: Validat
 /** `machine`: brought to the final head. */
 export function createNodeEpochs(
   machine: EpochMachine | undefined,
-  parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id"> },
+  parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id" | "evidence"> },
 ): NodeEpochs | undefined {
   if (machine === undefined) return undefined;
   const { identity, genesis, store } = parts;
@@ -33,5 +34,5 @@ export function createNodeEpochs(
     sign: (message: Uint8Array) => signEd25519(ed25519Seed, message),
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
-  return { machine, links, own: identity.isValidator ? own : undefined };
+  return { machine, links, own: identity.isValidator ? own : undefined, accusations: storedAccusations(store, genesis) };
 }

@@ -146,6 +146,12 @@ const membersFields = {
   absentMs: timeSpan,
   voiceMs: timeSpan,
   seatsMax: integer(4, VALIDATORS_MAX / 2),
+  evidenceMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs),
+  jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs),
+  finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent),
+  // Leaders that lost their turns in a halt pause for some hundred heights afterwards.
+  absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
+  bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
 };
 
 export const genesisSchema = strict({
@@ -210,12 +216,16 @@ export function validatorFromJson(json: ValidatorJson): Genesis["validators"][nu
   };
 }
 
+function membersToJson({ bondMin, ...figures }: MembersParameters) {
+  return bondMin === undefined ? figures : { ...figures, bondMin: bondMin.toString() };
+}
+
 /** The JSON value that `readGenesis` reads back to an equal genesis. */
 export function genesisToJson({ markets, members, ...genesis }: Genesis): z.input<typeof genesisSchema> {
   return {
     ...genesis,
     ...(markets === undefined ? {} : { markets: marketsToJson(markets) }),
-    ...(members === undefined ? {} : { members: { ...members } }),
+    ...(members === undefined ? {} : { members: membersToJson(members) }),
     application: genesis.application === "null" ? "null" : "ledger",
     parameters: parametersToJson(genesis.parameters),
     validators: genesis.validators.map((validator) => ({

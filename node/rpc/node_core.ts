@@ -121,6 +121,7 @@ const membersCoreOf = (
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
 ): MembersCore => ({
   ...{ machine, own, members: application.application.members?.all ?? [] },
+  convictions: application.application.members?.convictions ?? [],
   boundary: (epoch) => store.boundary(epoch),
 });
 

@@ -116,10 +116,16 @@ function applyToEpochs(
 ): { readonly verdicts: readonly string[]; readonly news: EpochNews } | undefined {
   if (epochs === undefined) return undefined;
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
+  const before = epochs.validators;
+  const { view, parentView, proposer } = header;
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.members?.all ?? [] });
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
-    news: { digest: epochs.digest, ...(seated === undefined ? {} : { seated }) },
+    news: {
+      digest: epochs.digest,
+      seats: { view, parentView, proposer, before, after: epochs.validators, next: epochs.next },
+      ...(seated === undefined ? {} : { seated }),
+    },
   };
 }
 

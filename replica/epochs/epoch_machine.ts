@@ -12,7 +12,7 @@ import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type Valida
 import type { SignedSeatAnswer } from "../../types/member_request.ts";
 import type { Member, MembersParameters } from "../../types/members.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../types/validator_set.ts";
-import { chooseSeats, newcomersOf, seatOf } from "./choose_set.ts";
+import { chooseSeats, chooseSeatsEarly, newcomersOf, seatOf } from "./choose_set.ts";
 import { epochStateCodec } from "./epoch_state.ts";
 
 /** N, from the cut on. */
@@ -133,10 +133,11 @@ export function createEpochMachine(options: {
 
   /** E1: is another set asked for, and is it time? */
   function cutIfDue({ timeMs, height }: BlockHeader, members: readonly Member[]): void {
-    if (state.cut !== undefined || timeMs < state.startMs + parameters.epochMsMin) return;
+    if (state.cut !== undefined) return;
+    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseSeatsEarly : chooseSeats;
     const { set, absent } = state;
     const absentUntil = new Map(absent.map(({ member, untilMs }) => [member, untilMs]));
-    const seats = chooseSeats({ present: set.validators, members, nowMs: timeMs, absent: absentUntil, parameters });
+    const seats = choose({ present: set.validators, members, nowMs: timeMs, absent: absentUntil, parameters });
     if (seats === undefined) return;
     const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: seats };
     const readyHeight = newcomersOf(seats, set.validators).length === 0 ? height : undefined;

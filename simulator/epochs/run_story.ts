@@ -4,7 +4,7 @@
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type StoreId } from "../../types/ids.ts";
 import { keyProofBytes, type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import type { MembersParameters } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members.ts";
 import { buildTransaction, OPERATION_KINDS } from "../../types/transaction.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
@@ -22,7 +22,14 @@ export interface StoryResult {
   readonly height: number;
 }
 
-const PARAMETERS: MembersParameters = { epochMsMin: 1_000, answerMs: 2_000, absentMs: 5_000, voiceMs: 600_000, seatsMax: 32 };
+const PARAMETERS: MembersParameters = {
+  ...DEFAULT_MEMBERS_PARAMETERS,
+  epochMsMin: 1_000,
+  answerMs: 2_000,
+  absentMs: 5_000,
+  voiceMs: 600_000,
+  seatsMax: 32,
+};
 const FEE_ASSET = 1;
 const TRANSFER_MS = 40;
 /** In the last epoch the chain has to go on for so many heights. */

@@ -35,7 +35,9 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/inclusion_list.ts";
 import { type KeygenMessage, keygenMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
+import { memberTableCodec } from "../../types/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
@@ -89,7 +91,10 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(validatorSetCodec, [samples.validatorSet, epochs.seatedSet]),
   codecCases(firstGenesisCodec, [samples.genesis]),
   codecCases(laterGenesisCodec, [samples.laterGenesis]),
-  codecCases(membersGenesisCodec, [{ ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS }]),
+  codecCases(membersGenesisCodec, [
+    { ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS },
+    { ...samples.laterGenesis, members: { ...DEFAULT_MEMBERS_PARAMETERS, bondMin: 5n } },
+  ]),
   codecCases(marketsGenesisCodec, [samples.marketsGenesis, { ...samples.genesis, markets: samples.marketParameters }]),
   codecCases(marketParametersCodec, [samples.marketParameters]),
   codecCases(marketEventProofCodec, [samples.marketEventProof]),
@@ -121,6 +126,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(proofsMessageCodec, [opening.proofsMessage]),
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
   codecCases(boundaryCodec, epochs.boundaries),
+  codecCases(memberTableCodec, [epochs.memberTable]),
+  codecCases(reportCodec, epochs.reports),
   codecCases(membersCodec, [[], epochs.members]),
   codecCases(memberRequestCodec, epochs.memberRequests),
   codecCases(

@@ -20,7 +20,9 @@ import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_l
 import { keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
+import { memberTableCodec } from "../../types/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
@@ -136,6 +138,8 @@ export const CODECS: readonly WireType[] = [
   wireType(proofsMessageCodec, opening.proofsMessages),
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),
   wireType(boundaryCodec, fc.constantFrom(...epochs.boundaries)),
+  wireType(memberTableCodec, fc.constant(epochs.memberTable)),
+  wireType(reportCodec, fc.constantFrom(...epochs.reports)),
   wireType(membersCodec, fc.constantFrom([], epochs.members)),
   wireType(memberRequestCodec, fc.constantFrom(...epochs.memberRequests)),
   wireType(

@@ -18,10 +18,10 @@ import {
   ZERO_HASH,
 } from "../../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../../types/member_request.ts";
-import { ANY_STORE, type Member } from "../../../types/members.ts";
+import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../types/members.ts";
 import * as samples from "../../conformance/samples.ts";
 
-const PARAMETERS = { epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
+const PARAMETERS = { ...DEFAULT_MEMBERS_PARAMETERS, epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
 const START_MS = 1_000_000;
 const idOf = (number: number): AccountId => number.toString(16).padStart(2, "0").repeat(32) as AccountId;
 
@@ -32,6 +32,7 @@ function keysOf(number: number): Member["keys"] {
 
 const NUMBERS = [1, 2, 3, 4];
 const ADMITTED: Member = {
+  ...FIRST_STANDING,
   ...{ id: idOf(9), owner: idOf(9), keys: keysOf(9), store: ANY_STORE, address: "", isSeated: false },
   ...{ requestedMs: TimestampMs.of(START_MS), leavingMs: TimestampMs.of(0), expelling: [] },
   admitting: NUMBERS.map((number) => ({ member: idOf(number), timeMs: TimestampMs.of(START_MS) })),
