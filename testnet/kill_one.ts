@@ -24,6 +24,8 @@ export interface KillOneReport {
 }
 
 const LOOK_INTERVAL_MS = 50;
+/** A third of a short run is less than the timeout of the view that the killed one was to lead. */
+const PROGRESS_DEADLINE_MS = 15_000;
 const CATCH_UP_DEADLINE_MS = 60_000;
 
 export interface KillOneContext {
@@ -54,7 +56,7 @@ export async function killOne(context: KillOneContext): Promise<KillOneReport> {
 export async function restartKilled(context: KillOneContext, report: KillOneReport): Promise<void> {
   const { cluster, monitor, nowMs } = context;
   const { validator } = report;
-  const before = await monitor.sample();
+  const before = await waitForProgress(context, report.heightAtKill);
   report.heightAtRestart = before.finalHeight;
   report.finalizedWhileDown = before.finalHeight - report.heightAtKill;
   if (report.finalizedWhileDown <= 0) {
@@ -72,6 +74,16 @@ export async function restartKilled(context: KillOneContext, report: KillOneRepo
   const blocks = Math.max(0, height - ready.height);
   report.caughtUpMs = Math.round(nowMs() - restartedAtMs);
   report.catchUp = { blocks, ms: Math.round(ms), blocksPerSecond: Math.round((blocks * 1_000) / Math.max(ms, 1)) };
+}
+
+/** The first sample above `height`, or the one at the deadline. */
+async function waitForProgress({ monitor, nowMs, sleep }: KillOneContext, height: number): ReturnType<Monitor["sample"]> {
+  const untilMs = nowMs() + PROGRESS_DEADLINE_MS;
+  for (;;) {
+    const sample = await monitor.sample();
+    if (sample.finalHeight > height || nowMs() > untilMs) return sample;
+    await sleep(LOOK_INTERVAL_MS);
+  }
 }
 
 /** Level: it has what the others had one look ago. */
