@@ -2,6 +2,7 @@
  *  Deterministic: the same blocks give the same root on every runtime, whatever hasher or index seed is injected (L13). The rules
  *  L1 to L26 stand in SPEC.md. */
 
+import { createSwitchMarks } from "./members_switch.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import {
   type Application,
@@ -37,7 +38,7 @@ import type { MemberSuites } from "./member_executor.ts";
 import { releasePending } from "./operation_executor.ts";
 import type { PairHasher } from "./pair_hasher.ts";
 import { wasmPairHasher } from "./pair_hasher_wasm.ts";
-import { ACCOUNT, idWords, PENDING_STATES } from "./record_layout.ts";
+import { ACCOUNT, idWords, META, PENDING_STATES } from "./record_layout.ts";
 import { recordOffset } from "./record_table.ts";
 import { describeCode, refusalOf, TRANSACTION_CODES, type TransactionCodeName } from "./result_codes.ts";
 import { parseSealedTransaction } from "./sealed_bytes.ts";
@@ -69,6 +70,8 @@ export interface MarketsSwitch {
 
 export interface MembersOptions extends MemberSuites {
   readonly parameters: MembersParameters;
+  /** E38. Left out: the chain began with them. */
+  readonly fromHeight?: number | undefined;
 }
 
 export interface AccountAnswer {
@@ -113,6 +116,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   let root = toHex<StateRoot>(state.root());
   const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state);
   let { executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members });
+  const markAt = createSwitchMarks(genesis, options.members);
   const takesSealed = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
   const takesBuilders = genesis.parameters.builderBondMin > 0n;
 
@@ -145,6 +149,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     members?.end(block);
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
+    state.meta.words[META.switchMark] = markAt(block.height);
     root = toHex<StateRoot>(state.root());
     const builders = state.builders.changes(genesis.parameters.builderBondMin);
     return {
@@ -204,7 +209,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
 
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
-    if (restored === undefined) return false;
+    if (restored?.meta.get(META.switchMark) !== markAt(snapshot.height)) return false;
     state = restored;
     root = snapshot.root;
     ({ executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members }));

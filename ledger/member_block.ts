@@ -19,8 +19,11 @@ export interface Members {
   readonly end: (block: ExecutableBlock) => void;
 }
 
-export function createMembers({ genesis, ...rules }: MemberRules & { readonly genesis: Genesis }, state: () => LedgerState): Members {
-  const store = new MemberStore(() => state().meta);
+export function createMembers(
+  { genesis, fromHeight = 0, ...rules }: MemberRules & { readonly genesis: Genesis; readonly fromHeight?: number | undefined },
+  state: () => LedgerState,
+): Members {
+  const store = new MemberStore(() => state().meta, fromHeight);
   const bonds = new MemberBonds({ store, state, parameters: rules.parameters, chain: genesis.parameters });
   const conduct = new MemberConduct(store, bonds, rules);
   const executor = new MemberExecutor(store, { bonds, conduct }, rules);

@@ -13,6 +13,7 @@ import { META } from "./record_layout.ts";
 const HASH_WORDS = 8;
 
 export class MemberStore implements MembersTable {
+  readonly fromHeight: number;
   readonly #meta: () => MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
@@ -21,7 +22,8 @@ export class MemberStore implements MembersTable {
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
 
-  constructor(meta: () => MetaRecord) {
+  constructor(meta: () => MetaRecord, fromHeight: number) {
+    this.fromHeight = fromHeight;
     this.#meta = meta;
   }
 

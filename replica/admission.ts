@@ -12,6 +12,7 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { admitAnswer } from "./epochs/answer_flow.ts";
+import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
 import { flawOfKeygen, refusalOfKeygen } from "./sealing/keygen_flow.ts";
@@ -59,6 +60,7 @@ const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: 
 
 function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBatch | undefined): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
+  if (isAnyTooEarly(context.application, [transaction], context.application.height)) return MEMBERS_NOT_YET;
   if (transaction.keygen !== undefined) {
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
     if (refusal !== undefined) return refusal;

@@ -125,6 +125,8 @@ export interface SeatNews extends Pick<BlockHeader, "view" | "parentView" | "pro
 
 /** E13: the table of members, as the application holds it after its last height. */
 export interface MembersTable {
+  /** E38: the first height with members; 0: the chain began with them. */
+  readonly fromHeight: number;
   /** Ascending by id. */
   readonly all: readonly Member[];
   /** E22: oldest first. */

@@ -1,5 +1,7 @@
 /** Chooses the application that genesis names, and gives the RPC its one query that consensus does not know of. */
 
+import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
+import { withMembers } from "../operator/chain_members.ts";
 import { randomBytes } from "node:crypto";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
@@ -80,9 +82,11 @@ export interface ApplicationChain {
   readonly chainId: ChainId;
   /** X8. */
   readonly marketsSwitch: MarketsSwitch | undefined;
+  /** E38. */
+  readonly membersSwitch: MembersSwitch | undefined;
 }
 
-/** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets that the
+/** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets or members that the
  *  chain cannot get. */
 export async function createApplication(chain: ApplicationChain, log: Logger): Promise<NodeApplication> {
   const { genesis, chainId } = chain;
@@ -92,15 +96,21 @@ export async function createApplication(chain: ApplicationChain, log: Logger): P
     const { fromHeight, parameters } = chain.marketsSwitch;
     log.info({ fromHeight, parameters: hashMarketParameters(parameters) }, "this chain gets markets; all nodes must say the same");
   }
+  const { membersSwitch } = chain;
+  if (membersSwitch !== undefined) {
+    const mark = markOfSwitch(genesis, membersSwitch).toString(16);
+    log.info({ fromHeight: membersSwitch.fromHeight, mark }, "this chain gets members; all nodes must say the same");
+  }
+  const members = membersSwitch ?? (genesis.members && { parameters: genesis.members });
   switch (genesis.application) {
     case "ledger":
       return ledgerApplication(
         chain,
         hasher,
-        genesis.members && { parameters: genesis.members, bls: (await loadBlsSuite()).suite, verifyEd25519 },
+        members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 },
       );
     case "null":
-      requireStartable(genesis);
+      requireStartable(withMembers(genesis, membersSwitch));
       return {
         application: createNullApplication({ chainId }),
         isFailedContent: () => false,
@@ -174,7 +184,8 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 /** Throws CommandFailure "usage" for a switch that this chain cannot make. */
-function requireSwitchable({ genesis, marketsSwitch }: ApplicationChain): void {
+export function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: Omit<ApplicationChain, "chainId">): void {
+  if (membersSwitch !== undefined) requireStartable(withMembers(genesis, membersSwitch));
   if (marketsSwitch === undefined) return;
   if (genesis.markets !== undefined) {
     throw new CommandFailure("usage", 'configuration: this chain has had markets since its genesis; remove "markets"');

@@ -1,5 +1,6 @@
 /** Everything below the driver: keys, store, the application at the final head, and the machine itself. */
 
+import { withMembers } from "../operator/chain_members.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { createNetwork } from "../../p2p/network.ts";
@@ -75,7 +76,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const application = await createApplication({ genesis, chainId, marketsSwitch: config.markets }, log);
+  const application = await createApplication({ genesis, chainId, marketsSwitch: config.markets, membersSwitch: config.members }, log);
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
     identity: { chainId, validatorKey: storeKey },
@@ -91,7 +92,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { blsSecretKey, ed25519Seed } = keys;
   const sealing =
     identity.sealing === undefined ? undefined : createSealingOptions({ sealing: identity.sealing, genesis, domain, self, ed25519Seed });
-  const epochMachine = startEpochMachine(genesis, validators.set);
+  const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
   const pacing = createViewPacing({ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 });

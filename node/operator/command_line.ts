@@ -1,6 +1,7 @@
 /** The validator's command line: run, check, keygen, genesis. Returns the exit code; prints results on stdout, everything else on
  *  stderr. */
 
+import { withMembers } from "./chain_members.ts";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
 import { asksForHelp, helpOf, integerOf, printResult, readOptions, readOptionsAndWords, required } from "../../command/options.ts";
@@ -9,7 +10,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
-import { requireStartable } from "../machine/application.ts";
+import { requireStartable, requireSwitchable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
@@ -127,9 +128,10 @@ async function check(configFile: string, passphraseFile: string | undefined): Pr
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
   requireStartable(genesis);
+  requireSwitchable({ genesis, marketsSwitch: config.markets, membersSwitch: config.members });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, keyFile, dataDirectory, listen, rpc } = config;
-  const validator = observer ? null : (findSeat({ keys, genesis, bls, keyFile }) ?? null);
+  const validator = observer ? null : (findSeat({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);
   const sealing = await sealingOf(genesis, { self: validator ?? undefined, keys, keyFile });
   printResult({
     ok: true,

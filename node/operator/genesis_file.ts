@@ -154,6 +154,8 @@ const membersFields = {
   bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
 };
 
+export const membersSchema = strict(membersFields);
+
 export const genesisSchema = strict({
   name: chainName,
   application,
@@ -164,7 +166,7 @@ export const genesisSchema = strict({
   assets,
   balances,
   markets: marketsSchema.optional(),
-  members: strict(membersFields).optional(),
+  members: membersSchema.optional(),
 });
 
 /** What an operator may fix before the validators are known; everything has a default. */

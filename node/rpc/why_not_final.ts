@@ -50,10 +50,10 @@ export function whyNotFinalAt(state: {
   return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
 }
 
-/** X8: the likely cause, and the only one that is mended in place. */
+/** X8, E38: the likely cause, and the only one that is mended in place. */
 const DIVERGED =
-  "this node's state differs from a certified one: it has stopped signing; compare \"markets\" in its configuration with the other nodes': " +
-  "if it differs, correct it and start the node again; if not, restore the node from a healthy one";
+  'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
+  "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
 
 export function whyNotFinal(view: FinalityView): string | null {
   const { replica, self } = view;

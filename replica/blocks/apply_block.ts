@@ -17,6 +17,7 @@ import type { Opening, OpenResult } from "../../types/sealing.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
+import { isBeforeMembers } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
@@ -114,7 +115,7 @@ function applyToEpochs(
   { epochs, application }: ExecutionParts,
   { header, transactions }: ApplicableBlock,
 ): { readonly verdicts: readonly string[]; readonly news: EpochNews } | undefined {
-  if (epochs === undefined) return undefined;
+  if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
   const before = epochs.validators;
   const { view, parentView, proposer } = header;

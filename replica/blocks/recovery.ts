@@ -121,7 +121,7 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
 }
 
 function restoreDerived({ application, sealing, epochs }: RecoveryOptions, { keygen }: ReplicaSnapshot): boolean {
-  if (epochs !== undefined && application.members !== undefined) return restoreEpochPart(keygen, epochs, application.members);
+  if (epochs !== undefined && application.members?.epochDigest !== undefined) return restoreEpochPart(keygen, epochs, application.members);
   return sealing === undefined || sealing.keygen.restore(keygen);
 }
 

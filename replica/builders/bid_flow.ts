@@ -20,6 +20,7 @@ import { areMessagesFew, type Body } from "../blocks/bodies.ts";
 import { findHeld } from "../blocks/held.ts";
 import { type Context, penalizePeer } from "../context.ts";
 import { answersFor } from "../epochs/answer_flow.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
 import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
@@ -181,6 +182,7 @@ function tailOf(
     if (transaction === undefined || transaction.expiryHeight < block.height) return undefined;
     tail.push(transaction);
   }
+  if (isAnyTooEarly(context.application, tail, block.height)) return undefined;
   return areMessagesFew(tail) && faultOfTail(bid, tail) === undefined ? tail : undefined;
 }
 

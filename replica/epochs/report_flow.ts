@@ -21,6 +21,7 @@ import { ANY_STORE, MEMBERS_MAX } from "../../types/members.ts";
 import { domainOf } from "../../types/signing.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
 import { armTimer, type Context } from "../context.ts";
+import { isBeforeMembers } from "./before_members.ts";
 
 type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
 
@@ -90,7 +91,7 @@ export function reportsFor({ epochs }: Context, carried: ReadonlySet<Transaction
 /** After each executed block. */
 export function tendReports(context: Context, { isInStep }: { readonly isInStep: boolean }): void {
   const { epochs, application } = context;
-  if (epochs === undefined) return;
+  if (epochs === undefined || isBeforeMembers(application, application.height)) return;
   const { answers, reports, own } = epochs;
   for (const [hash, waiting] of answers) if (waiting.report !== undefined && !application.check(waiting).ok) answers.delete(hash);
   for (const accusation of reports.found.values()) send(context, accusation);

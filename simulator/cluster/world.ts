@@ -171,7 +171,7 @@ export function createWorld(
         ? createNullApplication({ chainId })
         : createLedger({
             ...{ genesis, chainId, hasher: wasmPairHasher, indexSeed: INDEX_SEED },
-            members: scenario.members && { parameters: scenario.members.parameters, bls, verifyEd25519: ed25519.verify },
+            members: scenario.members && { ...scenario.members, bls, verifyEd25519: ed25519.verify },
           }),
     createEpochs(node, store) {
       if (scenario.members === undefined) return undefined;

@@ -14,6 +14,7 @@ import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createEpochChecks } from "./checks.ts";
 import type { EpochStory, Stage } from "./story.ts";
+import { createWatch, isLiarBlamed, type Watch } from "./watch.ts";
 
 export interface StoryResult {
   readonly violation: Violation | undefined;
@@ -48,22 +49,24 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
   const heights = new Array<number>(story.nodes).fill(0);
   /** Nodes that have begun with a state that they had not executed. */
   const joined = new Set<number>();
+  const watch = createWatch();
   const cluster: SimulatedCluster = createSimulatedCluster({
     world,
     isShuffled: false,
     onActs: () => undefined,
     observers: [
       ...observers,
-      check,
+      (fact) => (isLiarBlamed(story, fact) ? undefined : check(fact)),
+      watch.observe,
       (fact) => {
         if (fact.type === "finalized") heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
         if (fact.type === "started" && (fact.restoredHeight ?? 0) > (heights[fact.validator] as number)) joined.add(fact.validator);
       },
     ],
   });
-  const stage = createStage(cluster, story);
+  const stage = createStage(cluster, story, watch);
   for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
-  sendTransfers(stage, world);
+  sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
   story.play(stage);
   const { scheduler } = cluster;
   const endUs = (story.withinMs ?? 40_000) * 1_000;
@@ -83,6 +86,7 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
   if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs);
   const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
   if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
+  violation ??= watch.unmet(scheduler.nowUs);
   return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
 }
 
@@ -97,14 +101,23 @@ function beganWithGenesis(validators: readonly number[], atUs: number): Violatio
   return { invariant: "progress", kind: "liveness", atUs, validators, detail };
 }
 
-function scenarioOf({ name, seed = 1, seats, nodes, parameters, snapshotBlocks = 64, joiningLead }: EpochStory): Scenario {
+function scenarioOf({
+  name,
+  seed = 1,
+  seats,
+  nodes,
+  parameters,
+  snapshotBlocks = 64,
+  joiningLead,
+  membersFromHeight,
+}: EpochStory): Scenario {
   const joining = joiningLead === undefined ? {} : { joiningLead, commonHeightsApart: snapshotBlocks };
   return {
     ...{ version: 1, name, seed, weights: new Array<number>(nodes).fill(1) },
     topology: DEFAULT_TOPOLOGY,
     protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...joining },
     application: "ledger",
-    members: { seats, parameters: { ...PARAMETERS, ...parameters } },
+    members: { seats, fromHeight: membersFromHeight, parameters: { ...PARAMETERS, ...parameters } },
     workload: DEFAULT_WORKLOAD,
     ...{ faults: [], byzantine: [], phases: defaultPhases(nodes), ties: "fifo", expect: "pass" },
   };
@@ -121,7 +134,7 @@ function withOwners(genesis: Genesis, accounts: readonly AccountId[]): Genesis {
 
 const ISSUER = "01".repeat(32) as AccountId;
 
-function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
+function createStage(cluster: SimulatedCluster, { nodes }: EpochStory, { onFact, expect }: Watch): Stage {
   const { world, scheduler } = cluster;
   const nonces = new Array<number>(nodes).fill(0);
   const saveListeners: Parameters<Stage["onSave"]>[0][] = [];
@@ -137,7 +150,7 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
   const stage: Stage = {
     cluster,
     hooks: cluster.hooks,
-    accountOf,
+    ...{ accountOf, onFact, expect },
     join(node) {
       stage.ask(node, { ...changeOf(world, node, accountOf(node)), type: "register", address: "" });
       scheduler.after(300_000, () => {
@@ -157,7 +170,8 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
       nonces[node] = nonce + 1;
       return nonce;
     },
-    ask(node, operation) {
+    ask: (node, operation) => submit(stage.requestOf(node, operation)),
+    requestOf(node, operation) {
       const nonce = stage.nextNonce(node);
       const request = {
         chainId: world.chainId,
@@ -168,7 +182,7 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
         operation,
       };
       const signature = world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));
-      submit(signedMemberRequestCodec.encode({ request, signature }));
+      return signedMemberRequestCodec.encode({ request, signature });
     },
     epochOf: (node) => cluster.nodes[node]?.replica?.status.epoch,
     crash: (node, unsynced = "lost") => cluster.stopValidator(node, { why: "crash", unsynced }),
@@ -202,11 +216,11 @@ export function changeOf(world: World, node: number, owner: AccountId): Extract<
 }
 
 /** Some traffic, so that blocks have content: the last node's account pays the first one's. */
-function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World): void {
+function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World, transferMs: number): void {
   const payer = cluster.nodes.length - 1;
   let turn = 0;
   const send = (): void => {
-    cluster.scheduler.after(TRANSFER_MS * 1_000, send);
+    cluster.scheduler.after(transferMs * 1_000, send);
     const bytes = buildTransaction({
       payload: {
         ...{ chainId, sender: accountOf(payer), nonce: nextNonce(payer), expiryHeight: Height.of(1_000_000), feeMax: 100n },
