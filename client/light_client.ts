@@ -49,7 +49,7 @@ export interface LightClient {
   /** Where a transaction stands in the chain, but for one of a builder's bundle, which no header names by its hash. Its result is the word of the node; the balance shows it a few blocks later. */
   place(hash: TransactionHash): Promise<Proven<{ readonly height: Height; readonly index: number }>>;
   /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt`, `verifyKeyProof` and the like. */
-  trustOf(shown: { readonly header: Uint8Array }): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
+  trustOf(shown: { readonly header: Uint8Array } | undefined): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
 }
 
 const AGE_MS_MAX = 30_000;
@@ -73,10 +73,10 @@ export function createLightClient(options: LightClientOptions): LightClient {
   }
 
   /** The validators that certify this header. */
-  async function trustFor({ epoch }: BlockHeader): Promise<ChainTrust | Refusal> {
+  async function trustFor(header: BlockHeader): Promise<ChainTrust | Refusal> {
     const known = await learnSets();
     if ("ok" in known) return known;
-    const answer = await known.at(epoch);
+    const answer = await known.of(header);
     if (answer.ok) return answer.trust;
     return answer.reason === "unanswered" ? unanswered(answer) : refuse(answer.reason);
   }
@@ -115,7 +115,8 @@ export function createLightClient(options: LightClientOptions): LightClient {
     return bodyRootOf(hashes.value) === header.bodyRoot ? { ok: true, value: hashes.value, header } : refuse("otherBody");
   }
 
-  async function trustOf(shown: { readonly header: Uint8Array }): ReturnType<LightClient["trustOf"]> {
+  async function trustOf(shown: { readonly header: Uint8Array } | undefined): ReturnType<LightClient["trustOf"]> {
+    if (shown === undefined) return refuse("notCertified");
     const header = blockHeaderCodec.decode(shown.header);
     const trust = header.ok ? await trustFor(header.value) : refuse("malformedHeader");
     return "ok" in trust ? trust : { ok: true, trust };
@@ -136,7 +137,6 @@ export function createLightClient(options: LightClientOptions): LightClient {
       if ("ok" in began) return began;
       const shown = await rpc.account(query);
       if (!shown.ok) return unanswered(shown);
-      if (shown.value.certified === undefined) return refuse("notCertified");
       const known = await trustOf(shown.value.certified);
       if (!known.ok) return known;
       const proven = verifyAccount({ ...query, certified: shown.value.certified }, known.trust);
