@@ -2,7 +2,6 @@
  *  Deterministic: the same blocks give the same root on every runtime, whatever hasher or index seed is injected (L13). The rules
  *  L1 to L26 stand in SPEC.md. */
 
-import { createSwitchMarks } from "./members_switch.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import {
   type Application,
@@ -26,15 +25,17 @@ import type { MembersParameters } from "../types/members.ts";
 import { type OpenResult, SEALING_SUITES } from "../types/sealing.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord, type ProvenRecord } from "./account_proof.ts";
 import { type FrozenAccounts, freezeAccounts } from "./frozen_accounts.ts";
-import { accountKey, applyGenesis, beginMarkets } from "./genesis_state.ts";
+import { accountKey, beginMarkets } from "./genesis_state.ts";
 import { GroupExecutor } from "./group_executor.ts";
-import { LedgerState } from "./ledger_state.ts";
+import { firstStateOf, type Inheritance } from "./inherited_state.ts";
+import type { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import { MarketBlock } from "./markets/market_block.ts";
 import { createMarketsReader } from "./markets/market_reader.ts";
 import { createMembers, type Members } from "./member_block.ts";
 import { MEMBERS_OFF, parseMemberRequest, parseReport } from "./member_bytes.ts";
 import type { MemberSuites } from "./member_executor.ts";
+import { createSwitchMarks } from "./members_switch.ts";
 import { releasePending } from "./operation_executor.ts";
 import type { PairHasher } from "./pair_hasher.ts";
 import { wasmPairHasher } from "./pair_hasher_wasm.ts";
@@ -55,6 +56,8 @@ export interface LedgerOptions {
   readonly hasher?: PairHasher | undefined;
   /** 32 secret random bytes that protect the hash indices against chosen account ids; from the chain id when left out. */
   readonly indexSeed?: Uint8Array | undefined;
+  /** E16: where genesis has an origin. Called once. */
+  readonly readInheritance?: (() => Inheritance) | undefined;
   /** For a chain that began without markets: when it gets them, and which. All validators configure the same. */
   readonly marketsSwitch?: MarketsSwitch | undefined;
   /** On a chain whose validator set can change. */
@@ -110,8 +113,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   assert(marketsSwitch === undefined || genesis.markets === undefined, "X8: a chain that begins with markets does not switch to them");
   const markets = marketsSwitch ?? (genesis.markets && { fromHeight: 0, parameters: genesis.markets });
   const stateOptions = { chainId, limits, hasher, indexSeed, markets };
-  let state = new LedgerState(stateOptions);
-  applyGenesis(state, genesis);
+  let state = firstStateOf(genesis, stateOptions, options.readInheritance);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
   const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state);

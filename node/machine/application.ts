@@ -1,21 +1,22 @@
 /** Chooses the application that genesis names, and gives the RPC its one query that consensus does not know of. */
 
-import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
-import { withMembers } from "../operator/chain_members.ts";
 import { randomBytes } from "node:crypto";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { useHashPairs } from "../../crypto/hashes.ts";
+import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
+import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import {
   createLedger,
   type Ledger,
   type AccountAnswer as LedgerAccount,
+  type LedgerOptions,
   type MarketsSwitch,
   type MembersOptions,
 } from "../../ledger/ledger.ts";
 import type { FrozenMarkets } from "../../ledger/markets/frozen_markets.ts";
 import { hashMarketParameters } from "../../ledger/markets/genesis_markets.ts";
+import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
@@ -30,7 +31,10 @@ import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import type { MarketsReader } from "../../types/markets.ts";
 import { SEALING_SUITES } from "../../types/sealing.ts";
 import { certificateCodec } from "../../types/vote.ts";
+import { withMembers } from "../operator/chain_members.ts";
+import type { NodeConfig } from "../operator/config.ts";
 import type { Logger } from "../operator/logger.ts";
+import { readStateFile, stateFailure, stateFileOf } from "../operator/state_file.ts";
 import { type CertifiedState, createCertifiedAccounts } from "../rpc/certified_accounts.ts";
 import type { AccountAnswer } from "../rpc/core.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
@@ -84,11 +88,18 @@ export interface ApplicationChain {
   readonly marketsSwitch: MarketsSwitch | undefined;
   /** E38. */
   readonly membersSwitch: MembersSwitch | undefined;
+  /** E16: read where genesis has an origin. */
+  readonly stateFile: string;
+}
+
+export function chainOf(genesis: Genesis, config: Pick<NodeConfig, "genesis" | "markets" | "members">): ApplicationChain {
+  const { markets: marketsSwitch, members: membersSwitch } = config;
+  return { genesis, chainId: chainIdOf(genesis), marketsSwitch, membersSwitch, stateFile: stateFileOf(config.genesis) };
 }
 
 /** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets or members that the
  *  chain cannot get. */
-export async function createApplication(chain: ApplicationChain, log: Logger): Promise<NodeApplication> {
+export async function createApplication(chain: ApplicationChain, log: Pick<Logger, "info" | "warn">): Promise<NodeApplication> {
   const { genesis, chainId } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
@@ -104,11 +115,7 @@ export async function createApplication(chain: ApplicationChain, log: Logger): P
   const members = membersSwitch ?? (genesis.members && { parameters: genesis.members });
   switch (genesis.application) {
     case "ledger":
-      return ledgerApplication(
-        chain,
-        hasher,
-        members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 },
-      );
+      return ledgerApplication(chain, hasher, members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 });
     case "null":
       requireStartable(withMembers(genesis, membersSwitch));
       return {
@@ -150,6 +157,9 @@ const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
 /** Throws CommandFailure "usage" for a genesis that the application which it names refuses. */
 export function requireStartable(genesis: Genesis): void {
   requireSeatable(genesis);
+  if (genesis.origin !== undefined && genesis.balances.length > 0) {
+    throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
+  }
   if (genesis.application !== "ledger") {
     if (genesis.parameters.builderBondMin === 0n) return;
     throw new CommandFailure(
@@ -184,7 +194,7 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 /** Throws CommandFailure "usage" for a switch that this chain cannot make. */
-export function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: Omit<ApplicationChain, "chainId">): void {
+function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: ApplicationChain): void {
   if (membersSwitch !== undefined) requireStartable(withMembers(genesis, membersSwitch));
   if (marketsSwitch === undefined) return;
   if (genesis.markets !== undefined) {
@@ -197,7 +207,7 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
   const { genesis, chainId, marketsSwitch } = chain;
   requireStartable(genesis);
   requireSwitchable(chain);
-  const ledger = createLedger({ genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
+  const ledger = startLedger(chain.stateFile, { genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
   const certified = createCertifiedAccounts(() => ledger.freezeAccounts());
   const showCertified = createCertifiedText();
   const { application, listen } = heard(ledger);
@@ -235,6 +245,14 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
     },
     noteFinal: certified.noteFinal,
   };
+}
+
+function startLedger(stateFile: string, options: LedgerOptions): Ledger {
+  try {
+    return createLedger({ ...options, readInheritance: () => readStateFile(stateFile) });
+  } catch (error) {
+    throw error instanceof WrongInheritance ? stateFailure(stateFile, error) : error;
+  }
 }
 
 /** The same ledger, which tells what it does. */
@@ -297,7 +315,7 @@ function builderJson(record: Builder | undefined): Record<string, unknown> | nul
 }
 
 /** The native hasher where it loads; the portable one gives the same roots more slowly. */
-async function loadPairHasher(log: Logger): Promise<PairHasher> {
+async function loadPairHasher(log: Pick<Logger, "warn">): Promise<PairHasher> {
   try {
     return (await import("../../ledger/pair_hasher_native.ts")).nativePairHasher;
   } catch (error) {

@@ -1,6 +1,5 @@
 /** Everything below the driver: keys, store, the application at the final head, and the machine itself. */
 
-import { withMembers } from "../operator/chain_members.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { createNetwork } from "../../p2p/network.ts";
@@ -20,6 +19,7 @@ import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import type { Cleanup } from "../ending.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import { type NodeMarkets, startMarkets } from "../markets/setup.ts";
+import { withMembers } from "../operator/chain_members.ts";
 import type { NodeConfig } from "../operator/config.ts";
 import { type NodeIdentity, readIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -27,7 +27,7 @@ import type { Passphrase } from "../operator/passphrase.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { seatSentence } from "../rpc/seat_sentence.ts";
 import { stopSentence } from "../rpc/stop_sentence.ts";
-import { createApplication, type NodeApplication } from "./application.ts";
+import { chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
 import { createSealingOptions } from "./sealing_setup.ts";
@@ -76,7 +76,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const application = await createApplication({ genesis, chainId, marketsSwitch: config.markets, membersSwitch: config.members }, log);
+  const application = await createApplication(chainOf(genesis, config), log);
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
     identity: { chainId, validatorKey: storeKey },

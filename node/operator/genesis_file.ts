@@ -13,6 +13,7 @@ import {
   GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
+  type GenesisOrigin,
   genesisCodec,
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
@@ -46,7 +47,7 @@ const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
       const allowed = Object.keys(shape).join(", ");
       if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
       const unknown = issue.keys.map((key) => JSON.stringify(key)).join(", ");
-      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 6`;
+      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 7`;
     },
   });
 
@@ -165,6 +166,7 @@ export const genesisSchema = strict({
   validators: z.array(validatorSchema).min(1).max(VALIDATORS_MAX),
   assets,
   balances,
+  origin: strict({ chainId: hex(32), height: integer(1, Number.MAX_SAFE_INTEGER), stateRoot: hex(32) }).optional(),
   markets: marketsSchema.optional(),
   members: membersSchema.optional(),
 });
@@ -199,6 +201,7 @@ export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
     ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),
     timeMs: TimestampMs.of(json.timeMs),
     epoch: Epoch.of(json.epoch),
+    origin: json.origin as GenesisOrigin | undefined,
     validators: json.validators.map(validatorFromJson),
     assets: json.assets.map((asset) => ({ ...asset, issuer: asset.issuer as AccountId })),
     balances: json.balances.map((balance) => ({ ...balance, account: balance.account as AccountId })),

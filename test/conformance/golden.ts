@@ -29,6 +29,7 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -95,6 +96,10 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
     { ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS },
     { ...samples.laterGenesis, members: { ...DEFAULT_MEMBERS_PARAMETERS, bondMin: 5n } },
   ]),
+  codecCases(
+    successorGenesisCodec,
+    [samples.genesis, samples.marketsGenesis].map((genesis) => ({ ...genesis, origin: samples.origin })),
+  ),
   codecCases(marketsGenesisCodec, [samples.marketsGenesis, { ...samples.genesis, markets: samples.marketParameters }]),
   codecCases(marketParametersCodec, [samples.marketParameters]),
   codecCases(marketEventProofCodec, [samples.marketEventProof]),

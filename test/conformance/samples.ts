@@ -190,6 +190,7 @@ export const marketParameters: MarketParameters = {
   ...DEFAULT_MARKET_FIGURES,
 };
 
+export const origin = { chainId: CHAIN_ID, height: header.executedHeight, stateRoot: header.executedRoot };
 export const marketsGenesis: Genesis = { ...laterGenesis, markets: marketParameters };
 
 const siblings = (count: number, first: number): readonly Uint8Array[] =>

@@ -14,6 +14,7 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_list.ts";
@@ -41,6 +42,7 @@ import { signedTransactionCodec, transactionPayloadCodec } from "../../types/tra
 import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
+import { origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as markets from "./market_arbitraries.ts";
@@ -109,6 +111,10 @@ export const CODECS: readonly WireType[] = [
   wireType(
     membersGenesisCodec,
     arbitraries.laterGenesisFiles.map((genesis) => ({ ...genesis, members: DEFAULT_MEMBERS_PARAMETERS })),
+  ),
+  wireType(
+    successorGenesisCodec,
+    arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, origin })),
   ),
   wireType(marketsGenesisCodec, arbitraries.marketsGenesisFiles),
   wireType(marketParametersCodec, arbitraries.marketParameters),
