@@ -2,6 +2,7 @@
  *  workload or faults, never a reason to weaken the bug. */
 
 import type { Mutant } from "./mutant.ts";
+import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
 import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
 import { CERTIFICATE_MUTANTS } from "./table_certificates.ts";
@@ -28,6 +29,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...REPLICA_MUTANTS,
   ...CATCH_UP_MUTANTS,
   ...SNAPSHOT_MUTANTS,
+  ...BOUNDARY_MUTANTS,
   ...LEDGER_MUTANTS,
   ...SEALED_LANE_MUTANTS,
   ...OPENING_MUTANTS,
