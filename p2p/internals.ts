@@ -105,6 +105,7 @@ export function leanMuxer(create: () => StreamMuxerFactory): () => StreamMuxerFa
       const muxer = createStreamMuxer(connection);
       frameCounts.set(muxer, count);
       guardStreams(muxer);
+      guardAbort(muxer);
       return muxer;
     };
     return factory;
@@ -119,6 +120,18 @@ function guardStreams(muxer: StreamMuxer): void {
     const stream = newStream.apply(muxer, parameters);
     guardWindowUpdates(stream);
     return stream;
+  };
+}
+
+/** yamux says goodbye when it is aborted, which throws where the connection can no longer be written to. */
+function guardAbort(muxer: StreamMuxer): void {
+  const abort = muxer.abort.bind(muxer);
+  muxer.abort = (reason) => {
+    try {
+      abort(reason);
+    } catch (error) {
+      if (!(error instanceof Error) || error.name !== "StreamStateError") throw error;
+    }
   };
 }
 
