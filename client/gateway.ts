@@ -98,7 +98,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     if (kind === "sealing") {
       const answer = sealingOf(json);
       if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
-      const verdict = verifyKeyProof(answer.proof, known);
+      const signers = await source.light.trustOf(answer.proof);
+      const verdict = signers.ok ? verifyKeyProof(answer.proof, signers.trust) : signers;
       return verdict.ok ? { keyId: verdict.key.keyId } : verdict.reason;
     }
     // What a bundle executed is named by no header, and what is not final yet by nothing.

@@ -121,7 +121,7 @@ export class TransactionExecutor {
   #begin(place: ExecutionPlace): void {
     this.#place = place;
     this.#closingsBefore = this.#state.accounts.closings;
-    this.#builders.beginBlock(place);
+    this.#builders.beginBlock(place, { hasMembers: this.#members !== undefined });
     this.#markets?.beginBlock(place);
   }
 

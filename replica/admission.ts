@@ -15,7 +15,7 @@ import { admitAnswer } from "./epochs/answer_flow.ts";
 import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { flawOfKeygen, refusalOfKeygen } from "./sealing/keygen_flow.ts";
+import { flawOfKeygen, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
@@ -62,6 +62,7 @@ function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBa
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   if (isAnyTooEarly(context.application, [transaction], context.application.height)) return MEMBERS_NOT_YET;
   if (transaction.keygen !== undefined) {
+    keepIfEarly(context, transaction);
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
     if (refusal !== undefined) return refusal;
   }
@@ -97,7 +98,8 @@ function admissionOf(context: Context): SealedAdmission | undefined {
 }
 
 export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {
-  if (transaction.keygen !== undefined) return flawOfKeygen(context, transaction.keygen);
+  if (transaction.keygen !== undefined)
+    return mayCountLater(context, transaction.keygen) ? undefined : flawOfKeygen(context, transaction.keygen);
   if (transaction.sealed === undefined) return undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;

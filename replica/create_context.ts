@@ -65,7 +65,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   );
   pool.expire(Height.next(finalHead.height));
   const bodies = createBodies();
-  const sealing = sealingOf(options);
+  const sealing = sealingOf({ ...options, ...seating });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const { builderOf } = application;

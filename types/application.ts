@@ -5,7 +5,7 @@ import type { BlockHeader } from "./block.ts";
 import type { Brand } from "./brand.ts";
 import type { Builder, BuiltBlock } from "./builder.ts";
 import type { SealedEnvelope } from "./envelope.ts";
-import type { AccountId, ChainId, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
+import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { SignedKeygenMessage } from "./keygen.ts";
 import type { Report } from "./member_report.ts";
 import type { MemberRequest, SignedSeatAnswer } from "./member_request.ts";
@@ -16,7 +16,7 @@ import type { KeyId, OpenResult } from "./sealing.ts";
 import type { ValidatorSetContext } from "./validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
-export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7 } as const;
+export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7, handover: 9 } as const;
 
 /** A transaction as the ordering side sees it; its meaning stays with the application. */
 export interface ParsedTransaction {
@@ -47,6 +47,8 @@ export interface ParsedTransaction {
  *  opened (SL3), so it is never encoded or logged with the transaction. */
 export interface OwnShare {
   readonly keyId: KeyId;
+  /** E17: the id stays when the shares change. Left out: those of the first set. */
+  readonly epoch?: Epoch | undefined;
   readonly share: Uint8Array;
 }
 

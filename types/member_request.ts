@@ -181,6 +181,8 @@ export interface SeatAnswer {
   /** The epoch that would begin. */
   readonly epoch: Epoch;
   readonly nextSetHash: ValidatorSetHash;
+  /** Block time of the cut: the same set may be tried again, and is answered again. */
+  readonly cutMs: number;
   /** Ed25519 public key of the seat. */
   readonly key: string;
 }
@@ -195,28 +197,38 @@ export const signedSeatAnswerCodec: Codec<SignedSeatAnswer> = defineCodec({
   name: "SignedSeatAnswer",
   version: 6,
   type: ssz.container(
-    { chainId: ssz.bytes(32), epoch: ssz.uint64, nextSetHash: ssz.bytes(32), key: ssz.bytes(32), signature: ssz.bytes(64) },
+    {
+      chainId: ssz.bytes(32),
+      epoch: ssz.uint64,
+      nextSetHash: ssz.bytes(32),
+      cutMs: ssz.uint64,
+      key: ssz.bytes(32),
+      signature: ssz.bytes(64),
+    },
     "SignedSeatAnswer",
   ),
-  bytesMax: 1 + 3 * 32 + 8 + 64,
+  bytesMax: 1 + 3 * 32 + 2 * 8 + 64,
   toSsz: ({ answer, signature }: SignedSeatAnswer) => ({
     chainId: hashToBytes(answer.chainId),
     epoch: answer.epoch,
     nextSetHash: hashToBytes(answer.nextSetHash),
+    cutMs: answer.cutMs,
     key: hashToBytes(answer.key),
     signature,
   }),
-  fromSsz: ({ chainId, epoch, nextSetHash, key, signature }) => ({
+  fromSsz: ({ chainId, epoch, nextSetHash, cutMs, key, signature }) => ({
     answer: {
       chainId: hashFromBytes(chainId),
       epoch: Epoch.of(epoch),
       nextSetHash: hashFromBytes(nextSetHash),
+      cutMs,
       key: hashFromBytes(key),
     },
     signature,
   }),
 });
 
-export function seatAnswerSigningBytes({ chainId, epoch, nextSetHash }: Omit<SeatAnswer, "key">): Uint8Array {
-  return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.ZERO);
+/** The time of the cut stands where other signed bytes have their view. */
+export function seatAnswerSigningBytes({ chainId, epoch, nextSetHash, cutMs }: Omit<SeatAnswer, "key">): Uint8Array {
+  return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.of(cutMs));
 }

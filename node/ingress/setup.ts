@@ -63,6 +63,7 @@ export function createNodeIngress(parts: {
     parse: (bytes) => replica.parse(bytes),
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
+    canKeyChange: machine.epochs !== undefined,
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,

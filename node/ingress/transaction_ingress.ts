@@ -32,6 +32,8 @@ export interface TransactionIngressOptions {
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
   /** What seals are checked with; undefined when this key is not live here. */
   readonly sealingKey: (keyId: KeyId) => SealingKeyInUse | undefined;
+  /** E19: a fresh key may take the place of the live one, and honest peers know of it sooner or later than we do. */
+  readonly canKeyChange?: boolean;
   readonly finalHeight: () => Height;
   /** The highest final height that a peer has told; undefined before any has. */
   readonly peerHeight: () => Height | undefined;
@@ -88,13 +90,12 @@ const BAD_SIGNATURE: Refusal = {
     "the Ed25519 signature does not fit sender and payload; sign tag and encoded payload with the sender's key (what was signed for a bundle runs in that bundle alone)",
 };
 
-/** Refusals that do not depend on where a node stands: the sealing key is the same for all as long as this release has but one. */
+/** Refusals that do not depend on where a node stands. */
 const FAULT_CODES: ReadonlySet<string> = new Set([
   BAD_SIGNATURE.code,
   SEALED_REFUSALS.badSeal.code,
   SEALED_REFUSALS.wrongChain.code,
   SEALED_REFUSALS.unknownSuite.code,
-  SEALED_REFUSALS.wrongSealingKey.code,
   SEALED_REFUSALS.gasLimitOutOfRange.code,
   // Asked of sealed ones alone, whose fee stands in the envelope; what a chain asks for is fixed in its genesis.
   "feeTooLow",
@@ -204,17 +205,18 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     }
 
     function checkSeals(): boolean {
+      const keys = candidates.map(({ seal }) => seal && options.sealingKey(seal.keyId));
       for (const [position, { seal }] of candidates.entries()) {
-        const isSealable = seal === undefined || options.sealingKey(seal.keyId) !== undefined;
+        const isSealable = seal === undefined || keys[position] !== undefined;
         if (!isSealable && checked[position]?.refusal === undefined) refuse(position, SEALED_REFUSALS.noSealingKey);
       }
       const judge = ({ isValid, share }: CheckVerdict, position: number): void => {
         const { transaction, seal } = candidates[position] as Candidate;
-        if (!isValid) refuse(position, SEALED_REFUSALS.badSeal);
-        // The check carried our share of the key that the seal names, whatever key is live by now.
-        else if (seal !== undefined && share !== undefined) {
-          checked[position] = { transaction: { ...transaction, ownShare: { keyId: seal.keyId, share } }, refusal: undefined };
-        }
+        if (!isValid) return refuse(position, SEALED_REFUSALS.badSeal);
+        if (seal === undefined || share === undefined) return;
+        // The check carried our share of the key that the seal names, whatever key and epoch there are by now.
+        const ownShare = { keyId: seal.keyId, epoch: keys[position]?.epoch, share };
+        checked[position] = { transaction: { ...transaction, ownShare }, refusal: undefined };
       };
       return checkAll(sealCheckOf, judge, conclude);
     }
@@ -242,8 +244,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   function sealCheckOf({ seal }: Candidate): WorkerCheck | undefined {
     const key = seal === undefined ? undefined : options.sealingKey(seal.keyId);
-    if (seal === undefined || key === undefined) return undefined;
-    return { publicKey: key.publicKey, label: seal.label, sealed: seal.sealed, secretShare: key.secretShare };
+    return seal && key && { publicKey: key.publicKey, label: seal.label, sealed: seal.sealed, secretShare: key.secretShare };
   }
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
@@ -349,10 +350,10 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** Would an honest node have refused it as well, wherever it stands? */
   function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction): boolean {
     if (refusal === undefined) return false;
-    const { code } = refusal;
+    if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
     // Whoever was cut off holds what has expired meanwhile; and it is we who are behind when all others' heights are too far.
-    if (code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
-    if (code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(code);
+    if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
+    if (refusal.code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(refusal.code);
     const nearMax = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
     if (nearMax <= options.finalHeight()) return false;
     const peerHeight = options.peerHeight();

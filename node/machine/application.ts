@@ -29,7 +29,6 @@ import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import type { MarketsReader } from "../../types/markets.ts";
-import { SEALING_SUITES } from "../../types/sealing.ts";
 import { certificateCodec } from "../../types/vote.ts";
 import { withMembers } from "../operator/chain_members.ts";
 import type { NodeConfig } from "../operator/config.ts";
@@ -171,16 +170,13 @@ export function requireStartable(genesis: Genesis): void {
   if (flaw !== undefined) throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${GENESIS_FLAWS[flaw]}`);
 }
 
-/** E13: what a validator set that can change does not go with yet. */
-function requireSeatable({ members, application, parameters, validators }: Genesis): void {
+/** E13: what a validator set that can change does not go with. */
+function requireSeatable({ members, application, validators }: Genesis): void {
   if (members === undefined) return;
   const refuse = (why: string): never => {
     throw new CommandFailure("usage", `genesis: the validator set can change ("members"), and ${why}`);
   };
   if (application !== "ledger") refuse('members are kept by the application "ledger"; set "application" to it, or remove "members"');
-  if (parameters.sealingSuite !== SEALING_SUITES.none)
-    refuse('this release cannot hand the sealing key on to another set; set "parameters.sealingSuite" to 0, or remove "members"');
-  if (parameters.builderBondMin > 0n) refuse('builders need sealing; set "parameters.builderBondMin" to "0", or remove "members"');
   if (validators.some(({ weight }) => weight !== 1)) refuse("members decide with one vote each; give all validators the weight 1");
 }
 

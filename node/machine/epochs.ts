@@ -4,6 +4,7 @@ import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts"
 import { createEpochMachine, type EpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../replica/epochs/epochs.ts";
 import { storedAccusations } from "../../replica/epochs/report_flow.ts";
+import type { Custody } from "../../sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -16,8 +17,8 @@ export interface NodeEpochs extends EpochOptions {
 }
 
 /** At genesis. Undefined: the chain has one validator set for good. */
-export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet): EpochMachine | undefined {
-  return members && createEpochMachine({ genesis, timeMs, parameters: members });
+export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet, custody?: Custody): EpochMachine | undefined {
+  return members && createEpochMachine({ genesis, timeMs, parameters: members, custody });
 }
 
 /** `machine`: brought to the final head. */

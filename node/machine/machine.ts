@@ -61,7 +61,7 @@ export interface Machine {
   readonly store: Store;
   readonly replica: Replica;
   /** The machine's own, to be looked at only. Undefined on a chain without sealed transactions. */
-  readonly keygen: Pick<Keygen, "live" | "secretShare" | "status"> | undefined;
+  readonly keygen: Pick<Keygen, "live" | "secretShare" | "status" | "custody"> | undefined;
   /** Undefined for an observer. */
   readonly signer: Signer | undefined;
   /** Undefined on a chain with one validator set for good. */
@@ -91,8 +91,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const domain = domainOf(chainId, validators);
   const { blsSecretKey, ed25519Seed } = keys;
   const sealing =
-    identity.sealing === undefined ? undefined : createSealingOptions({ sealing: identity.sealing, genesis, domain, self, ed25519Seed });
-  const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set);
+    identity.sealing === undefined ? undefined : createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed });
+  const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
   const pacing = createViewPacing({ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 });

@@ -120,7 +120,8 @@ export function summaryJson(stored: StoredBlock, core: NodeCore): Readonly<Recor
   return { ...builtJson(block), height, hash: blockHash, view, stateRoot: operation?.stateRoot, ...counts, timeMs, proposer };
 }
 
-const isKeygen = (transaction: Uint8Array): boolean => transaction[0] === TRANSACTION_KINDS.keygen;
+const isKeygen = (transaction: Uint8Array): boolean =>
+  transaction[0] === TRANSACTION_KINDS.keygen || transaction[0] === TRANSACTION_KINDS.handover;
 
 /** Sealed transactions of the block that paid and had no content that could run; undefined until it is executed. */
 function sealedFailedOf({ block, operation }: StoredBlock, core: NodeCore): number | undefined {

@@ -23,7 +23,7 @@ import { answersFor } from "../epochs/answer_flow.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
-import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
+import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import type { Builders } from "./builders.ts";
 
 /** Views ahead of ours whose leader we may turn out to be: bids for blocks of later ones come too early. */
@@ -255,7 +255,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   if (builder === undefined || promised === undefined) return undefined;
   const covered = builder.isActiveAt(height) ? builder.bond - promised : 0n;
   const keyId = keyIdAt(sealing, executedHeight);
-  const isOpenSoon = height - executedHeight <= UNOPENED_BLOCKS_MAX && keyId !== NO_KEY;
+  const isOpenSoon = height - executedHeight <= UNOPENED_BLOCKS_MAX && keyId !== NO_KEY && !isLanePaused(sealing, executedHeight);
   const carried = context.blocks.work.carriedBy(parentHash, final.blockHash);
   return {
     executedHeight,

@@ -67,10 +67,11 @@ export function tendAnswers(context: Context): void {
   const { machine, own, answers } = epochs;
   for (const [hash, { seatAnswer }] of answers) if (seatAnswer !== undefined && !machine.isAwaited(seatAnswer)) answers.delete(hash);
   tendReports(context, { isInStep: !isOutOfStep(context) });
-  if (own === undefined || machine.next === undefined || isOutOfStep(context)) return;
+  const cutMs = machine.state.cut?.timeMs;
+  if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
   const { set, hash: nextSetHash } = machine.next;
   if (!set.validators.some((validator) => isOwnSeat(own, validator))) return;
-  const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, key: own.ed25519PublicKey };
+  const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
   const bytes = signedSeatAnswerCodec.encode({ answer, signature: own.sign(seatAnswerSigningBytes(answer)) });
@@ -84,5 +85,5 @@ export function tendAnswers(context: Context): void {
 const NOTHING = new Uint8Array(0);
 
 function isOutOfStep({ blocks: { syncPeers, execution, finalQueue } }: Context): boolean {
-  return finalQueue.length > 0 || syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX));
+  return finalQueue.length > LAG_MAX || syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX));
 }

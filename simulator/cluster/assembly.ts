@@ -56,7 +56,7 @@ export function assemble(parts: {
     keygen === undefined || world.sealing === undefined
       ? undefined
       : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
-  const epochs = world.createEpochs(parts.node, disk.storeId);
+  const epochs = world.createEpochs(parts.node, disk.storeId, keygen?.custody);
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   const { result, derived } = replayStore({
     store,

@@ -13,6 +13,7 @@ import { DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } f
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createEpochChecks } from "./checks.ts";
+import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";
 import type { EpochStory, Stage } from "./story.ts";
 import { createWatch, isLiarBlamed, type Watch } from "./watch.ts";
 
@@ -38,7 +39,7 @@ const HEIGHTS_AFTER = 5;
 const POLL_US = 20_000;
 
 export function playStory(story: EpochStory, observers: readonly ((fact: Fact) => void)[] = []): StoryResult {
-  const world = createWorld(scenarioOf(story), "fast", (genesis, accounts) => withOwners(genesis, accounts));
+  const world = worldOf(story);
   let violation: Violation | undefined;
   const check = createEpochChecks(
     (found) => {
@@ -54,6 +55,7 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
     world,
     isShuffled: false,
     onActs: () => undefined,
+    onBuildable: (_, opportunity) => sealed?.onBuildable(opportunity),
     observers: [
       ...observers,
       (fact) => (isLiarBlamed(story, fact) ? undefined : check(fact)),
@@ -67,6 +69,7 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
   const stage = createStage(cluster, story, watch);
   for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
   sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
+  const sealed = startSealedPlay(stage, story);
   story.play(stage);
   const { scheduler } = cluster;
   const endUs = (story.withinMs ?? 40_000) * 1_000;
@@ -78,21 +81,27 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
       running.length >= story.nodes - (story.lost ?? 0) && running.every(({ index }) => (stage.epochOf(index) ?? 0) >= story.epochs);
     if (isThere) firstHeight ??= Math.max(...heights);
     const goal = (firstHeight ?? Number.POSITIVE_INFINITY) + HEIGHTS_AFTER;
-    isDone = isThere && running.every(({ index }) => (heights[index] as number) >= goal);
+    isDone = isThere && sealed?.owed() === undefined && running.every(({ index }) => (heights[index] as number) >= goal);
     if (!isDone) scheduler.after(POLL_US, poll);
   };
   poll();
   scheduler.run(endUs, () => isDone || violation !== undefined);
-  if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs);
+  if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
   const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
   if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
   violation ??= watch.unmet(scheduler.nowUs);
   return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
 }
 
-function stuck(story: EpochStory, stage: Stage, heights: readonly number[], atUs: number): Violation {
+function worldOf(story: EpochStory): World {
+  const scenario = { ...scenarioOf(story), ...sealedPlanOf(story) };
+  const world = createWorld(scenario, "fast", (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]));
+  return withCheats(world, story);
+}
+
+function stuck(story: EpochStory, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
   const places = heights.map((height, node) => `${node}: epoch ${stage.epochOf(node) ?? "-"}, height ${height}`);
-  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}.`;
+  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}. ${owed}`.trim();
   return { invariant: "progress", kind: "liveness", atUs, validators: [], detail };
 }
 
@@ -217,7 +226,7 @@ export function changeOf(world: World, node: number, owner: AccountId): Extract<
 
 /** Some traffic, so that blocks have content: the last node's account pays the first one's. */
 function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World, transferMs: number): void {
-  const payer = cluster.nodes.length - 1;
+  const payer = ed25519SecretKeys.length - 1;
   let turn = 0;
   const send = (): void => {
     cluster.scheduler.after(transferMs * 1_000, send);

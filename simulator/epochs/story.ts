@@ -7,6 +7,7 @@ import type { MembersParameters } from "../../types/members.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Hooks } from "../cluster/hooks.ts";
 import type { Fact } from "../trace/facts.ts";
+import type { StorySealing } from "./sealed_play.ts";
 
 /** What stories may do beside letting time pass. Members are named by the number of the node whose keys they have. */
 export interface Stage {
@@ -57,6 +58,8 @@ export interface EpochStory {
   readonly joiningLead?: number;
   /** These have to. */
   readonly joiners?: readonly number[];
+  /** Left out: the chain takes no sealed transactions. */
+  readonly sealing?: StorySealing;
   readonly play: (stage: Stage) => void;
   /** So many nodes never come back. */
   readonly lost?: number;

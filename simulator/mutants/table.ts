@@ -13,6 +13,7 @@ import { MARKET_MUTANTS } from "./table_markets.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
 import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
 import { REPLICA_MUTANTS } from "./table_replica.ts";
+import { RESHARING_MUTANTS } from "./table_resharing.ts";
 import { SEALED_LANE_MUTANTS } from "./table_sealed_lane.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
@@ -36,6 +37,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...BUILDER_MUTANTS,
   ...MARKET_MUTANTS,
   ...EPOCH_MUTANTS,
+  ...RESHARING_MUTANTS,
 ];
 
 export function findMutant(name: string): Mutant | undefined {

@@ -86,7 +86,7 @@ export const memberRequests: readonly MemberRequest[] = operations.map((operatio
 }));
 
 export const seatAnswer: SignedSeatAnswer = {
-  answer: { chainId: hex<ChainId>(10), epoch: Epoch.of(2), nextSetHash, key: hex<string>(5) },
+  answer: { chainId: hex<ChainId>(10), epoch: Epoch.of(2), nextSetHash, cutMs: 1_700_000_000_000, key: hex<string>(5) },
   signature: samples.counting(64, 13),
 };
 

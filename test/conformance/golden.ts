@@ -34,7 +34,13 @@ import {
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/inclusion_list.ts";
-import { type KeygenMessage, keygenMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
+import {
+  handoverMessageCodec,
+  type KeygenMessage,
+  keygenMessageCodec,
+  keygenSigningBytes,
+  signedKeygenMessageCodec,
+} from "../../types/keygen.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
 import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
@@ -59,7 +65,7 @@ import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as building from "./bid_samples.ts";
 import * as epochs from "./epoch_samples.ts";
-import { keygenMessages } from "./keygen_samples.ts";
+import { handoverMessage, keygenMessages } from "./keygen_samples.ts";
 import * as opening from "./opening_samples.ts";
 import * as samples from "./samples.ts";
 import * as sealed from "./sealed_samples.ts";
@@ -117,6 +123,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(sealedContentCodec, [sealed.content]),
   codecCases(inclusionListCodec, sealed.lists),
   codecCases(inclusionListsCodec, [[], sealed.lists]),
+  codecCases(handoverMessageCodec, [handoverMessage]),
   codecCases(keygenMessageCodec, keygenMessages),
   codecCases(
     signedKeygenMessageCodec,

@@ -9,7 +9,7 @@ const bondMin = 1_000n;
 const bond = (amount: bigint) => ({ type: "bond", amount }) as const;
 const unbond = (amount: bigint) => ({ type: "unbond", amount }) as const;
 
-t.test("E14: the first members bond the least amount where they have it; weights end at 16, with sealing at 1", async (t) => {
+t.test("E14, E20: the first members bond the least amount where they have it; weights end at 16, with sealing at 1", async (t) => {
   const [open, sealed] = [new MemberChain({ bondMin }), new MemberChain({ bondMin, sealingSuite: 1 })];
   t.same([MEMBER_BOND_ACCOUNT, idOf(1)].map(open.ledger.feeBalanceOf), [5_000n, FUNDS - bondMin]);
   for (const chain of [open, sealed]) chain.block([chain.request(1, bond(1_999n)), chain.request(2, bond(50_000n))]);

@@ -18,7 +18,7 @@ import {
 } from "../../types/genesis.ts";
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_list.ts";
-import { keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
+import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
 import { reportCodec } from "../../types/member_report.ts";
@@ -42,6 +42,7 @@ import { signedTransactionCodec, transactionPayloadCodec } from "../../types/tra
 import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
+import { handoverMessage } from "../conformance/keygen_samples.ts";
 import { origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
@@ -133,6 +134,10 @@ export const CODECS: readonly WireType[] = [
   wireType(sealedContentCodec, sealed.contents),
   wireType(inclusionListCodec, sealed.inclusionLists),
   wireType(inclusionListsCodec, sealed.listsOfOneView),
+  wireType(
+    handoverMessageCodec,
+    signedKeygenMessages.map((signed) => ({ ...signed, author: handoverMessage.author })),
+  ),
   wireType(keygenMessageCodec, keygenMessages),
   wireType(signedKeygenMessageCodec, signedKeygenMessages),
   wireType(sharesMessageCodec, opening.sharesMessages),

@@ -67,7 +67,8 @@ function apply(
 
 function answerTo(machine: EpochMachine): SignedSeatAnswer {
   if (machine.next === undefined) throw new Error("a set waits");
-  const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, key: idOf(9) };
+  const cutMs = machine.state.cut?.timeMs ?? 0;
+  const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, cutMs, key: idOf(9) };
   return { answer, signature: new Uint8Array(64) };
 }
 
@@ -103,6 +104,7 @@ t.test("E2, E3, E4: headers name the next set from the height on at which all ne
 t.test("E2: who does not answer in time is passed over, and the set comes to nothing", async (t) => {
   const machine = createMachine();
   apply(machine, 1, 1_000);
+  const late = answerTo(machine);
   apply(machine, 2, 1_499);
   t.ok(machine.next);
   apply(machine, 3, 1_500);
@@ -111,11 +113,20 @@ t.test("E2: who does not answer in time is passed over, and the set comes to not
   t.equal(machine.next, undefined);
   apply(machine, 5, 6_500);
   t.ok(machine.next, "it may try again");
+  t.same([late, answerTo(machine)].map(machine.isAwaited), [false, true], "with an answer to this cut");
 });
 
-t.test("L19, applyBlock: a built block pays who had the proposer's seat in the epoch of the block", async (t) => {
+t.test("L19, applyBlock: a built block pays the owner of the proposer's seat in the epoch of the block", async (t) => {
   const machine = createMachine();
-  const going: Member = { ...ADMITTED, id: idOf(1), keys: keysOf(1), isSeated: true, leavingMs: TimestampMs.of(START_MS), admitting: [] };
+  const going: Member = {
+    ...ADMITTED,
+    id: idOf(1),
+    owner: idOf(5),
+    keys: keysOf(1),
+    isSeated: true,
+    leavingMs: TimestampMs.of(START_MS),
+    admitting: [],
+  };
   const application = {
     members: { all: [going, ADMITTED] },
     execute: () => ({ stateRoot: ZERO_HASH, receipts: [] }),
@@ -129,10 +140,10 @@ t.test("L19, applyBlock: a built block pays who had the proposer's seat in the e
     const bid = { builder: idOf(7), value: 1n, bundle: new Uint8Array(0) } as Bid;
     return applyBlock(parts, { header, transactions, bid, lists: [], opened: [], openings: [] }).built?.proposer;
   };
-  t.equal(payee(1), idOf(1));
-  t.equal(payee(2, [answerTo(machine)]), idOf(1));
+  t.equal(payee(1), idOf(5));
+  t.equal(payee(2, [answerTo(machine)]), idOf(5));
   const nextSetHash = machine.next?.hash as ValidatorSetHash;
-  t.equal(payee(3, [], { nextSetHash, closingHash: ZERO_HASH }), idOf(1), "the closing block is of the old set");
+  t.equal(payee(3, [], { nextSetHash, closingHash: ZERO_HASH }), idOf(5), "the closing block is of the old set");
   t.equal(payee(4), idOf(2));
 });
 
