@@ -77,7 +77,17 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   // Not by its handle: Deno would give the signal as its end, whatever it does.
   process.kill(testnet.pid ?? 0, "SIGINT");
   t.equal(await ended, 0);
-  t.match(told.at(-1), { type: "summary", ok: true, markets: { conserved: true, fills: Number, orders: Number } });
+  t.match(told.at(-1), {
+    type: "summary",
+    ok: true,
+    markets: {
+      conserved: true,
+      fills: Number,
+      orders: Number,
+      quotesPerSecond: /^[1-9]/,
+      medianMs: { quote: Number, fill: Number, transfer: Number },
+    },
+  });
 });
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
