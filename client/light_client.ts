@@ -3,9 +3,9 @@
 
 import "./codecs.ts";
 
-import { bodyRootOf } from "../crypto/hashes.ts";
+import { bodyRootOf, hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
-import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
+import { type AccountId, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
 import { certificateCodec } from "../types/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock } from "./answers.ts";
@@ -53,6 +53,8 @@ export interface LightClient {
 }
 
 const AGE_MS_MAX = 30_000;
+/** Each costs a question. A node that has caught up may have its next certificate further on: ask another one. */
+const DESCENDANTS_MAX = 256;
 
 export function createLightClient(options: LightClientOptions): LightClient {
   const { rpc, chainId, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
@@ -81,11 +83,26 @@ export function createLightClient(options: LightClientOptions): LightClient {
     return answer.reason === "unanswered" ? unanswered(answer) : refuse(answer.reason);
   }
 
+  /** A block that became final under a later one's certificate is proven by the headers that lead from it to that one. */
   async function headerAt(height: Height): Promise<BlockHeader | Refusal> {
-    const answer = await rpc.certificate(height);
-    if (!answer.ok) return unanswered(answer);
-    const header = await headerOf(answer.value);
-    return "ok" in header || header.height === height ? header : refuse("otherBlock");
+    let first: BlockHeader | undefined;
+    let parent: BlockHeader | undefined;
+    for (let at = height; ; at = Height.next(at)) {
+      const answer = await rpc.certificate(at);
+      if (!answer.ok) return unanswered(answer);
+      const header = blockHeaderCodec.decode(answer.value.header);
+      if (!header.ok) return refuse("malformedHeader");
+      if (header.value.height !== at || (parent !== undefined && header.value.parentHash !== hashHeader(parent)))
+        return refuse("otherBlock");
+      parent = header.value;
+      first ??= parent;
+      const certificate = certificateCodec.decode(answer.value.certificate);
+      if (!certificate.ok) return refuse("malformedCertificate");
+      if (certificate.value.ballot.height > height + DESCENDANTS_MAX) return refuse("notCertified");
+      if (certificate.value.ballot.height > at) continue;
+      const certified = await headerOf(answer.value);
+      return "ok" in certified ? certified : first;
+    }
   }
 
   async function headerOf(block: CertifiedBlock): Promise<BlockHeader | Refusal> {
