@@ -90,6 +90,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     relativeTo: "blsVerifyUs",
     run: async () => (await import("./browser_bench.ts")).benchBrowser(),
   },
+  {
+    name: "dashboard",
+    about: "size of the page, its first answer and its frames; finality with eight open pages over that with none",
+    relativeTo: "finalityPathUs",
+    run: async () => (await import("./dashboard_bench.ts")).benchDashboard(),
+  },
 ];
 
 const UNITS: readonly (readonly [suffix: RegExp, unit: string])[] = [

@@ -122,7 +122,7 @@ interface Status {
   readonly finality: { readonly histogram: { readonly counts: readonly number[] } };
 }
 
-async function finalityOf({ urls }: Testnet): Promise<readonly number[]> {
+export async function finalityOf({ urls }: Testnet): Promise<readonly number[]> {
   const all = await Promise.all(urls.map(async (url) => ((await jsonAt(`${url}/v1/status`)) as Status).finality.histogram.counts));
   return (all[0] ?? []).map((_, bucket) => all.reduce((sum, counts) => sum + (counts[bucket] ?? 0), 0));
 }
