@@ -141,6 +141,7 @@ const operation = z.object({
     .record(z.string(), z.union([z.string(), z.int()]))
     .optional()
     .meta({ description: "of an operation on markets: its own fields" }),
+  code: count("0: success; null: it did not run").nullable(),
   codeName: sentence("what became of it; null: it did not run").nullable(),
 });
 

@@ -71,7 +71,7 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
   const address = told.find(({ type }) => type === "dashboard")?.address ?? "";
   await t.test("the dashboard: a sealed order, its trade and the proof of it", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, (t) =>
-    checkTrading(t, address),
+    checkTrading(t, { address, seed: own.SEALSTONE_SEED ?? "" }),
   );
 
   // Not by its handle: Deno would give the signal as its end, whatever it does.

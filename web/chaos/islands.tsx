@@ -41,6 +41,8 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
     if (to === undefined || to < 0) return;
     event.preventDefault();
     void move(validator, to);
+    // On another island it is another element.
+    requestAnimationFrame(() => document.getElementById(`validator-${validator}`)?.focus());
   };
   const begin = (event: PointerEvent, validator: number): void => {
     if (event.button !== 0) return;
@@ -74,6 +76,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
               return (
                 <button
                   key={validator}
+                  id={`validator-${validator}`}
                   type="button"
                   class={`validator ${state} ${isDragged ? "dragged" : ""}`}
                   aria-pressed={chosen === validator}
