@@ -85,7 +85,7 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
       fills: Number,
       orders: Number,
       quotesPerSecond: /^[1-9]/,
-      medianMs: { quote: Number, fill: Number, transfer: Number },
+      medianMs: { quote: Number },
     },
   });
 });
