@@ -7,7 +7,7 @@ import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from "../../p2p/handshake.ts";
 import { createHost, type Host } from "../../p2p/host.ts";
-import { corkSocketPerTurn, directPeersOf, frameCountOf } from "../../p2p/internals.ts";
+import { corkSocketPerTurn, cutFramesQuietly, directPeersOf, frameCountOf } from "../../p2p/internals.ts";
 import { createTurnEnd } from "../../p2p/turn_end.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -317,6 +317,7 @@ t.test("internals: the pinned libp2p has every field that the optimisations touc
   const connection = await left.dial(right.getMultiaddrs());
   t.ok(corkSocketPerTurn(connection, createTurnEnd()), "the socket of a TCP connection can be corked");
   t.ok(directPeersOf(left.services.gossip) instanceof Set, "direct peers of gossipsub can be changed");
+  t.ok(cutFramesQuietly((connection as unknown as { muxer: { maConn: object } }).muxer.maConn), "frames of noise can be cut here");
   const stream = await connection.newStream("/test/echo");
   t.ok(Object.hasOwn(stream, "sendWindowUpdate"), "window updates are guarded");
   let received = 0;
