@@ -35,6 +35,9 @@ export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, b
 
 export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 1_024 } as const;
 
+/** Y4: heights that are listed without a look into the store. */
+export const RECENT_SUMMARIES_MAX = 256;
+
 /** Ordered blocks that wait to be executed, of which the RPC can tell where their transactions stand. */
 export const SEALED_PROGRESS_LIMITS = { blocksMax: 256 } as const;
 

@@ -33,6 +33,7 @@ import {
   type HeightDistances,
   INPUT_QUEUE_LIMITS,
   JOINING_DEADLINE_MS,
+  RECENT_SUMMARIES_MAX,
   RPC_LIMITS,
   SEALED_PROGRESS_LIMITS,
   SUMMARY_INTERVAL_MS,
@@ -53,6 +54,7 @@ import { activityState, createSealingSentence } from "./operator/activity_state.
 import type { NodeConfig } from "./operator/config.ts";
 import type { Logger } from "./operator/logger.ts";
 import { createRpcApp } from "./rpc/app.ts";
+import { createRecentSummaries } from "./rpc/block_summaries.ts";
 import { createNodeCore } from "./rpc/node_core.ts";
 import { createSealedProgress } from "./rpc/sealed_progress.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server.ts";
@@ -152,6 +154,7 @@ function createRecords() {
     built: createBuiltBlocks(),
     latest: createLatestMessages(),
     views: createViewLog(),
+    summaries: createRecentSummaries(RECENT_SUMMARIES_MAX),
   };
 }
 
@@ -304,7 +307,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   };
   const driver = createDriver({
     replica: watched,
-    store,
+    store: { save: (durable) => store.save(durable).then(() => base.summaries.note(durable)) },
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
@@ -332,6 +335,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     sealed,
     built,
     views,
+    summaries: base.summaries,
     markets: machine.markets,
     epochs: machine.epochs,
     contents: history.contents,

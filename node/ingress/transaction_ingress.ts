@@ -20,6 +20,7 @@ import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { SubmitResult } from "../rpc/core.ts";
 import type { Entrant } from "./client_queue.ts";
 import type { Door, Visit } from "./door.ts";
+import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
@@ -77,30 +78,6 @@ export interface TransactionIngress {
 /** Transactions parsed before the event loop gets its turn; also the size of one batch for the workers. */
 const SLICE = 64;
 
-const BUSY: Refusal = {
-  code: "busy",
-  canRetry: true,
-  advice: "this validator has more to check than it can; send the same bytes again in a moment",
-};
-const STOPPING: Refusal = { code: "stopping", canRetry: true, advice: "this validator is stopping; send the same bytes to another one" };
-const BAD_SIGNATURE: Refusal = {
-  code: "badSignature",
-  canRetry: false,
-  advice:
-    "the Ed25519 signature does not fit sender and payload; sign tag and encoded payload with the sender's key (what was signed for a bundle runs in that bundle alone)",
-};
-
-/** Refusals that do not depend on where a node stands. */
-const FAULT_CODES: ReadonlySet<string> = new Set([
-  BAD_SIGNATURE.code,
-  SEALED_REFUSALS.badSeal.code,
-  SEALED_REFUSALS.wrongChain.code,
-  SEALED_REFUSALS.unknownSuite.code,
-  SEALED_REFUSALS.gasLimitOutOfRange.code,
-  // Asked of sealed ones alone, whose fee stands in the envelope; what a chain asks for is fixed in its genesis.
-  "feeTooLow",
-]);
-
 type Settle = (refusal: Refusal | undefined) => void;
 
 /** Clients that wait for one transaction's verdict. */
@@ -144,6 +121,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** `done` gets what became of each, in order. What is being checked already is not checked again; busy ones are refused as such. */
   function check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): void {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
+    if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
     const ours: number[] = [];
     let missing = 1;
     const settle = (): void => {
@@ -249,39 +227,42 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     const request = { arrivedAtMs: performance.now(), visit: options.door.visit(), connection };
-    const results: Promise<SubmitResult>[] = [];
+    const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
-      results.push(...admitSlice(encoded.slice(start, start + SLICE), request));
+      results.push(admitSlice(encoded.slice(start, start + SLICE), request));
     }
-    return Promise.all(results);
+    return (await Promise.all(results)).flat();
   }
 
-  function admitSlice(encoded: readonly Uint8Array[], { arrivedAtMs, visit, connection }: ClientRequest): Promise<SubmitResult>[] {
+  function admitSlice(encoded: readonly Uint8Array[], { arrivedAtMs, visit, connection }: ClientRequest): Promise<readonly SubmitResult[]> {
+    const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
     const candidates: Candidate[] = [];
     const settled: Settle[] = [];
-    const results = encoded.map((bytes): Promise<SubmitResult> => {
+    let settledCount = 0;
+    const results: SubmitResult[] = encoded.map((bytes, index) => {
       const parsed = parse(bytes);
-      if (!parsed.ok) return Promise.resolve({ hash: undefined, refusal: parsed.refusal });
+      if (!parsed.ok) return { hash: undefined, refusal: parsed.refusal };
       const { hash } = parsed.transaction;
-      if (options.isPending(hash) || options.isFinal(parsed.transaction)) return Promise.resolve({ hash, refusal: undefined });
+      if (options.isPending(hash) || options.isFinal(parsed.transaction)) return { hash, refusal: undefined };
       const refusal = options.refusalOf(parsed.transaction);
-      if (refusal !== undefined) return Promise.resolve({ hash, refusal });
-      if (isStopped) return Promise.resolve({ hash, refusal: STOPPING });
-      if (admissionCount >= limits.admissionsMax) return Promise.resolve({ hash, refusal: BUSY });
+      if (refusal !== undefined) return { hash, refusal };
+      if (isStopped) return { hash, refusal: STOPPING };
+      if (admissionCount >= limits.admissionsMax) return { hash, refusal: BUSY };
       const entrant = options.entrantOf(parsed.transaction, connection);
       const closed = entrant && visit.enter(entrant);
-      if (closed !== undefined) return Promise.resolve({ hash, refusal: closed });
-      return new Promise((resolve) => {
-        candidates.push(parsed);
-        settled.push((refusal) => {
-          if (entrant !== undefined) options.door.leave(entrant, refusal === undefined ? hash : undefined);
-          resolve({ hash, refusal });
-        });
+      if (closed !== undefined) return { hash, refusal: closed };
+      candidates.push(parsed);
+      settled.push((refusal) => {
+        if (entrant !== undefined) options.door.leave(entrant, refusal === undefined ? hash : undefined);
+        if (refusal !== undefined) results[index] = { hash, refusal };
+        if (++settledCount === settled.length) resolve(results);
       });
+      return { hash, refusal: undefined };
     });
     if (candidates.length > 0) verifyForClients(candidates, settled, arrivedAtMs);
-    return results;
+    else resolve(results);
+    return promise;
   }
 
   function verifyForClients(candidates: readonly Candidate[], settled: readonly Settle[], arrivedAtMs: number): void {

@@ -19,6 +19,7 @@ import type { HistoryIndexer } from "../history/indexer.ts";
 import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
 import type { CertifiedMarkets, MarketsPlan } from "../machine/application.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
+import type { BlockSummary } from "./block_summaries.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
 import type { MembersCore } from "./members.ts";
 import type { SealedProgress } from "./sealed_progress.ts";
@@ -99,6 +100,8 @@ export interface NodeCore {
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
   blockAt(height: Height): StoredBlock | undefined;
+  /** Y4; undefined: `blockAt` knows. */
+  recentSummary(height: Height): BlockSummary | undefined;
   heightOf(hash: BlockHash): Height | undefined;
   /** The views that led to a height, as far as this node saw them and remembers. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;

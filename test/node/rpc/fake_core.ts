@@ -62,6 +62,7 @@ const UNSEEN = {
   joining: { progress: { phase: "following" } as const },
   acceptedAtMs: () => undefined,
   sealedTimesOf: () => ({ listedMs: undefined, openedMs: undefined }),
+  recentSummary: () => undefined,
   viewsOf: () => undefined,
   views: NO_VIEWS,
   oldestHeight: Height.of(1),
