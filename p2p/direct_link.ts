@@ -64,6 +64,8 @@ export interface DirectLink {
   takeDropped(): number;
   /** `frame` has its length before it. */
   queueFrame(kind: FrameKind, frame: Uint8Array): void;
+  /** V3: the same for a frame that is worth no write of its own. It leaves with the next one, or at the next `check`. */
+  queueAlong(kind: FrameKind, frame: Uint8Array): void;
   /** The same for a batch, where `batches` is open. */
   queueBatch(frame: Uint8Array): void;
   queueStatus(status: LinkStatus): void;
@@ -204,6 +206,9 @@ export function createDirectLink(options: {
       return count;
     },
     queueFrame,
+    queueAlong(kind, frame) {
+      if (!isClosed) dropped += queue.push(kind, frame);
+    },
     queueBatch(frame) {
       if (!isClosed) dropped += link.batches.push(frame);
     },
@@ -235,6 +240,7 @@ export function createDirectLink(options: {
       listen(stream, createFrameParser(batchBytesMax), (batch) => owner.onBatch(batch));
     },
     check(checkedMs) {
+      if (queue.count > 0) flush();
       if (isClosed) return;
       if (stuckSinceMs !== undefined && checkedMs - stuckSinceMs > limits.stuckMs)
         owner.onBroken({ isStreamOver: false, detail: "peer takes no frames" });

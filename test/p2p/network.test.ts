@@ -8,9 +8,12 @@ import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from "../../p2p/handshake.ts";
 import { createHost, type Host } from "../../p2p/host.ts";
 import { corkSocketPerTurn, cutFramesQuietly, directPeersOf, frameCountOf } from "../../p2p/internals.ts";
+import { isAfterthought } from "../../p2p/link_roles.ts";
 import { createTurnEnd } from "../../p2p/turn_end.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
-import { ValidatorIndex } from "../../types/ids.ts";
+import { type BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
+import type { Message } from "../../types/message.ts";
+import { certificateMessage, hasCertificate } from "./builder_support.ts";
 import {
   addressesOf,
   areLinked,
@@ -306,6 +309,27 @@ t.test("penalize: a validator far below the bound is throttled, not disconnected
   t.ok(first.messages.length < 5 * TEST_LIMITS.throttledFramesPerSecond, "most of the flood is not read");
   for (let count = 0; count < 3; count++) first.network.penalize({ type: "relay", peer: observer.network.self }, "malformedMessage");
   await until("the full node is gone", () => first.gone.includes(observer.network.self));
+});
+
+t.test("V3: a CC reaches a validator before the next frame, and also when none follows", async (t) => {
+  const nodes = await startCluster(2);
+  t.teardown(() => stopAll(nodes));
+  await until("linked", () => areLinked(nodes));
+  const [first, second] = nodes as [TestNode, TestNode];
+  const certify = (kind: "vote" | "commit", view: number): Message => {
+    const { certificate } = certificateMessage(view) as Extract<Message, { type: "certificate" }>;
+    const block = { height: Height.of(1), blockHash: "ab".repeat(32) as BlockHash };
+    return { type: "certificate", certificate: { ...certificate, ballot: { ...certificate.ballot, ...block, kind } } };
+  };
+  t.ok(isAfterthought("peerValidator", certify("commit", 1)));
+  t.notOk(isAfterthought("peerValidator", certify("vote", 1)));
+  t.notOk(isAfterthought("peerBuilder", certify("commit", 1)));
+  first.network.broadcast(certify("commit", 1));
+  first.network.broadcast(voteMessage(0, 2));
+  await until("the vote", () => hasVote(second, 0, 2));
+  t.ok(hasCertificate(second, 1));
+  first.network.broadcast(certify("commit", 2));
+  await until("the last CC", () => hasCertificate(second, 2));
 });
 
 t.test("internals: the pinned libp2p has every field that the optimisations touch", async (t) => {
