@@ -190,7 +190,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   };
   const door = createNodeDoor(machine, network);
   const ingress = createNodeIngress({ machine, workers, network, tracker, door, submit });
-  const fromBatch = createNodeBatchIngress({ machine, workers, network, ingress, submit });
+  const { fromBatch, patient } = createNodeBatchIngress({ machine, workers, network, ingress, submit });
   const activity = createActivityLog({
     log,
     intervalMs: SUMMARY_INTERVAL_MS,
@@ -204,7 +204,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   const take = (input: ReplicaInput): void => {
     if (!joining.take(input)) inputs.submit(input);
   };
-  const syncClient = createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") });
+  const syncClient = patient(createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") }));
   const { store, replica } = machine;
   const answer = createSyncServer({
     ...{ store, replica, answerBytesMax: RANGE_BYTES_MAX, commonHeightsApart: base.distances.commonHeightsApart },

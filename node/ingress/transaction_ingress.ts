@@ -156,7 +156,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** Checks signatures, then seals, of what is not known to be valid. False when the workers take nothing more. */
   function checkNew(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): boolean {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
-    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash));
+    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !options.isPending(transaction.hash));
 
     function refuse(position: number, refusal: Refusal): void {
       checked[position] = { ...(checked[position] as Checked), refusal };
