@@ -86,13 +86,14 @@ export interface DirectLink {
   abort(error: Error): void;
 }
 
-export function createDirectLink(options: {
+export interface DirectLinkOptions {
   readonly limits: NetworkLimits;
   readonly turnEnd: TurnEnd;
   readonly nowMs: () => number;
   readonly owner: DirectLinkOwner;
-}): DirectLink {
-  const { limits, turnEnd, nowMs, owner } = options;
+}
+
+export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOptions): DirectLink {
   const queue = createFrameQueue({ bytesMax: limits.queueBytesMax, framesMax: limits.queueFramesMax });
   let outbound: Stream | undefined;
   let inbound: Stream | undefined;
@@ -123,10 +124,13 @@ export function createDirectLink(options: {
     }
   }
 
+  function queueAlong(kind: FrameKind, frame: Uint8Array): void {
+    if (!isClosed) dropped += queue.push(kind, frame);
+  }
+
   function queueFrame(kind: FrameKind, frame: Uint8Array): void {
-    if (isClosed) return;
-    dropped += queue.push(kind, frame);
-    if (isFlushDue) return;
+    queueAlong(kind, frame);
+    if (isClosed || isFlushDue) return;
     isFlushDue = true;
     turnEnd.flush(flush);
   }
@@ -206,9 +210,7 @@ export function createDirectLink(options: {
       return count;
     },
     queueFrame,
-    queueAlong(kind, frame) {
-      if (!isClosed) dropped += queue.push(kind, frame);
-    },
+    queueAlong,
     queueBatch(frame) {
       if (!isClosed) dropped += link.batches.push(frame);
     },
