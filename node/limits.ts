@@ -82,6 +82,8 @@ export interface HeightDistances {
   readonly commonHeightsApart: number;
   /** E30: a node this far behind loads a snapshot instead of all blocks; an archive never does if anybody has the blocks. */
   readonly joiningLeadMin: number;
+  /** A start reads no more of the last blocks, where a test has pruned closer than E33 allows. Left out: all that lanes and leaders depend on. */
+  readonly recalledBlocks?: number | undefined;
 }
 
 export const HEIGHT_DISTANCES: HeightDistances = {

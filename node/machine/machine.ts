@@ -151,6 +151,7 @@ async function recover(
     chainId,
     genesisTimeMs: genesis.timeMs,
     genesisRules: genesis.parameters.rules,
+    recalledBlocks: parts.distances.recalledBlocks,
     commonHeightsApart: parts.distances.commonHeightsApart,
     directory,
     log,

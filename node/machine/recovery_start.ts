@@ -55,6 +55,7 @@ export async function recoverFromStore(options: {
   readonly genesisTimeMs: TimestampMs;
   readonly genesisRules: ProtocolRules;
   readonly commonHeightsApart: number;
+  readonly recalledBlocks?: number | undefined;
   readonly directory: string;
   readonly log: Logger;
 }): Promise<RecoveredReplica> {
@@ -99,6 +100,7 @@ export function replayStore(options: {
   readonly genesisTimeMs: TimestampMs;
   readonly genesisRules: ProtocolRules;
   readonly commonHeightsApart: number;
+  readonly recalledBlocks?: number | undefined;
 }): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
   const { store, ...rest } = options;
   const result = recoverReplica({

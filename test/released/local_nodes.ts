@@ -23,9 +23,17 @@ export interface LocalNode extends RunningNode {
 export async function startLocal(t: Test, configFile: string, parts: Partial<ReplaceableParts> = {}): Promise<LocalNode> {
   const options = { passphrase: RELEASED_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   const config = { ...(await readConfig(configFile)), signatureWorkers: 0 };
-  const node = await startNode(config, { ...options, ...PRODUCTION_PARTS, ...parts });
-  t.teardown(() => node.stop());
-  return { ...node, rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }) };
+  const closed = Promise.withResolvers<void>();
+  const openStore: ReplaceableParts["openStore"] = async (wanted) => {
+    const store = await (parts.openStore ?? PRODUCTION_PARTS.openStore)(wanted);
+    const close = store.close.bind(store);
+    return Object.assign(store, { close: () => close().finally(closed.resolve) });
+  };
+  const node = await startNode(config, { ...options, ...PRODUCTION_PARTS, ...parts, openStore });
+  // A node's own stop returns at a deadline, at which a busy machine may not have closed the store.
+  const stop = (): Promise<void> => node.stop().then(() => closed.promise);
+  t.teardown(stop);
+  return { ...node, stop, rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }) };
 }
 
 const readJson = (file: string): Record<string, unknown> => JSON.parse(readFileSync(file, "utf8")) as Record<string, unknown>;
