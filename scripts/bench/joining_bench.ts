@@ -36,9 +36,12 @@ export async function benchJoining({ accounts }: { readonly accounts: number }) 
   try {
     const { configFile, stateMB } = await writeChain(directory, accounts);
     const hurried = await run(configFile, 0);
-    await untilHeight(hurried, APART + 8);
+    // From shortly before the snapshot on, at the pace of a real chain.
+    await untilHeight(hurried, APART - 64);
     await hurried.stop();
     const validator = await run(configFile, 50);
+    const snapshots = path.join(directory, "v0", "data", "snapshots");
+    await until("a snapshot is written", async () => fs.readdirSync(snapshots).some((name) => name.endsWith(".manifest")));
     const guest = await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined });
     const loading = await run(guest, 0);
     const [startMs, cpu] = [performance.now(), process.cpuUsage()];
@@ -85,9 +88,12 @@ async function heightOf({ rpcUrl }: RunningNode): Promise<number> {
   return ((await (await fetch(`${rpcUrl}/v1/status`)).json()) as { readonly executedHeight: number }).executedHeight;
 }
 
-async function untilHeight(node: RunningNode, height: number): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; (await heightOf(node)) < height; await setTimeout(100)) {
-    if (performance.now() > endMs) throw new Error(`height ${height} was not reached`);
+const untilHeight = (node: RunningNode, height: number): Promise<void> =>
+  until(`height ${height}`, async () => (await heightOf(node)) >= height);
+
+async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await setTimeout(100)) {
+    if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
   }
 }
 
