@@ -4,6 +4,7 @@
 import { Counter, collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
 import type { NodeCore } from "./core.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
+import { seatSentence } from "./seat_sentence.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Reading = number | undefined | readonly (readonly [labels: Labels, value: number])[];
@@ -54,6 +55,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const { replica } = core;
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);
+  const isRefused = (): boolean => core.members !== undefined && seatSentence(core.members, now()) !== undefined;
   const readings = [
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
@@ -62,7 +64,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
     ["lost_views", "Views in a row without a block.", () => now().consecutiveTimeouts],
     ["view_timeout_seconds", "How long a view may take now.", () => now().deltaMs / 1_000],
     ["catching_up", "1 while the node fetches final blocks that it missed.", () => flag(now().isCatchingUp)],
-    ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning)],
+    ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning || isRefused())],
     ["diverged", "1 when this node's state differs from a certified one.", () => flag(now().hasDiverged)],
     ["unreachable_peers", "Configured peers without a connection.", () => core.unreachable.length],
     ["send_queue_bytes", "Waiting to be sent, to all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],

@@ -13,8 +13,8 @@ export function seatSentence(
   { machine, members, own }: Pick<MembersCore, "machine" | "members" | "own">,
   { hasStoppedSigning, isResuming, isCatchingUp }: Pick<ReplicaStatus, "hasStoppedSigning" | "isResuming" | "isCatchingUp">,
 ): string | undefined {
-  // What is behind speaks of seats that may be long gone.
-  if (own === undefined || isCatchingUp) return undefined;
+  // What is behind speaks of seats that may be long gone, and before there are members nobody can rotate.
+  if (own === undefined || isCatchingUp || members.length === 0) return undefined;
   const { validators } = machine.state.set;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
   const place = validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.ed25519PublicKey);

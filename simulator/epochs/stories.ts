@@ -6,6 +6,7 @@ import type { BoundaryProof } from "../../types/boundary.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { BOUNDARY_STORIES } from "./boundary_stories.ts";
+import { CONDUCT_STORIES } from "./conduct_stories.ts";
 import { SEALED_STORIES } from "./sealed_stories.ts";
 import { replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";
@@ -358,6 +359,7 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
       after(1_500, () => join(4));
     },
   },
+  ...CONDUCT_STORIES,
   ...BOUNDARY_STORIES,
   ...SWITCH_STORIES,
   ...SEALED_STORIES,

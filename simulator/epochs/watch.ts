@@ -1,5 +1,6 @@
 /** What a single story looks for, beside the checks of all stories. */
 
+import { offenceOf } from "../../types/evidence.ts";
 import type { Violation } from "../checks/checker.ts";
 import type { Fact } from "../trace/facts.ts";
 import type { EpochStory, Stage } from "./story.ts";
@@ -26,6 +27,11 @@ export function createWatch(): Watch {
 }
 
 export function isLiarBlamed({ liars = [] }: EpochStory, fact: Fact): boolean {
+  if (fact.type === "evidence") {
+    // In the first epoch, seats have the numbers of their nodes.
+    const { epoch, validator } = offenceOf(fact.evidence);
+    return epoch === 0 && liars.includes(validator);
+  }
   if (fact.type !== "penalized") return false;
   const blamed = fact.sender.type === "validator" ? fact.sender.validator : fact.relay;
   return blamed !== undefined && liars.includes(blamed);

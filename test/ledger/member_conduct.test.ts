@@ -1,8 +1,11 @@
 /** E21 to E23 in blocks that a faulty leader may have filled: nothing here has passed admission. */
 
 import t from "tap";
+import { areMessagesFew } from "../../replica/blocks/bodies.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../types/transaction.ts";
+import { reports } from "../conformance/epoch_samples.ts";
 import { FIGURES, idOf, MemberChain } from "./member_chain.ts";
 
 const convicted = (chain: MemberChain) => [1, 2, 3, 4, 5, 6].filter((each) => (chain.member(each)?.convictedMs ?? 0) > 0);
@@ -12,9 +15,9 @@ for (const type of ["doubleVote", "doubleProposal"] as const) {
     const chain = new MemberChain({ bondMin: 1_000n });
     chain.ask(2, { type: "bond", amount: 2_000n });
     chain.ask(2, { type: "unbond", amount: 1_000n });
-    const reports = [type, "doubleVote", "doubleProposal"] as const;
+    const types = [type, "doubleVote", "doubleProposal"] as const;
     t.same(
-      reports.map((each) => chain.report(1, chain.treason(2, each))),
+      types.map((each) => chain.report(1, chain.treason(2, each))),
       ["ok", "reportVoid", "reportVoid"],
     );
     t.match(chain.member(2), { bond: 1_900n, unbonding: 950n, weight: 1 });
@@ -123,4 +126,9 @@ t.test("E23: absent after 8 lost turns and absenceHeights, never by time; back b
   t.same([chain.report(1, back), chain.report(3, { ...back, absentMs: 1 })], ["reportVoid", "reportVoid"]);
   t.same([chain.report(3, back), chain.report(3, back)], ["ok", "reportVoid"]);
   t.match(chain.member(3), { absentMs: 0, lostTurns: 0, isAdmitted: true });
+});
+
+t.test("E21: areMessagesFew: a block holds at most four reports", async (t) => {
+  const blockOf = (count: number) => new Array<ParsedTransaction>(count).fill({ report: reports[0] } as ParsedTransaction);
+  t.same([4, 5].map(blockOf).map(areMessagesFew), [true, false]);
 });
