@@ -17,6 +17,7 @@ const PHASE_MS = 4_000;
 const ROUNDS = 3;
 /** Pages load the light client a second after they open. */
 const SETTLE_MS = 3_000;
+const OPEN_MS_MAX = 120_000;
 
 export async function benchDashboard(): Promise<object> {
   const executable = findChromium();
@@ -26,13 +27,15 @@ export async function benchDashboard(): Promise<object> {
   // Without the token: pages that watch.
   const { origin } = new URL(await testnet.openDashboard());
   await using browser = await openBrowser(executable);
+  browser.setDefaultTimeout(OPEN_MS_MAX);
   await pause(2 * PHASE_MS);
   const one = await measurePage(browser, origin);
   const counts = { alone: [] as number[], asked: [] as number[], drawn: [] as number[] };
   for (let round = 0; round < ROUNDS; round++) {
     await addFinality(counts.alone, testnet, () => pause(PHASE_MS));
     await addFinality(counts.asked, testnet, () => Promise.all(Array.from({ length: PAGES }, () => askAsPage(origin, testnet))));
-    const pages = await Promise.all(Array.from({ length: PAGES }, () => openPage(browser, origin)));
+    const pages: Page[] = [];
+    while (pages.length < PAGES) pages.push(await openPage(browser, origin));
     await pause(SETTLE_MS);
     await addFinality(counts.drawn, testnet, () => pause(PHASE_MS));
     await Promise.all(pages.map((page) => page.close()));
