@@ -38,7 +38,7 @@ export function createSealingSentence(replica: Pick<Replica, "status" | "sealing
     if (last !== undefined) return last;
     const { sealing } = replica.status;
     const sentence = sealing === undefined ? undefined : describeKeygen(sealing.keygen);
-    if (replica.sealingKey !== undefined) last = sentence;
+    if (replica.sealingKey !== undefined && sealing?.keygen.handover === undefined) last = sentence;
     return sentence;
   };
 }

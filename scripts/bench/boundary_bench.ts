@@ -142,7 +142,7 @@ async function boundariesOf(rpc: Rpc) {
       withoutLaneBlocks: after.height - before.height - 1,
       lostViews: after.view - before.view - (after.height - before.height),
       gapMsMax: Math.max(...between.map(({ timeMs }, place) => timeMs - (between[place - 1]?.timeMs ?? timeMs))),
-      seatsThatTookBids: new Set(built.map(({ proposer }) => proposer)).size,
+      seatsThatTookBids: [...new Set(built.map(({ proposer }) => proposer))].sort().join(),
     };
   });
 }

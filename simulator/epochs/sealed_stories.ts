@@ -1,6 +1,7 @@
 /** Stories in which the sealing key follows the set (E3, E17 to E19). */
 
 import type { KeygenStatus } from "../../sealing/keygen/interface.ts";
+import { bytesEqual } from "../../types/bytes.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { changeOf } from "./run_story.ts";
 import type { StorySealing } from "./sealed_play.ts";
@@ -171,12 +172,25 @@ export const SEALED_STORIES: readonly EpochStory[] = [
       stage.after(20, () => stage.crash(5));
       atPhase(stage, "answering", () => stage.after(150, () => stage.start(5)));
       atPhase(stage, "live", () => stage.join(5));
+      let isInTheMiddle = false;
+      stage.onFact((fact) => {
+        isInTheMiddle ||= fact.type === "started" && fact.validator === 5 && handoverAt(stage, 5) !== undefined;
+      });
+      stage.expect("The snapshot holds a handover.", () => isInTheMiddle);
     },
   },
   {
     name: "builder-over-boundary",
     about: "A builder packs requests of members, goes on in the next epoch, and pays the newcomer too.",
     ...{ ...ONE_FOR_ONE, sealing: { hasBuilder: true } },
-    play: replaceFirst,
+    play(stage) {
+      replaceFirst(stage);
+      // The builder tries this one for some blocks before any leader has it.
+      const request = stage.requestOf(2, { type: "address", address: "/dns/elsewhere" });
+      stage.hooks.filter = ({ from, message }) =>
+        from !== 5 || message.type !== "transactions" || !message.transactions.some((bytes) => bytesEqual(bytes, request));
+      stage.after(700, () => stage.cluster.nodes[5]?.submit(request, 0));
+      stage.after(900, () => stage.cluster.nodes[2]?.submit(request, 0));
+    },
   },
 ];
