@@ -64,8 +64,6 @@ export interface DirectLink {
   takeDropped(): number;
   /** `frame` has its length before it. */
   queueFrame(kind: FrameKind, frame: Uint8Array): void;
-  /** V3: the same for a frame that is worth no write of its own. It leaves with the next one, or at the next `check`. */
-  queueAlong(kind: FrameKind, frame: Uint8Array): void;
   /** The same for a batch, where `batches` is open. */
   queueBatch(frame: Uint8Array): void;
   queueStatus(status: LinkStatus): void;
@@ -86,14 +84,13 @@ export interface DirectLink {
   abort(error: Error): void;
 }
 
-export interface DirectLinkOptions {
+export function createDirectLink(options: {
   readonly limits: NetworkLimits;
   readonly turnEnd: TurnEnd;
   readonly nowMs: () => number;
   readonly owner: DirectLinkOwner;
-}
-
-export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOptions): DirectLink {
+}): DirectLink {
+  const { limits, turnEnd, nowMs, owner } = options;
   const queue = createFrameQueue({ bytesMax: limits.queueBytesMax, framesMax: limits.queueFramesMax });
   let outbound: Stream | undefined;
   let inbound: Stream | undefined;
@@ -124,13 +121,10 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     }
   }
 
-  function queueAlong(kind: FrameKind, frame: Uint8Array): void {
-    if (!isClosed) dropped += queue.push(kind, frame);
-  }
-
   function queueFrame(kind: FrameKind, frame: Uint8Array): void {
-    queueAlong(kind, frame);
-    if (isClosed || isFlushDue) return;
+    if (isClosed) return;
+    dropped += queue.push(kind, frame);
+    if (isFlushDue) return;
     isFlushDue = true;
     turnEnd.flush(flush);
   }
@@ -210,7 +204,6 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       return count;
     },
     queueFrame,
-    queueAlong,
     queueBatch(frame) {
       if (!isClosed) dropped += link.batches.push(frame);
     },
@@ -242,7 +235,6 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       listen(stream, createFrameParser(batchBytesMax), (batch) => owner.onBatch(batch));
     },
     check(checkedMs) {
-      if (queue.count > 0) flush();
       if (isClosed) return;
       if (stuckSinceMs !== undefined && checkedMs - stuckSinceMs > limits.stuckMs)
         owner.onBroken({ isStreamOver: false, detail: "peer takes no frames" });

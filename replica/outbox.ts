@@ -17,6 +17,7 @@ export function createOutbox(): Outbox {
 
 export function toStep(outbox: Outbox): Step {
   const { durable, effects } = outbox;
-  const isEmpty = Object.values(durable).every((part) => part === undefined || (Array.isArray(part) && part.length === 0));
+  const { stop, boundaries, ...lists } = durable;
+  const isEmpty = stop === undefined && boundaries === undefined && Object.values(lists).every((list) => list.length === 0);
   return { durable: isEmpty ? undefined : durable, effects };
 }

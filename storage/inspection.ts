@@ -1,7 +1,6 @@
 /** What a store holds, without changing it, and also while its node runs: everything that opening repairs is repaired in memory. */
 
-import { toHex } from "../types/bytes.ts";
-import type { ChainId, Height, StoreId } from "../types/ids.ts";
+import type { ChainId, Height } from "../types/ids.ts";
 import type { SigningStop } from "../types/signing_stop.ts";
 import { StoreError } from "./errors.ts";
 import { trackFiles } from "./files.ts";
@@ -16,8 +15,6 @@ import { snapshotHeightsAmong } from "./snapshots.ts";
 export interface StoreSummary {
   readonly chainId: ChainId;
   readonly validatorKey: string;
-  /** E24: by which a seat names it. */
-  readonly store: StoreId;
   /** 0 while nothing is final. */
   readonly oldestHeight: Height;
   readonly finalHeight: Height;
@@ -72,7 +69,6 @@ function inspect(directory: string, checksAll: boolean): StoreSummary {
     return {
       chainId: identity.chainId,
       validatorKey: identity.validatorKey,
-      store: toHex(identity.signingId ?? identity.storeId),
       oldestHeight: live.oldestHeight,
       finalHeight: live.finalHeight,
       executedHeight: parts.operations.lastHeight,

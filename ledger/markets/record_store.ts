@@ -155,8 +155,7 @@ export class RecordStore implements Undoable {
     const words = this.prepare(slot);
     const at = recordOffset(slot);
     this.#meta.set(freeHead, words[at + POOLED.nextFree] as number);
-    // X5: the rest is zero already, or is the key, which is written next.
-    words[at + POOLED.nextFree] = 0;
+    words.fill(0, at, at + RECORD_WORDS);
     return slot;
   }
 }

@@ -52,8 +52,7 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
   let waiterCount = 0;
 
   function release(hash: TransactionHash): void {
-    const group = waiters.get(hash);
-    if (group !== undefined) for (const finish of [...group]) finish();
+    for (const finish of [...(waiters.get(hash) ?? [])]) finish();
   }
 
   function wait(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined {

@@ -158,8 +158,7 @@ export function createEffects(parts: EffectsParts): Effects {
     const { sealed: envelope } = transaction;
     const secretShare = envelope === undefined || validator % 2 === 1 ? undefined : parts.secretShare();
     if (envelope === undefined || secretShare === undefined) return transaction;
-    const share = host.world.suite.shareOf(secretShare, envelope.sealed);
-    return { ...transaction, ownShare: { keyId: envelope.keyId, epoch: replica.sealingKey?.handed?.epoch, share } };
+    return { ...transaction, ownShare: { keyId: envelope.keyId, share: host.world.suite.shareOf(secretShare, envelope.sealed) } };
   }
 
   function sealRefusal(parsed: Extract<ParseResult, { ok: true }>): Refusal | undefined {

@@ -22,8 +22,7 @@ export interface SimulatedValidator {
   readonly application: Application | undefined;
   /** Its machine's part in making the sealing key; undefined where the chain seals nothing. */
   readonly keygen: Keygen | undefined;
-  /** May be exchanged while it is down. */
-  disk: SimulatedDisk;
+  readonly disk: SimulatedDisk;
   readonly clock: LocalClock;
   start(): void;
   stop(options: { readonly why: "crash" | "upgrade" | "diskFull" | "wipe" | "end"; readonly unsynced: "kept" | "lost" | "torn" }): void;

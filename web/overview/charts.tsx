@@ -1,6 +1,5 @@
 /** Finality and throughput over the last two minutes. */
 
-import { useMemo } from "preact/hooks";
 import { type Feed, SPAN_MS } from "../feed/feed.ts";
 import { finalBlocksOf, secondsOf } from "../feed/seconds.ts";
 import { useStore } from "../store.ts";
@@ -9,10 +8,7 @@ import { Chart } from "./chart.tsx";
 
 export function Charts({ feed }: { readonly feed: Feed }) {
   const { views, bands, nowMs } = useStore(feed.state);
-  const seconds = useMemo(
-    () => secondsOf(finalBlocksOf(views), { count: SPAN_MS / 1_000, nowMs }),
-    [Math.floor(nowMs / 1_000), views.length === 0],
-  );
+  const seconds = secondsOf(finalBlocksOf(views), { count: SPAN_MS / 1_000, nowMs });
   const { time, medianMs, worstMs, transactions, sealed } = seconds;
   return (
     <div class="charts">
