@@ -6,6 +6,7 @@
 
 import type { ParsedTransaction } from "../types/application.ts";
 import type { Height } from "../types/ids.ts";
+import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../types/members.ts";
 import { nonceKeyOf } from "./bundle.ts";
 import { compareDensity, type Dense, tailCostOf } from "./density.ts";
 
@@ -33,10 +34,12 @@ export function candidatesOf(
   const candidates: ParsedTransaction[] = [];
   const nonces = new Set<string>();
   let keygenCount = 0;
+  let memberCount = 0;
   for (const transaction of transactions) {
     if (candidates.length >= limits.candidatesMax) break;
     if (transaction.sealed !== undefined || transaction.expiryHeight < height) continue;
     if (transaction.keygen !== undefined && ++keygenCount > limits.keygenMax) continue;
+    if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) continue;
     const key = transaction.keygen === undefined ? nonceKeyOf(transaction) : transaction.hash;
     if (nonces.has(key)) continue;
     nonces.add(key);

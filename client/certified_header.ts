@@ -13,6 +13,9 @@ import type { BlsSuite } from "../types/suites.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/validator_set.ts";
 import type { Certificate } from "../types/vote.ts";
 
+/** A block's hash, for whoever shows a proven header. */
+export { hashHeader };
+
 export interface ChainTrust {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;

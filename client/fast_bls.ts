@@ -2,6 +2,7 @@
  *  `createLightClient({ rpc, chainId, bls: await loadFastBls() })`. It judges alike: what does not parse, is infinity or lies outside the subgroup is false. */
 
 import bls from "bls-eth-wasm";
+import { createBoundedMap } from "../types/bounded_map.ts";
 import type { ChainTrust } from "./certified_header.ts";
 
 type PublicKey = InstanceType<typeof bls.PublicKey>;
@@ -17,7 +18,7 @@ export async function loadFastBls(): Promise<NonNullable<ChainTrust["bls"]>> {
   await bls.init(bls.BLS12_381);
   bls.verifyPublicKeyOrder(true);
   bls.verifySignatureOrder(true);
-  const keys = new Map<string, PublicKey>();
+  const keys = createBoundedMap<string, PublicKey>(KEYS_MAX);
 
   /** Throws for what is no key. */
   function keyOf(bytes: Uint8Array): PublicKey {
@@ -26,7 +27,6 @@ export async function loadFastBls(): Promise<NonNullable<ChainTrust["bls"]>> {
     if (known !== undefined) return known;
     const key = new bls.PublicKey();
     key.deserialize(bytes);
-    if (keys.size >= KEYS_MAX) keys.clear();
     keys.set(name, key);
     return key;
   }

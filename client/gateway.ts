@@ -11,13 +11,15 @@ import type { ChainTrust } from "./certified_header.ts";
 import { genesisAnswerOf, validatorsOf } from "./genesis.ts";
 import type { Fetch } from "./http.ts";
 import { verifyKeyProof } from "./key_proof.ts";
-import { createLightClient, type LightClient, type Proven } from "./light_client.ts";
+import { createLightClient, type LightClient, type LightClientOptions, type Proven } from "./light_client.ts";
 import { createRpc } from "./rpc.ts";
 
 export interface GatewayOptions {
   /** Addresses of nodes, such as `https://v0.example`. */
   readonly nodes: readonly string[];
   readonly chainId: ChainId;
+  /** As a light client takes it. */
+  readonly checkpoint?: LightClientOptions["checkpoint"];
   /** For each request to a node; 5 s when left out. */
   readonly deadlineMs?: number;
   /** How old the newest block may be; 30 s when left out. */
@@ -85,7 +87,9 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     if (known === undefined) return "otherChain";
     if (kind === "accounts") {
       const query = { account: name as AccountId, asset: Number(url.searchParams.get("asset") ?? "0") };
-      const verdict = verifyAccount({ ...query, certified: accountStatusOf(json)?.certified }, known);
+      const certified = accountStatusOf(json)?.certified;
+      const signers = await source.light.trustOf(certified);
+      const verdict = signers.ok ? verifyAccount({ ...query, certified }, signers.trust) : signers;
       if (verdict.ok)
         return { available: verdict.available?.toString() ?? null, height: verdict.header.executedHeight, timeMs: verdict.header.timeMs };
       // In the first seconds after its start a node has nothing to show.
@@ -94,7 +98,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     if (kind === "sealing") {
       const answer = sealingOf(json);
       if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
-      const verdict = verifyKeyProof(answer.proof, known);
+      const signers = await source.light.trustOf(answer.proof);
+      const verdict = signers.ok ? verifyKeyProof(answer.proof, signers.trust) : signers;
       return verdict.ok ? { keyId: verdict.key.keyId } : verdict.reason;
     }
     // What a bundle executed is named by no header, and what is not final yet by nothing.

@@ -11,9 +11,10 @@ import {
   GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
+  type GenesisOrigin,
   genesisCodec,
 } from "../types/genesis.ts";
-import { type AccountId, type ChainId, Epoch, TimestampMs } from "../types/ids.ts";
+import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
 import type { FeeLevel, MarketParameters } from "../types/markets.ts";
 import type { MembersParameters } from "../types/members.ts";
@@ -35,7 +36,7 @@ export function validatorsOf({ epoch, validators }: Genesis): ValidatorSetContex
 /** Undefined when a field is missing or out of range, or when the codec would not take it. */
 export function genesisOf(json: unknown): Genesis | undefined {
   const answer = objectOf(json);
-  const genesis = answer === undefined ? undefined : read(answer);
+  const genesis = answer === undefined ? undefined : withOrigin(read(answer), answer.origin);
   if (genesis === undefined || !areParametersOfOneFormat(genesis.parameters)) return undefined;
   return genesisCodec.decode(genesisCodec.encode(genesis)).ok ? genesis : undefined;
 }
@@ -77,7 +78,22 @@ function membersOf(json: JsonObject | undefined): MembersParameters | undefined 
   const [epochMsMin, answerMs, absentMs] = [integerOf(json?.epochMsMin), integerOf(json?.answerMs), integerOf(json?.absentMs)];
   const [voiceMs, seatsMax] = [integerOf(json?.voiceMs), uint(json?.seatsMax, VALIDATORS_MAX)];
   if (epochMsMin === undefined || answerMs === undefined || absentMs === undefined) return undefined;
-  return voiceMs === undefined || seatsMax === undefined ? undefined : { epochMsMin, answerMs, absentMs, voiceMs, seatsMax };
+  const [evidenceMs, jailMs, absenceHeights] = [integerOf(json?.evidenceMs), integerOf(json?.jailMs), integerOf(json?.absenceHeights)];
+  const [finePercent, bondMin] = [uint(json?.finePercent, 100), amountOf(json?.bondMin)];
+  if (voiceMs === undefined || seatsMax === undefined || finePercent === undefined) return undefined;
+  if (evidenceMs === undefined || jailMs === undefined || absenceHeights === undefined) return undefined;
+  const figures = { epochMsMin, answerMs, absentMs, voiceMs, seatsMax, evidenceMs, jailMs, finePercent, absenceHeights };
+  if (json?.bondMin === undefined) return figures;
+  return bondMin === undefined ? undefined : { ...figures, bondMin };
+}
+
+function withOrigin(genesis: Genesis | undefined, given: unknown): Genesis | undefined {
+  if (genesis === undefined || given === undefined) return genesis;
+  const json = objectOf(given);
+  const [chainId, height, stateRoot] = [hashOf<ChainId>(json?.chainId), integerOf(json?.height), hashOf<StateRoot>(json?.stateRoot)];
+  if (chainId === undefined || height === undefined || stateRoot === undefined) return undefined;
+  const origin: GenesisOrigin = { chainId, height: Height.of(height), stateRoot };
+  return { ...genesis, origin };
 }
 
 function marketsOf(json: JsonObject | undefined): MarketParameters | undefined {

@@ -59,9 +59,13 @@ export {
   type ProvenEvent,
   type ProvenHolding,
   type ProvenMarket,
+  type ProvenReceipt,
   verifyFill,
   verifyHoldings,
   verifyMarketEvent,
+  verifyOpenOrder,
+  verifyReceipt,
+  verifySlot,
 } from "./market_proof.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
 export {

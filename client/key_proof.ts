@@ -29,7 +29,10 @@ export type KeyProofResult =
   { readonly ok: true; readonly key: SealingKey; readonly header: BlockHeader } | { readonly ok: false; readonly reason: KeyProofFlaw };
 
 export function verifyKeyProof(proof: KeyProof, trust: KeyTrust): KeyProofResult {
-  const keyFlaw = flawOfKey(proof, trust.validators.set.validators.length);
+  const { validators } = trust.validators.set;
+  // E17: a later set holds a key that an earlier one of any size has made, and its certificate vouches for the id.
+  const isLaterSet = validators.some(({ seat }) => seat !== undefined);
+  const keyFlaw = flawOfKey(proof, (isLaterSet ? proof.key.shareKeys : validators).length);
   if (keyFlaw !== undefined) return { ok: false, reason: keyFlaw };
   const header = blockHeaderCodec.decode(proof.header);
   if (!header.ok) return { ok: false, reason: "malformedHeader" };

@@ -3,9 +3,9 @@
 
 import "./codecs.ts";
 
-import { bodyRootOf } from "../crypto/hashes.ts";
+import { bodyRootOf, hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
-import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
+import { type AccountId, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
 import { certificateCodec } from "../types/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock } from "./answers.ts";
@@ -48,9 +48,13 @@ export interface LightClient {
   block(height: Height): Promise<Proven<readonly TransactionHash[]>>;
   /** Where a transaction stands in the chain, but for one of a builder's bundle, which no header names by its hash. Its result is the word of the node; the balance shows it a few blocks later. */
   place(hash: TransactionHash): Promise<Proven<{ readonly height: Height; readonly index: number }>>;
+  /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt`, `verifyKeyProof` and the like. */
+  trustOf(shown: { readonly header: Uint8Array } | undefined): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
 }
 
 const AGE_MS_MAX = 30_000;
+/** Each costs a question. A node that has caught up may have its next certificate further on: ask another one. */
+const DESCENDANTS_MAX = 256;
 
 export function createLightClient(options: LightClientOptions): LightClient {
   const { rpc, chainId, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
@@ -71,19 +75,34 @@ export function createLightClient(options: LightClientOptions): LightClient {
   }
 
   /** The validators that certify this header. */
-  async function trustFor({ epoch }: BlockHeader): Promise<ChainTrust | Refusal> {
+  async function trustFor(header: BlockHeader): Promise<ChainTrust | Refusal> {
     const known = await learnSets();
     if ("ok" in known) return known;
-    const answer = await known.at(epoch);
+    const answer = await known.of(header);
     if (answer.ok) return answer.trust;
     return answer.reason === "unanswered" ? unanswered(answer) : refuse(answer.reason);
   }
 
+  /** A block that became final under a later one's certificate is proven by the headers that lead from it to that one. */
   async function headerAt(height: Height): Promise<BlockHeader | Refusal> {
-    const answer = await rpc.certificate(height);
-    if (!answer.ok) return unanswered(answer);
-    const header = await headerOf(answer.value);
-    return "ok" in header || header.height === height ? header : refuse("otherBlock");
+    let first: BlockHeader | undefined;
+    let parent: BlockHeader | undefined;
+    for (let at = height; ; at = Height.next(at)) {
+      const answer = await rpc.certificate(at);
+      if (!answer.ok) return unanswered(answer);
+      const header = blockHeaderCodec.decode(answer.value.header);
+      if (!header.ok) return refuse("malformedHeader");
+      if (header.value.height !== at || (parent !== undefined && header.value.parentHash !== hashHeader(parent)))
+        return refuse("otherBlock");
+      parent = header.value;
+      first ??= parent;
+      const certificate = certificateCodec.decode(answer.value.certificate);
+      if (!certificate.ok) return refuse("malformedCertificate");
+      if (certificate.value.ballot.height > height + DESCENDANTS_MAX) return refuse("notCertified");
+      if (certificate.value.ballot.height > at) continue;
+      const certified = await headerOf(answer.value);
+      return "ok" in certified ? certified : first;
+    }
   }
 
   async function headerOf(block: CertifiedBlock): Promise<BlockHeader | Refusal> {
@@ -113,8 +132,16 @@ export function createLightClient(options: LightClientOptions): LightClient {
     return bodyRootOf(hashes.value) === header.bodyRoot ? { ok: true, value: hashes.value, header } : refuse("otherBody");
   }
 
+  async function trustOf(shown: { readonly header: Uint8Array } | undefined): ReturnType<LightClient["trustOf"]> {
+    if (shown === undefined) return refuse("notCertified");
+    const header = blockHeaderCodec.decode(shown.header);
+    const trust = header.ok ? await trustFor(header.value) : refuse("malformedHeader");
+    return "ok" in trust ? trust : { ok: true, trust };
+  }
+
   return {
     block,
+    trustOf,
     async head() {
       const status = await rpc.status();
       if (!status.ok) return unanswered(status);
@@ -127,12 +154,9 @@ export function createLightClient(options: LightClientOptions): LightClient {
       if ("ok" in began) return began;
       const shown = await rpc.account(query);
       if (!shown.ok) return unanswered(shown);
-      if (shown.value.certified === undefined) return refuse("notCertified");
-      const certified = blockHeaderCodec.decode(shown.value.certified.header);
-      if (!certified.ok) return refuse("malformedHeader");
-      const known = await trustFor(certified.value);
-      if ("ok" in known) return known;
-      const proven = verifyAccount({ ...query, certified: shown.value.certified }, known);
+      const known = await trustOf(shown.value.certified);
+      if (!known.ok) return known;
+      const proven = verifyAccount({ ...query, certified: shown.value.certified }, known.trust);
       if (!proven.ok) return refuse(proven.reason);
       return isStale(proven.header, CERTIFIED_BLOCKS_MAX) ? refuse("stale") : { ok: true, value: proven.available, header: proven.header };
     },

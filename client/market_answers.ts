@@ -72,6 +72,9 @@ export interface OrderStatus {
   readonly fees: number;
   /** Still open, or when it ended. */
   readonly openSize: number;
+  /** Of its last event, which `marketEvent` proves. */
+  readonly height: Height;
+  readonly index: number;
 }
 
 /** One side of a trade, or whose order something happened to. */
@@ -167,9 +170,11 @@ export function subaccountOf(json: unknown): SubaccountAnswer | undefined {
   return { height, holdings, orders, cancelAfter: cancelAfter === 0 ? undefined : (cancelAfter as Height), quoteNumber, certified };
 }
 
+const ORDER_NUMBERS = ["market", "filledSize", "openSize", "height", "index"] as const;
+
 export function orderStatusOf(json: unknown): OrderStatus | undefined {
   const answer = objectOf(json);
-  const numbers = numbersOf<{ market: number; filledSize: number; openSize: number }>(answer, ["market", "filledSize", "openSize"]);
+  const numbers = numbersOf<Pick<OrderStatus, (typeof ORDER_NUMBERS)[number]>>(answer, ORDER_NUMBERS);
   const side = sideOf(answer?.side);
   const status = (["open", "filled", "gone"] as const).find((each) => each === answer?.status);
   const fees = signedOf(answer?.fees);
@@ -185,8 +190,8 @@ export function fillsPageOf(json: unknown): FillsPage | undefined {
   return toHeight === undefined || fills === undefined ? undefined : { toHeight, fills, next: textOf(answer?.next) };
 }
 
-/** For `verifyMarketEvent`. */
-export const provenEventOf = (json: unknown): CertifiedAccount | undefined => {
+/** Of an event, a receipt or an order. */
+export const marketProofOf = (json: unknown): CertifiedAccount | undefined => {
   const answer = objectOf(json);
   return answer && certifiedOf(answer);
 };

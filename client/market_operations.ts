@@ -89,9 +89,9 @@ export function cancelAfter({ subaccount = 0, height }: OfSubaccount & { readonl
 }
 
 /** Replaces both sides of a layer; a side that is left out is empty afterwards. */
-export function quoteLayer({ subaccount = 0, layer = 0, bid, ask, tillMs = 0, ...quote }: Quote): Operation {
+export function quoteLayer({ subaccount = 0, layer = 0, bid, ask, tillMs = 0, market, number }: Quote): Operation {
   const sides = { bid: bid?.price ?? 0, bidSize: bid?.size ?? 0, ask: ask?.price ?? 0, askSize: ask?.size ?? 0 };
-  return encode({ type: "quote", subaccount, layer, tillMs, ...sides, ...quote });
+  return encode({ type: "quote", subaccount, layer, tillMs, market, number, ...sides });
 }
 
 /** Lets a key that serves this subaccount trade or cancel there. Left out, `market` is all of them. */
@@ -135,7 +135,8 @@ const ENDS: Readonly<Record<string, number>> = {
 
 /** What no encoding could carry is refused when it is signed, as with all operations ("operationOutOfRange"). */
 function encode(operation: MarketOperation): Operation {
-  const isInRange = Object.entries(operation).every(([name, value]) => {
+  const isInRange = Object.keys(operation).every((name) => {
+    const value: unknown = operation[name as keyof MarketOperation];
     const end = ENDS[name];
     return end === undefined || (Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) < end);
   });

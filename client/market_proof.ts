@@ -7,18 +7,22 @@ import { sha256 } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
 import { bytesEqual, concatBytes, fromHex } from "../types/bytes.ts";
 import type { Codec } from "../types/codec.ts";
+import type { TransactionHash } from "../types/ids.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/market_event.ts";
+import { ORDER_OPTIONS } from "../types/market_operation.ts";
 import {
-  HISTORY_DEPTH,
-  HOLDINGS_DEPTH,
   MARKET_FIELDS,
+  type MarketEventProof,
   marketEventProofCodec,
+  type OrderProof,
+  orderProofCodec,
   type ProvenLeaf,
+  receiptProofCodec,
   STATE_FIELDS,
-  SUBACCOUNTS_DEPTH,
+  type SubaccountProof,
   subaccountProofCodec,
 } from "../types/market_proof.ts";
-import type { SubaccountId } from "../types/markets.ts";
+import type { OpenOrder, SubaccountId } from "../types/markets.ts";
 import { certificateCodec } from "../types/vote.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
@@ -47,6 +51,12 @@ export interface ProvenEvent {
   readonly event: MarketEvent;
 }
 
+export interface ProvenReceipt {
+  readonly height: number;
+  readonly code: number;
+  readonly operationCodes: readonly number[];
+}
+
 export interface ProvenHolding {
   readonly asset: number;
   /** In grains. */
@@ -57,18 +67,16 @@ export interface ProvenHolding {
 /** `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
 export function verifyMarketEvent(shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenEvent> {
   return verify(shown, { trust, codec: marketEventProofCodec }, (proof, root) => {
-    const { height, index, event, eventCount, receiptsRoot, historyCount, stateSiblings } = proof;
+    const { height, index, event, eventCount, receiptsRoot } = proof;
     const eventsRoot = withLength(climb(sha256(event), index, proof.eventSiblings), eventCount);
-    const entry = hashPair(eventsRoot, receiptsRoot);
-    const history = withLength(climb(entry, height, proof.historySiblings.slice(0, HISTORY_DEPTH)), historyCount);
-    if (!bytesEqual(climb(history, STATE_FIELDS.history, stateSiblings), root)) return "wrongRoot";
+    if (!isInHistory(hashPair(eventsRoot, receiptsRoot), proof, root)) return "wrongRoot";
     const [decoded] = decodeMarketEvents(event) ?? [];
     return decoded === undefined ? "malformedProof" : { height, index, event: decoded };
   });
 }
 
-/** Was this trade certified just as the node told it? Whose subaccounts they are remains the word of the node: look for the id of your own order. `shown`: what
- *  `marketEvent` answers for it. */
+/** Was this trade certified just as the node told it? The proven event names subaccounts by their slots, and `verifySlot` tells which one is yours.
+ *  `shown`: what `marketEvent` answers for it. */
 export function verifyFill(fill: Fill, shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenEvent> {
   const proven = verifyMarketEvent(shown, trust);
   if (!proven.ok) return proven;
@@ -91,25 +99,11 @@ export function verifyHoldings(
   trust: ChainTrust,
 ): ProvenMarket<readonly ProvenHolding[]> {
   return verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
-    const { subaccount, subaccountCount, holdings, holdingCount, subaccountsSiblings, holdingsSiblings } = proof;
-    const isLed = (
-      leaf: ProvenLeaf,
-      given: { readonly depth: number; readonly count: number; readonly field: number; readonly siblings: readonly Uint8Array[] },
-    ) => {
-      const table = withLength(climb(recordRoot(leaf.record), leaf.slot, leaf.siblings), given.count);
-      return leaf.siblings.length === given.depth && bytesEqual(climb(table, given.field + 8 * STATE_FIELDS.markets, given.siblings), root);
-    };
-    const inSubaccounts = {
-      depth: SUBACCOUNTS_DEPTH,
-      count: subaccountCount,
-      field: MARKET_FIELDS.subaccounts,
-      siblings: subaccountsSiblings,
-    };
-    const inHoldings = { depth: HOLDINGS_DEPTH, count: holdingCount, field: MARKET_FIELDS.holdings, siblings: holdingsSiblings };
-    if (!isLed(subaccount, inSubaccounts) || !holdings.every((leaf) => isLed(leaf, inHoldings))) return "wrongRoot";
-    const { record, slot } = subaccount;
-    const isNamed = bytesEqual(record.subarray(0, 32), fromHex(owner)) && uint32At(record, AT.number) === number;
-    if (!isNamed || uint32At(record, AT.status) !== OPEN) return "wrongSubaccount";
+    const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
+    if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings }, root))) return "wrongRoot";
+    const flaw = flawOfSubaccount({ owner, number }, proof, root);
+    if (flaw !== undefined) return flaw;
+    const { record, slot } = proof.subaccount;
     let next = uint32At(record, AT.holding);
     for (const leaf of holdings) {
       if (leaf.slot !== next || uint32At(leaf.record, 0) !== slot) return "incomplete";
@@ -123,8 +117,90 @@ export function verifyHoldings(
   });
 }
 
+/** By which slot events name a subaccount since it was opened. Before that, the slot may have been somebody else's. `certified`: as for `verifyHoldings`. */
+export function verifySlot(
+  { certified, ...id }: SubaccountId & { readonly certified: CertifiedAccount | undefined },
+  trust: ChainTrust,
+): ProvenMarket<{ readonly slot: number }> {
+  return verify(
+    certified,
+    { trust, codec: subaccountProofCodec },
+    (proof, root) => flawOfSubaccount(id, proof, root) ?? { slot: proof.subaccount.slot },
+  );
+}
+
+/** What a transaction resulted in, in whichever lane. `shown`: what `receiptProof` answers for it. A code that says that its nonce was used leaves open whether the
+ *  same transaction ran earlier. */
+export function verifyReceipt(hash: TransactionHash, shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenReceipt> {
+  return verify(shown, { trust, codec: receiptProofCodec }, (proof, root) => {
+    const { height, code, operationCodes } = proof;
+    const outcome = sha256(Uint8Array.of(code & 0xff, code >>> 8, ...operationCodes));
+    const receiptsRoot = withLength(climb(hashPair(fromHex(hash), outcome), proof.index, proof.receiptSiblings), proof.receiptCount);
+    const isProven = isInHistory(hashPair(proof.eventsRoot, receiptsRoot), proof, root);
+    return isProven ? { height, code, operationCodes: [...operationCodes] } : "wrongRoot";
+  });
+}
+
+/** An order as it stood in the book after the header's `executedHeight`. `shown`: what `orderProof` answers for it. */
+export function verifyOpenOrder(
+  name: SubaccountId & { readonly id: number },
+  shown: CertifiedAccount | undefined,
+  trust: ChainTrust,
+): ProvenMarket<OpenOrder> {
+  return verify<OrderProof, OpenOrder>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
+    const { order, orderCount: count, ordersSiblings: siblings } = proof;
+    if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings }, root)) return "wrongRoot";
+    const flaw = flawOfSubaccount(name, proof, root);
+    if (flaw !== undefined) return flaw;
+    const { record } = order;
+    if (uint32At(record, 0) !== proof.subaccount.slot) return "wrongSubaccount";
+    if (integerAt(record, ORDER_AT.id) !== name.id || uint32At(record, AT.status) !== OPEN) return "otherEvent";
+    return {
+      market: uint32At(record, ORDER_AT.market),
+      id: name.id,
+      side: (uint32At(record, ORDER_AT.flags) & ORDER_OPTIONS.sell) === 0 ? "buy" : "sell",
+      price: uint32At(record, ORDER_AT.price),
+      size: uint32At(record, ORDER_AT.size),
+      tillMs: integerAt(record, ORDER_AT.tillMs),
+      place: integerAt(record, ORDER_AT.place),
+    };
+  });
+}
+
+function flawOfSubaccount(
+  { owner, number }: SubaccountId,
+  proof: SubaccountProof | OrderProof,
+  root: Uint8Array,
+): MarketProofFlaw | undefined {
+  const { subaccount, subaccountCount: count, subaccountsSiblings: siblings } = proof;
+  if (!isInTable(subaccount, { count, field: MARKET_FIELDS.subaccounts, siblings }, root)) return "wrongRoot";
+  const { record } = subaccount;
+  const isNamed = bytesEqual(record.subarray(0, 32), fromHex(owner)) && uint32At(record, AT.number) === number;
+  return isNamed && uint32At(record, AT.status) === OPEN ? undefined : "wrongSubaccount";
+}
+
+/** The codecs have checked the numbers of siblings. A slot beyond the table would climb the way of a lower one. */
+function isInTable(
+  leaf: ProvenLeaf,
+  { count, field, siblings }: { readonly count: number; readonly field: number; readonly siblings: readonly Uint8Array[] },
+  root: Uint8Array,
+): boolean {
+  const table = withLength(climb(recordRoot(leaf.record), leaf.slot, leaf.siblings), count);
+  return leaf.slot < count && bytesEqual(climb(table, field + 8 * STATE_FIELDS.markets, siblings), root);
+}
+
+function isInHistory(
+  entry: Uint8Array,
+  proof: Pick<MarketEventProof, "height" | "historyCount" | "historySiblings" | "stateSiblings">,
+  root: Uint8Array,
+): boolean {
+  const history = withLength(climb(entry, proof.height, proof.historySiblings), proof.historyCount);
+  return bytesEqual(climb(history, STATE_FIELDS.history, proof.stateSiblings), root);
+}
+
 /** Bytes of records at which their fields begin: of a subaccount, then of a holding. */
 const AT = { number: 32, holding: 36, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
+const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
 const OPEN = 1;
 
 function verify<Proof, Value extends object>(

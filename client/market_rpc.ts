@@ -1,6 +1,6 @@
 /** The questions about markets that a node answers. */
 
-import type { AccountId } from "../types/ids.ts";
+import type { AccountId, TransactionHash } from "../types/ids.ts";
 import type { SubaccountId } from "../types/markets.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import type { Answer } from "./http.ts";
@@ -14,9 +14,9 @@ import {
   fillsPageOf,
   type MarketList,
   marketListOf,
+  marketProofOf,
   type OrderStatus,
   orderStatusOf,
-  provenEventOf,
   type SubaccountAnswer,
   subaccountOf,
 } from "./market_answers.ts";
@@ -51,6 +51,10 @@ export interface MarketRpc {
   ): Promise<Answer<FillsPage>>;
   /** For `verifyMarketEvent`. Refused with "busy" until validators have certified a state that has it: a few blocks later. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
+  /** For `verifyReceipt`, and refused alike. */
+  receiptProof(hash: TransactionHash, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
+  /** For `verifyOpenOrder`, and refused alike. */
+  orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
 
 type Get = <Value>(path: string, read: (json: unknown) => Value | undefined, options: CallOptions | undefined) => Promise<Answer<Value>>;
@@ -64,7 +68,10 @@ export function createMarketRpc(get: Get): MarketRpc {
     subaccount: ({ owner, number }, options) => get(`/accounts/${owner}/subaccounts/${number}`, subaccountOf, options),
     order: ({ owner, number, id }, options) => get(`/accounts/${owner}/subaccounts/${number}/orders/${id}`, orderStatusOf, options),
     fills: ({ account, before, count }, options) => get(`/accounts/${account}/fills${queryOf({ before, count })}`, fillsPageOf, options),
-    marketEvent: ({ height, index }, options) => get(`/markets/events/${height}.${index}`, provenEventOf, options),
+    marketEvent: ({ height, index }, options) => get(`/markets/events/${height}.${index}`, marketProofOf, options),
+    receiptProof: (hash, options) => get(`/transactions/${hash}/proof`, marketProofOf, options),
+    orderProof: ({ owner, number, id }, options) =>
+      get(`/accounts/${owner}/subaccounts/${number}/orders/${id}/proof`, marketProofOf, options),
   };
 }
 

@@ -10,10 +10,11 @@ import type { SealingKey } from "../types/sealing.ts";
 import type { Operation } from "../types/transaction.ts";
 import type { ChainTrust } from "./certified_header.ts";
 import { type FollowResult, submitAndFollow } from "./follow.ts";
-import { type GenesisAnswer, validatorsOf } from "./genesis.ts";
+import type { GenesisAnswer } from "./genesis.ts";
 import type { RpcFailure } from "./http.ts";
 import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
 import type { Account } from "./keys.ts";
+import { createLightClient, type LightClientOptions, type LightFlaw } from "./light_client.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { type PreparedTransaction, signOpen } from "./open.ts";
 import type { OperationFlaw } from "./operations.ts";
@@ -22,7 +23,7 @@ import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
 
 /** otherChain: the node runs another chain. generating: the validators make their sealing key. emptyBook: there is nobody to trade with. Others: the key is
  *  not the validators', or the operations cannot be signed. */
-export type TradeFlaw = "otherChain" | "generating" | "emptyBook" | KeyProofFlaw | SealFlaw | OperationFlaw;
+export type TradeFlaw = "generating" | "emptyBook" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
 
 export type TradeResult =
   | FollowResult
@@ -38,6 +39,8 @@ export interface TraderOptions {
   /** Left out: what runs everywhere. */
   readonly suite?: Sealer | undefined;
   readonly bls?: ChainTrust["bls"];
+  /** As for the light client, which tells whose sealing key counts. */
+  readonly checkpoint?: LightClientOptions["checkpoint"];
 }
 
 export interface SendOptions {
@@ -69,6 +72,7 @@ const unanswered = (failure: RpcFailure): Unsent => ({ type: "notSent", reason: 
 
 export function createTrader(options: TraderOptions): Trader {
   const { rpc, chainId, account, deadlineMs = DEADLINE_MS } = options;
+  const light = createLightClient({ rpc, chainId, bls: options.bls, checkpoint: options.checkpoint });
   let chain: GenesisAnswer | undefined;
   let key: { readonly value: SealingKey; readonly untilMs: number } | undefined;
 
@@ -81,12 +85,14 @@ export function createTrader(options: TraderOptions): Trader {
     return chain;
   }
 
-  async function learnKey({ genesis }: GenesisAnswer): Promise<SealingKey | Unsent> {
+  async function learnKey(): Promise<SealingKey | Unsent> {
     if (key !== undefined && performance.now() < key.untilMs) return key.value;
     const answer = await rpc.sealing();
     if (!answer.ok) return unanswered(answer.failure);
     if (answer.value.type === "generating") return unsent("generating");
-    const proven = verifyKeyProof(answer.value.proof, { chainId, validators: validatorsOf(genesis), bls: options.bls });
+    const known = await light.trustOf(answer.value.proof);
+    if (!known.ok) return known.reason === "unanswered" ? unanswered(known.failure) : unsent(known.reason);
+    const proven = verifyKeyProof(answer.value.proof, known.trust);
     if (!proven.ok) return unsent(proven.reason);
     key = { value: proven.key, untilMs: performance.now() + KEY_MS };
     return key.value;
@@ -111,7 +117,7 @@ export function createTrader(options: TraderOptions): Trader {
   }
 
   async function seal(known: GenesisAnswer, common: Omit<Parameters<typeof sealTransaction>[0], "key" | "gasLimit" | "fee">) {
-    const live = await learnKey(known);
+    const live = await learnKey();
     if ("type" in live) return live;
     const isCommon = common.operations.length <= COMMON_GAS_LIMIT;
     const gasLimit = isCommon ? COMMON_GAS_LIMIT : common.operations.length;
@@ -122,7 +128,10 @@ export function createTrader(options: TraderOptions): Trader {
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
     const prepared = await prepare(operations, isSealed);
-    return "type" in prepared ? prepared : submitAndFollow(rpc, prepared, { deadlineMs, ...PAUSES });
+    const result = "type" in prepared ? prepared : await submitAndFollow(rpc, prepared, { deadlineMs, ...PAUSES });
+    // The key may be the reason.
+    if (isSealed && result.type !== "executed") key = undefined;
+    return result;
   }
 
   return {

@@ -4,8 +4,9 @@
  *  only below a checkpoint: an epoch whose validators the user knows from somebody whom he trusts. */
 
 import { nextSetOf, provenHeaderOf } from "../crypto/boundary.ts";
+import { type BlockHeader, isTail } from "../types/block.ts";
 import { BOUNDARY_AGE_MS_MAX, type BoundaryProof, boundaryCodec } from "../types/boundary.ts";
-import type { Epoch, ValidatorSetHash } from "../types/ids.ts";
+import type { Epoch } from "../types/ids.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 import type { Answer, RpcFailure } from "./http.ts";
 
@@ -27,6 +28,8 @@ export type TrustAnswer =
 export interface ValidatorSets {
   /** Asks the node for what it does not know yet. */
   at(epoch: Epoch): Promise<TrustAnswer>;
+  /** Who can certify this header. E6: nobody, where it comes after the end of its epoch. */
+  of(header: BlockHeader): Promise<TrustAnswer>;
 }
 
 export function createValidatorSets(options: {
@@ -37,48 +40,68 @@ export function createValidatorSets(options: {
   readonly nowMs: () => number;
 }): ValidatorSets {
   const { genesis, checkpoint } = options;
-  const known = new Map<Epoch, ChainTrust>([[genesis.validators.set.epoch, genesis]]);
-  let newest = genesis;
-  /** The last epoch that ended so long ago. */
-  let oldest: Epoch | undefined;
+  const first = genesis.validators.set.epoch;
+  const trusted = typeof checkpoint === "object" ? checkpoint : undefined;
+  /** How each epoch ended from the first on, and who came then. */
+  const ends: { readonly closing: BlockHeader; readonly next: ChainTrust; readonly isOld: boolean }[] = [];
+  const trustIn = (epoch: number): ChainTrust | undefined => (epoch === first ? genesis : ends[epoch - first - 1]?.next);
+  const newest = (): ChainTrust => ends.at(-1)?.next ?? genesis;
 
   function follow(bytes: Uint8Array): BoundaryFlaw | undefined {
     const decoded = boundaryCodec.decode(bytes);
     if (!decoded.ok) return "malformedBoundary";
     const proof: BoundaryProof = decoded.value;
-    const next = nextSetOf(proof);
-    if (next === undefined || proof.closing.epoch !== newest.validators.set.epoch) return "malformedBoundary";
-    const flaw = flawOfCertificate(proof.certificate, provenHeaderOf(proof), newest);
+    const { closing } = proof;
+    const validators = nextSetOf(proof);
+    if (validators === undefined || closing.epoch !== newest().validators.set.epoch) return "malformedBoundary";
+    const flaw = flawOfCertificate(proof.certificate, provenHeaderOf(proof), newest());
     if (flaw !== undefined) return flaw;
-    if (options.nowMs() - proof.closing.timeMs > BOUNDARY_AGE_MS_MAX) oldest = proof.closing.epoch;
-    newest = { ...genesis, validators: next };
-    known.set(next.set.epoch, newest);
+    ends.push({ closing, next: { ...genesis, validators }, isOld: options.nowMs() - closing.timeMs > BOUNDARY_AGE_MS_MAX });
     return undefined;
   }
 
-  /** Are the old ends below what the user knows? */
-  function flawOfAge(): BoundaryFlaw | undefined {
-    if (oldest === undefined || checkpoint === "genesis") return undefined;
-    if (checkpoint === undefined || checkpoint.epoch <= oldest) return "checkpointNeeded";
-    const hash: ValidatorSetHash | undefined = known.get(checkpoint.epoch as Epoch)?.validators.hash;
-    return hash === checkpoint.validatorSetHash ? undefined : "otherCheckpoint";
+  async function followTo(epoch: number): Promise<TrustAnswer | undefined> {
+    for (let from = newest(); from.validators.set.epoch < epoch; from = newest()) {
+      const answer = await options.ask(from.validators.set.epoch);
+      // Another call has come further meanwhile.
+      if (newest().validators.set.epoch > from.validators.set.epoch) continue;
+      if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
+      if (answer.value.length === 0) return { ok: false, reason: "wrongEpoch" };
+      for (const bytes of answer.value) {
+        const flaw = follow(bytes);
+        if (flaw !== undefined) return { ok: false, reason: flaw };
+      }
+    }
+    return undefined;
+  }
+
+  /** The checkpoint has to fit however young the ends say they are: whoever forges one chooses its time. */
+  function flawOfCheckpoint(): BoundaryFlaw | undefined {
+    if (trusted !== undefined && trustIn(trusted.epoch)?.validators.hash !== trusted.validatorSetHash) {
+      // The next node that answers may be on the right chain.
+      ends.length = 0;
+      return "otherCheckpoint";
+    }
+    const isOldAbove = ends.some(({ closing, isOld }) => isOld && closing.epoch >= (trusted?.epoch ?? first));
+    return isOldAbove && checkpoint !== "genesis" ? "checkpointNeeded" : undefined;
+  }
+
+  async function at(epoch: Epoch): Promise<TrustAnswer> {
+    const refused = await followTo(Math.max(epoch, trusted?.epoch ?? first));
+    if (refused !== undefined) return refused;
+    const flaw = flawOfCheckpoint();
+    if (flaw !== undefined) return { ok: false, reason: flaw };
+    const trust = trustIn(epoch);
+    return trust === undefined ? { ok: false, reason: "wrongEpoch" } : { ok: true, trust };
   }
 
   return {
-    async at(epoch) {
-      while (newest.validators.set.epoch < epoch) {
-        const answer = await options.ask(newest.validators.set.epoch);
-        if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
-        if (answer.value.length === 0) return { ok: false, reason: "wrongEpoch" };
-        for (const bytes of answer.value) {
-          const flaw = follow(bytes);
-          if (flaw !== undefined) return { ok: false, reason: flaw };
-        }
-      }
-      const flaw = flawOfAge();
-      if (flaw !== undefined) return { ok: false, reason: flaw };
-      const trust = known.get(epoch);
-      return trust === undefined ? { ok: false, reason: "wrongEpoch" } : { ok: true, trust };
+    at,
+    async of(header) {
+      const answer = await at(header.epoch);
+      const closing = ends[header.epoch - first]?.closing;
+      const isAfterEnd = closing !== undefined && (header.height > closing.height || header.timeMs > closing.timeMs);
+      return answer.ok && (isAfterEnd || isTail(header)) ? { ok: false, reason: "wrongEpoch" } : answer;
     },
   };
 }

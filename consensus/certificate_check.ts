@@ -2,6 +2,7 @@
  *  drops known ballots before it pays for a signature.
  *  R3 a quorum by weight; R10 within the set; R13 of this epoch, which the signed bytes contain. */
 
+import { isHeaderSigned } from "../crypto/evidence.ts";
 import type { Block, BlockHeader, Justification } from "../types/block.ts";
 import { View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, SIGNERS_BYTES } from "../types/limits.ts";
@@ -10,7 +11,6 @@ import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/validator_set.ts";
 import type { Certificate } from "../types/vote.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
-import { isHeaderSigned } from "./evidence.ts";
 
 export interface CertificateContext {
   readonly domain: SigningDomain;

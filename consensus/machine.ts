@@ -2,6 +2,7 @@
  *  know the best parent and its leader. Flows take inputs in; `signing.ts` decides what to sign at the end of each step.
  *  R6 any certificate at or above our view moves us; R9 the admitting certificate is recorded on entry. */
 
+import type { BoundedMap } from "../types/bounded_map.ts";
 import type { Evidence, SignedHeader } from "../types/evidence.ts";
 import type { BlockHash, Epoch, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
@@ -70,7 +71,7 @@ export interface Machine {
   /** Validators that once sent a wrong signature: theirs are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
   readonly heardIn: Map<ValidatorIndex, View>;
-  readonly pausesByParent: Map<BlockHash, Pauses>;
+  readonly pausesByParent: BoundedMap<BlockHash, Pauses>;
   view: View;
   admittedBy: Certificate | undefined;
   hasStarted: boolean;
@@ -195,7 +196,7 @@ export function leaderUnder(machine: Machine, parent: ParentFacts, view: View): 
   return harness?.leaderOf?.(view) ?? leaderOf(view, pausesUnder(machine, parent), validators);
 }
 
-const PAUSES_KEPT_MAX = 64;
+export const PAUSES_KEPT_MAX = 64;
 
 function pausesUnder(machine: Machine, parent: ParentFacts): Pauses {
   const known = machine.pausesByParent.get(parent.blockHash);
@@ -208,7 +209,6 @@ function pausesUnder(machine: Machine, parent: ParentFacts): Pauses {
     }
   }
   const pauses = foldPauses(blocks, machine.options.validators, machine.start);
-  if (machine.pausesByParent.size >= PAUSES_KEPT_MAX) machine.pausesByParent.clear();
   machine.pausesByParent.set(parent.blockHash, pauses);
   return pauses;
 }

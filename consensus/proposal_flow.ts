@@ -3,6 +3,7 @@
  *  there is the proposer's only when it came from the proposer itself.
  *  R1 justification; R5 an invalid proposal of the leader ends the view; R6 its certificates move us; R12 two headers of one view. */
 
+import { isHeaderSigned } from "../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader, listsRootOf } from "../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../types/block.ts";
 import { type BlockHash, Height } from "../types/ids.ts";
@@ -11,7 +12,6 @@ import type { Certificate } from "../types/vote.ts";
 import { BLOCKS_MAX, ORPHANS_MAX, type ParentFacts, type TreeBlock } from "./block_tree.ts";
 import { isJustificationShaped } from "./certificate_check.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
-import { isHeaderSigned } from "./evidence.ts";
 import { accuse, emit, finalViewOf, leaderOfView, leaderUnder, type Machine, penalize, type SeenProposal, wantBlock } from "./machine.ts";
 import { noteOwnProposal } from "./own_signatures.ts";
 import { faultOfHeader, faultUnderParent } from "./proposal_check.ts";

@@ -1,8 +1,10 @@
 /** From what storage held to a running state (R9): all records, the highest admitted view, the certificates that the records
  *  name, and the blocks above the final head. R13: records of another epoch take no part. */
 
+import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
+import { createBoundedMap } from "../types/bounded_map.ts";
 import { type BlockHash, Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
 import type { SafetyRecord } from "../types/safety_record.ts";
@@ -11,11 +13,10 @@ import { createBlockTree, type ParentFacts } from "./block_tree.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
-import { isHeaderSigned } from "./evidence.ts";
 import { askForSignatures, createHearing } from "./hearing.ts";
 import type { ConsensusOptions, RecoveredConsensus } from "./interface.ts";
 import type { ScheduleBlock } from "./leader_schedule.ts";
-import { emit, finalViewOf, leaderOfView, type Machine, SEEN_VIEWS_MAX } from "./machine.ts";
+import { emit, finalViewOf, leaderOfView, type Machine, PAUSES_KEPT_MAX, SEEN_VIEWS_MAX } from "./machine.ts";
 import { foreignAmong, noteSigners } from "./own_signatures.ts";
 import { createPacemaker } from "./pacemaker.ts";
 import { aheadByMs, createSeenProposals } from "./proposal_check.ts";
@@ -65,7 +66,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     accused: new Map(),
     suspects: new Set(),
     heardIn: new Map(),
-    pausesByParent: new Map(),
+    pausesByParent: createBoundedMap(PAUSES_KEPT_MAX),
     view,
     admittedBy: records.get(view).admittedBy ?? recovered.finalCertificate,
     hasStarted: false,

@@ -3,12 +3,12 @@
  *  slot, and never displaces one. R12 two ballots of one validator become evidence when both signatures hold.
  *  R5 the leader's own Timeout is a reason for ours. */
 
+import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Ballot, SignedVote } from "../types/vote.ts";
 import { acceptCertificate } from "./certificate_flow.ts";
-import { areVotesConflicting } from "./evidence.ts";
 import { accuse, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";
 import type { Slot } from "./vote_collector.ts";

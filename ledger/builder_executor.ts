@@ -35,7 +35,8 @@ export class BuilderExecutor {
   readonly #bondSlot: number;
   /** Of the block that is executed or simulated. */
   #height = 0;
-  #rules: ProtocolRules = 1;
+  /** Rules 1 close no accounts, but the owner of a member may never have had one. */
+  #mayLackPayee = false;
   /** L26: of the built block that is executed. */
   #owing: Owing | undefined;
 
@@ -55,9 +56,9 @@ export class BuilderExecutor {
   }
 
   /** Call before anything of a block or a simulation runs. */
-  beginBlock({ height, rules }: { readonly height: number; readonly rules: ProtocolRules }): void {
+  beginBlock({ height, rules }: { readonly height: number; readonly rules: ProtocolRules }, chain: { readonly hasMembers: boolean }): void {
     this.#height = height;
-    this.#rules = rules;
+    this.#mayLackPayee = rules > 1 || chain.hasMembers;
     this.#state.builders.beginBlock();
   }
 
@@ -109,7 +110,7 @@ export class BuilderExecutor {
     const payee = accounts.find(accountKey(proposer, this.#feeAsset));
     writeAmount(this.#amount, 0, value);
     assert(compareAmounts(this.#amount, 0, builders.table.words(slot), recordOffset(slot) + BUILDER.bond) <= 0, "L19: the bond covers it");
-    assert(payee !== 0 || this.#rules > 1, "L19: every validator has an account in the fee asset since genesis");
+    assert(payee !== 0 || this.#mayLackPayee, "L19: every validator has an account in the fee asset since genesis");
     if (payee === 0 || !accounts.canCredit(payee, this.#amount, 0)) return 0n;
     builders.takeBond(slot, this.#amount, 0);
     this.#move(this.#bondSlot, payee);

@@ -91,10 +91,7 @@ export function applyGenesis(state: LedgerState, genesis: Genesis): void {
     issuerSlots.set(asset, issuerSlot);
     state.assets.add({ asset, decimals, issuer: key, issuerSlot });
   }
-  for (const account of feeAssetAccounts(genesis)) {
-    const key = accountKey(account, genesis.parameters.feeAsset);
-    if (state.accounts.find(key) === 0) state.openAccount(key, { isIssuer: false });
-  }
+  openFeeAssetAccounts(state, genesis);
   const amountWords = new Uint32Array(AMOUNT_WORDS);
   for (const { account, asset, amount } of genesis.balances) {
     const key = accountKey(account, asset);
@@ -105,6 +102,15 @@ export function applyGenesis(state: LedgerState, genesis: Genesis): void {
     assert(isExact, "the supply at genesis is in range");
   }
   if (genesis.markets !== undefined) beginMarkets(state, genesis.markets);
+}
+
+export function openFeeAssetAccounts(state: LedgerState, genesis: Genesis): void {
+  for (const account of feeAssetAccounts(genesis)) ensureAccount(state, accountKey(account, genesis.parameters.feeAsset));
+}
+
+/** Slot of an account in the fee asset. L24: one that an inherited state has closed continues its nonces. */
+export function ensureAccount(state: LedgerState, key: Uint32Array): number {
+  return state.accounts.find(key) || state.openAccount(key, { isIssuer: false, sender: state.nonces.find(key) });
 }
 
 /** X8: the markets of a chain that had none, up to the height that the state stands at. */

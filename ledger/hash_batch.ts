@@ -51,13 +51,13 @@ export class HashBatch {
       for (let index = 0; index < count; index++) {
         const item = list.items[start + index] as number;
         const { nodes } = heaps[item >>> shift] as NodeHeap;
-        copy(this.#input, index * PAIR_WORDS, nodes, (item & mask) * PAIR_WORDS, PAIR_WORDS);
+        copyNodes(this.#input, index * PAIR_WORDS, nodes, (item & mask) * PAIR_WORDS, PAIR_WORDS);
       }
       this.#hash(count);
       for (let index = 0; index < count; index++) {
         const item = list.items[start + index] as number;
         const { nodes, flags } = heaps[item >>> shift] as NodeHeap;
-        copy(nodes, (item & mask) * NODE_WORDS, this.#output, index * NODE_WORDS, NODE_WORDS);
+        copyNodes(nodes, (item & mask) * NODE_WORDS, this.#output, index * NODE_WORDS, NODE_WORDS);
         flags[item & mask] = 0;
       }
     }
@@ -78,6 +78,17 @@ export class HashBatch {
     }
   }
 
+  /** The whole heap over these records, in place: where most of them changed, gathering them would cost more than hashing the others. */
+  hashHeap(records: Uint32Array, nodes: Uint32Array): void {
+    const halves = this.#middleBytes.subarray(0, records.byteLength / 2);
+    this.#hasher.hashPairs(new Uint8Array(records.buffer), halves);
+    for (let below: Uint8Array = halves; below.length > 32; ) {
+      const level = new Uint8Array(nodes.buffer, below.length / 2, below.length / 2);
+      this.#hasher.hashPairs(below, level);
+      below = level;
+    }
+  }
+
   /** Parent of two nodes, in a fresh array. */
   hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
     this.#inputBytes.set(left, 0);
@@ -91,6 +102,16 @@ export class HashBatch {
   }
 }
 
-function copy(target: Uint32Array, at: number, source: Uint32Array, from: number, count: number): void {
-  for (let word = 0; word < count; word++) target[at + word] = source[from + word] as number;
+/** Copies `count` words, a multiple of NODE_WORDS. Written out, it takes half the time of a loop over words. */
+export function copyNodes(target: Uint32Array, at: number, source: Uint32Array, from: number, count: number): void {
+  for (let to = at, word = from; to < at + count; to += NODE_WORDS, word += NODE_WORDS) {
+    target[to] = source[word] as number;
+    target[to + 1] = source[word + 1] as number;
+    target[to + 2] = source[word + 2] as number;
+    target[to + 3] = source[word + 3] as number;
+    target[to + 4] = source[word + 4] as number;
+    target[to + 5] = source[word + 5] as number;
+    target[to + 6] = source[word + 6] as number;
+    target[to + 7] = source[word + 7] as number;
+  }
 }

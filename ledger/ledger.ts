@@ -25,19 +25,21 @@ import type { MembersParameters } from "../types/members.ts";
 import { type OpenResult, SEALING_SUITES } from "../types/sealing.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord, type ProvenRecord } from "./account_proof.ts";
 import { type FrozenAccounts, freezeAccounts } from "./frozen_accounts.ts";
-import { accountKey, applyGenesis, beginMarkets } from "./genesis_state.ts";
+import { accountKey, beginMarkets } from "./genesis_state.ts";
 import { GroupExecutor } from "./group_executor.ts";
-import { LedgerState } from "./ledger_state.ts";
+import { firstStateOf, type Inheritance } from "./inherited_state.ts";
+import type { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import { MarketBlock } from "./markets/market_block.ts";
 import { createMarketsReader } from "./markets/market_reader.ts";
-import { MEMBERS_OFF, parseMemberRequest } from "./member_bytes.ts";
-import { MemberExecutor, type MemberSuites } from "./member_executor.ts";
-import { MemberStore } from "./member_store.ts";
+import { createMembers, type Members } from "./member_block.ts";
+import { MEMBERS_OFF, parseMemberRequest, parseReport } from "./member_bytes.ts";
+import type { MemberSuites } from "./member_executor.ts";
+import { createSwitchMarks } from "./members_switch.ts";
 import { releasePending } from "./operation_executor.ts";
 import type { PairHasher } from "./pair_hasher.ts";
 import { wasmPairHasher } from "./pair_hasher_wasm.ts";
-import { ACCOUNT, idWords, PENDING_STATES } from "./record_layout.ts";
+import { ACCOUNT, idWords, META, PENDING_STATES } from "./record_layout.ts";
 import { recordOffset } from "./record_table.ts";
 import { describeCode, refusalOf, TRANSACTION_CODES, type TransactionCodeName } from "./result_codes.ts";
 import { parseSealedTransaction } from "./sealed_bytes.ts";
@@ -54,6 +56,8 @@ export interface LedgerOptions {
   readonly hasher?: PairHasher | undefined;
   /** 32 secret random bytes that protect the hash indices against chosen account ids; from the chain id when left out. */
   readonly indexSeed?: Uint8Array | undefined;
+  /** E16: where genesis has an origin. Called once. */
+  readonly readInheritance?: (() => Inheritance) | undefined;
   /** For a chain that began without markets: when it gets them, and which. All validators configure the same. */
   readonly marketsSwitch?: MarketsSwitch | undefined;
   /** On a chain whose validator set can change. */
@@ -69,6 +73,8 @@ export interface MarketsSwitch {
 
 export interface MembersOptions extends MemberSuites {
   readonly parameters: MembersParameters;
+  /** E38. Left out: the chain began with them. */
+  readonly fromHeight?: number | undefined;
 }
 
 export interface AccountAnswer {
@@ -107,12 +113,12 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   assert(marketsSwitch === undefined || genesis.markets === undefined, "X8: a chain that begins with markets does not switch to them");
   const markets = marketsSwitch ?? (genesis.markets && { fromHeight: 0, parameters: genesis.markets });
   const stateOptions = { chainId, limits, hasher, indexSeed, markets };
-  let state = new LedgerState(stateOptions);
-  applyGenesis(state, genesis);
+  let state = firstStateOf(genesis, stateOptions, options.readInheritance);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state.meta);
+  const members = options.members && createMembers({ ...options.members, chainId, genesis }, () => state);
   let { executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members });
+  const markAt = createSwitchMarks(genesis, options.members);
   const takesSealed = genesis.parameters.sealingSuite !== SEALING_SUITES.none;
   const takesBuilders = genesis.parameters.builderBondMin > 0n;
 
@@ -142,9 +148,10 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));
     const paid = block.built && executor.settleShare();
     const events = marketBlock?.finish([...lane, ...receiptsOf(bundle), ...open]);
+    members?.end(block);
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
-    members?.end(block);
+    state.meta.words[META.switchMark] = markAt(block.height);
     root = toHex<StateRoot>(state.root());
     const builders = state.builders.changes(genesis.parameters.builderBondMin);
     return {
@@ -204,7 +211,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
 
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
-    if (restored === undefined) return false;
+    if (restored?.meta.get(META.switchMark) !== markAt(snapshot.height)) return false;
     state = restored;
     root = snapshot.root;
     ({ executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members }));
@@ -221,7 +228,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       return root;
     },
     takesSealed,
-    parse: (bytes) => parseKind(bytes, { takesSealed, takesMembers: members !== undefined }),
+    parse: (bytes) => parseKind(bytes, chainId, { takesSealed, takesMembers: members !== undefined }),
     members: members?.store,
     check,
     checkSealed,
@@ -270,33 +277,6 @@ function receiptsOf(bundle: readonly GroupResult[] | undefined): readonly Transa
   return bundle?.flatMap((group) => (group.isIncluded ? group.receipts : [])) ?? [];
 }
 
-interface Members {
-  readonly store: MemberStore;
-  readonly executor: MemberExecutor;
-  /** Before and after the transactions of a block. */
-  readonly begin: (block: ExecutableBlock) => void;
-  readonly end: (block: ExecutableBlock) => void;
-}
-
-function createMembers(
-  { genesis, ...rules }: MembersOptions & { readonly chainId: ChainId; readonly genesis: Genesis },
-  meta: () => LedgerState["meta"],
-): Members {
-  const store = new MemberStore(meta);
-  const executor = new MemberExecutor(store, rules);
-  return {
-    store,
-    executor,
-    begin({ epoch, timeMs }) {
-      if (epoch !== undefined && store.count === 0) executor.begin(genesis, timeMs);
-    },
-    end({ epoch }) {
-      if (epoch?.seated !== undefined) store.seat(epoch.seated);
-      if (epoch !== undefined) store.write(epoch.digest);
-    },
-  };
-}
-
 const SEALING_OFF: ParseResult = {
   ok: false,
   refusal: { code: "sealingOff", canRetry: false, advice: "This chain takes no sealed transactions. Send an open one." },
@@ -305,9 +285,11 @@ const SEALING_OFF: ParseResult = {
 /** By the first byte. Key generation messages are parsed by whoever runs the key generation. */
 function parseKind(
   bytes: Uint8Array,
+  chainId: ChainId,
   { takesSealed, takesMembers }: Readonly<Record<"takesSealed" | "takesMembers", boolean>>,
 ): ParseResult {
   if (bytes[0] === TRANSACTION_KINDS.member) return takesMembers ? parseMemberRequest(bytes) : MEMBERS_OFF;
+  if (bytes[0] === TRANSACTION_KINDS.report && takesMembers) return parseReport(bytes, chainId);
   if (bytes[0] !== TRANSACTION_KINDS.sealed) return parseTransaction(bytes);
   return takesSealed ? parseSealedTransaction(bytes) : SEALING_OFF;
 }

@@ -7,9 +7,11 @@ import { fromHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type AccountId, type ChainId, TimestampMs } from "../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../types/member_request.ts";
-import { ANY_STORE, MEMBERS_MAX, type Member, type MemberKeys, type MembersParameters, type Voice } from "../types/members.ts";
+import { ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, type MembersParameters, sharesKey, type Voice } from "../types/members.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import type { Validator } from "../types/validator_set.ts";
+import { isQuorum, type Validator } from "../types/validator_set.ts";
+import type { MemberBonds } from "./member_bonds.ts";
+import { type MemberConduct, PRESENT } from "./member_conduct.ts";
 import type { MemberStore } from "./member_store.ts";
 import { OPERATION_CODES as CODES } from "./result_codes.ts";
 
@@ -29,8 +31,12 @@ type OperationOf<Type extends MemberRequest["operation"]["type"]> = Extract<Memb
 export class MemberExecutor {
   readonly #members: MemberStore;
   readonly #rules: MemberRules;
+  readonly #bonds: MemberBonds;
+  readonly conduct: MemberConduct;
 
-  constructor(members: MemberStore, rules: MemberRules) {
+  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly conduct: MemberConduct }, rules: MemberRules) {
+    this.#bonds = parts.bonds;
+    this.conduct = parts.conduct;
     this.#members = members;
     this.#rules = rules;
   }
@@ -38,8 +44,13 @@ export class MemberExecutor {
   /** The validators of genesis are members from the start, each owned by the account of its Ed25519 key. */
   begin({ validators }: Pick<Genesis, "validators">, timeMs: number): void {
     for (const { seat: _, weight: __, ...keys } of validators) {
-      this.#members.put(newMember({ id: keys.ed25519PublicKey as string as AccountId, keys, timeMs, isSeated: true }));
+      this.#members.put({
+        ...this.#newMember(keys.ed25519PublicKey as string as AccountId, keys, timeMs),
+        isSeated: true,
+        isAdmitted: true,
+      });
     }
+    this.#bonds.begin();
   }
 
   execute({ member: request }: ParsedTransaction, timeMs: number): number {
@@ -59,9 +70,19 @@ export class MemberExecutor {
         const isTaken = this.#members.ownedBy(operation.owner) !== undefined || this.#members.get(operation.owner) !== undefined;
         return isTaken && operation.owner !== own.id ? CODES.memberExists : this.#change(own, { owner: operation.owner });
       }
+      case "bond":
+        return this.#bonds.bond(own, operation.amount);
+      case "unbond":
+        return this.#bonds.unbond(own, operation.amount);
       case "approve":
         return this.#approve(own, operation, timeMs);
     }
+  }
+
+  /** E14: are these of more than two thirds of the seats? */
+  areQuorum(voices: readonly Voice[]): boolean {
+    const counted = voices.filter(({ member }) => this.#members.get(member)?.isSeated === true);
+    return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
   }
 
   #change(member: Member, change: Partial<Member>): number {
@@ -70,22 +91,27 @@ export class MemberExecutor {
   }
 
   #register(sender: AccountId, change: OperationOf<"register">, timeMs: number): number {
-    const { keys, store, address } = change;
+    const { keys, address } = change;
     const known = this.#members.ownedBy(sender) ?? this.#members.get(sender);
     if (known !== undefined && (known.owner !== sender || (known.isSeated && known.leavingMs === 0))) return CODES.memberExists;
     const flaw = this.#flawOf(sender, change, known?.id);
     if (flaw !== CODES.ok) return flaw;
     if (known === undefined && !this.#makeRoom(timeMs)) return CODES.memberTableFull;
-    const fresh = newMember({ id: known?.id ?? sender, keys, timeMs, isSeated: known?.isSeated === true });
+    const member = known ?? this.#newMember(sender, keys, timeMs);
     // Voices are for the keys that were shown, too.
-    this.#members.put({ ...fresh, owner: sender, store, address });
-    return CODES.ok;
+    return this.#ask({ ...member, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
   }
 
   #rotate(member: Member, change: OperationOf<"rotate">, timeMs: number): number {
     const flaw = this.#flawOf(member.owner, change, member.id);
     if (flaw !== CODES.ok) return flaw;
-    return this.#change(member, { keys: change.keys, store: change.store, requestedMs: TimestampMs.of(timeMs) });
+    return this.#ask(member, change, timeMs);
+  }
+
+  /** E22: not from jail. E23: whoever has lost its seat by absence is asked for an answer again. */
+  #ask(member: Member, { keys, store }: KeyChange, timeMs: number): number {
+    if (member.convictedMs > 0 && timeMs < member.convictedMs + this.#rules.parameters.jailMs) return CODES.memberJailed;
+    return this.#change(member, { keys, store, requestedMs: TimestampMs.of(timeMs), ...(member.isSeated ? {} : PRESENT) });
   }
 
   /** E14. */
@@ -93,10 +119,12 @@ export class MemberExecutor {
     const about = this.#members.get(id);
     if (about === undefined) return CODES.memberNotFound;
     if (!own.isSeated) return CODES.notSeated;
+    if (this.#rules.parameters.bondMin !== undefined) return CODES.otherAdmission;
     const side = isExpulsion ? "expelling" : "admitting";
     const voice: Voice = { member: own.id, timeMs: TimestampMs.of(timeMs) };
-    const others = about[side].filter(({ member }) => member !== own.id);
-    return this.#change(about, { [side]: [...others, voice].sort((left, right) => (left.member < right.member ? -1 : 1)) });
+    const others = about[side].filter((other) => other.member !== own.id && this.#counts(other, timeMs));
+    const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, voice]));
+    return this.#change(about, { isAdmitted, [side]: [...others, voice].sort((left, right) => (left.member < right.member ? -1 : 1)) });
   }
 
   #flawOf(owner: AccountId, { keys, store, proof }: KeyChange, id: AccountId | undefined): number {
@@ -107,35 +135,32 @@ export class MemberExecutor {
       bls.verify(keys.blsPublicKey, message, proof.bls) &&
       verifyEd25519(fromHex(keys.ed25519PublicKey), message, proof.ed25519);
     if (!isProven) return CODES.badKeyProof;
+    if (this.#members.isConvicted(keys)) return CODES.keyInUse;
     return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? CODES.keyInUse : CODES.ok;
   }
 
-  /** A full table forgets the oldest of those that nobody has a voice for, so strangers keep nobody out for long. */
+  /** A full table forgets the oldest of those without seat, voice or money, so strangers keep nobody out for long. */
   #makeRoom(timeMs: number): boolean {
     if (this.#members.count < MEMBERS_MAX) return true;
-    const isVoiced = ({ timeMs: saidMs }: Voice): boolean => saidMs + this.#rules.parameters.voiceMs > timeMs;
-    const waiting = this.#members.all.filter((member) => !member.isSeated && !member.admitting.some(isVoiced));
+    const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
+      this.#rules.parameters.bondMin === undefined
+        ? isAdmitted || admitting.some((voice) => this.#counts(voice, timeMs))
+        : bond + unbonding > 0n;
+    const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     const [oldest] = waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
     if (oldest !== undefined) this.#members.remove(oldest.id);
     return oldest !== undefined;
   }
-}
 
-const sharesKey = (left: MemberKeys, right: MemberKeys): boolean =>
-  left.ed25519PublicKey === right.ed25519PublicKey || left.blsPublicKey.every((byte, at) => byte === right.blsPublicKey[at]);
+  #counts(voice: Voice, timeMs: number): boolean {
+    return voice.timeMs + this.#rules.parameters.voiceMs > timeMs;
+  }
 
-function newMember(given: {
-  readonly id: AccountId;
-  readonly keys: Omit<Validator, "weight" | "seat">;
-  readonly timeMs: number;
-  readonly isSeated: boolean;
-}): Member {
-  const { id, keys, timeMs, isSeated } = given;
-  return {
-    ...{ id, owner: id, keys, store: ANY_STORE, address: "", isSeated },
-    requestedMs: TimestampMs.of(timeMs),
-    leavingMs: TimestampMs.of(0),
-    admitting: [],
-    expelling: [],
-  };
+  #newMember(id: AccountId, keys: Omit<Validator, "weight" | "seat">, timeMs: number): Member {
+    return {
+      ...{ ...FIRST_STANDING, sinceMs: timeMs, weight: this.#bonds.weightOf(0n) },
+      ...{ id, owner: id, keys, store: ANY_STORE, address: "", isSeated: false },
+      ...{ requestedMs: TimestampMs.of(timeMs), leavingMs: TimestampMs.of(0), admitting: [], expelling: [] },
+    };
+  }
 }

@@ -5,20 +5,25 @@ import { sha256 } from "../crypto/hashes.ts";
 import type { MembersTable } from "../types/application.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { type Member, membersCodec } from "../types/members.ts";
+import { CONVICTIONS_MAX, type Conviction, LIABLE_SETS_MAX, type LiableSet, memberTableCodec } from "../types/member_table.ts";
+import { type Member, type SigningKeys, sharesKey } from "../types/members.ts";
 import type { MetaRecord } from "./meta_record.ts";
 import { META } from "./record_layout.ts";
 
 const HASH_WORDS = 8;
 
 export class MemberStore implements MembersTable {
+  readonly fromHeight: number;
   readonly #meta: () => MetaRecord;
   #byId = new Map<AccountId, Member>();
+  #sets: readonly LiableSet[] = [];
+  #convictions: readonly Conviction[] = [];
   /** Made anew after a change. */
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
 
-  constructor(meta: () => MetaRecord) {
+  constructor(meta: () => MetaRecord, fromHeight: number) {
+    this.fromHeight = fromHeight;
     this.#meta = meta;
   }
 
@@ -50,15 +55,27 @@ export class MemberStore implements MembersTable {
     this.#forget();
   }
 
-  /** These have seats from here on. The voices that brought a member there have done their part, and who wanted to go and has no seat is gone. */
-  seat(seated: readonly AccountId[]): void {
-    const ids = new Set(seated);
-    for (const member of this.all) {
-      const isSeated = ids.has(member.id);
-      if (isSeated === member.isSeated) continue;
-      if (!isSeated && member.leavingMs > 0) this.remove(member.id);
-      else this.put({ ...member, isSeated, admitting: [], expelling: [] });
-    }
+  get sets(): readonly LiableSet[] {
+    return this.#sets;
+  }
+
+  set sets(sets: readonly LiableSet[]) {
+    this.#sets = sets.slice(-LIABLE_SETS_MAX);
+    this.#forget();
+  }
+
+  get convictions(): readonly Conviction[] {
+    return this.#convictions;
+  }
+
+  convict(conviction: Conviction): void {
+    this.#convictions = [...this.#convictions, conviction].slice(-CONVICTIONS_MAX);
+    this.#forget();
+  }
+
+  /** E22: has one of these keys ended? */
+  isConvicted(keys: SigningKeys): boolean {
+    return this.#convictions.some((conviction) => sharesKey(conviction, keys));
   }
 
   get epochDigest(): Uint8Array | undefined {
@@ -74,13 +91,15 @@ export class MemberStore implements MembersTable {
   }
 
   encode(): Uint8Array {
-    return membersCodec.encode(this.all);
+    return memberTableCodec.encode({ members: this.all, sets: this.#sets, convictions: this.#convictions });
   }
 
   restore(bytes: Uint8Array): boolean {
-    const decoded = membersCodec.decode(bytes);
+    const decoded = memberTableCodec.decode(bytes);
     if (!decoded.ok || !bytesEqual(sha256(bytes), this.#read(META.members))) return false;
-    this.#byId = new Map(decoded.value.map((member) => [member.id, member]));
+    this.#sets = decoded.value.sets;
+    this.#convictions = decoded.value.convictions;
+    this.#byId = new Map(decoded.value.members.map((member) => [member.id, member]));
     this.#forget();
     return true;
   }

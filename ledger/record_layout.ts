@@ -65,8 +65,18 @@ export const BUILDER = {
 } as const;
 
 /** The one record outside the tables: where the state stands, and the ends of the queue of resolved pending transfers. On a chain whose validator set can
- *  change, as well hashes over where the change of epochs stands and over the members. */
-export const META = { chainId: 0, height: 8, timeMs: 10, queueHead: 12, queueTail: 13, queueCount: 14, epochs: 16, members: 24 } as const;
+ *  change, as well hashes over where the change of epochs stands and over the members, and a mark of how it got them (E38). */
+export const META = {
+  chainId: 0,
+  height: 8,
+  timeMs: 10,
+  queueHead: 12,
+  queueTail: 13,
+  queueCount: 14,
+  switchMark: 15,
+  epochs: 16,
+  members: 24,
+} as const;
 
 const probe = new Uint8Array(Uint32Array.of(1).buffer);
 assert(probe[0] === 1, "the platform is little-endian, as the records are");

@@ -3,8 +3,7 @@
  *  shares is copied before it is written, so that taking a snapshot copies nothing (L12). */
 
 import { assert } from "../types/assert.ts";
-import { copyWords } from "./amounts.ts";
-import { type HashBatch, NODE_WORDS, type NodeHeap, NodeList } from "./hash_batch.ts";
+import { copyNodes, type HashBatch, NODE_WORDS, type NodeHeap, NodeList } from "./hash_batch.ts";
 import { ZERO_ROOTS } from "./pair_hasher.ts";
 import { RECORD_BYTES, RECORD_WORDS } from "./record_layout.ts";
 import { depthOf, listRoot } from "./state_root.ts";
@@ -16,6 +15,8 @@ const PAGE_SHIFT = PAGE_DEPTH + 1;
 /** The heap above the pages is heap 0 of its own; its nodes take the whole item. */
 const TOP_SHIFT = 31;
 const SLOT_MASK = PAGE_RECORDS - 1;
+/** With so many changed records a page is hashed as a whole. */
+const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
 /** What is kept of a record before its first change: the last words, in which an account has its asset and its balances. */
 export const BEFORE_WORDS = 24;
 
@@ -24,6 +25,7 @@ interface Page extends NodeHeap {
   words: Uint32Array;
   isShared: boolean;
   areNodesShared: boolean;
+  dirtyCount: number;
 }
 
 /** A table as it was: what is written to the table later does not change it. */
@@ -97,9 +99,11 @@ export class RecordTable {
   root(): Uint8Array {
     // Most blocks leave most tables alone, and an idle chain all of them. Every change of a record or of their number makes one dirty.
     if (this.#root !== undefined && this.dirty.count === 0) return this.#root;
+    const dense = this.#hashDensePages();
     let level = this.#hashDirtyRecords();
     for (let depth = PAGE_DEPTH; depth > 0; depth--) {
       this.#batch.hashNodes(this.#pages, level, PAGE_SHIFT);
+      if (depth === 1) for (const page of dense) level.push(page * 2 ** PAGE_SHIFT + 1);
       level = depth > 1 ? parentsOf(this.#pages, level, PAGE_SHIFT) : this.#liftPageRoots(level);
     }
     for (let depth = this.#topDepth; depth > 0; depth--) {
@@ -166,6 +170,7 @@ export class RecordTable {
 
   #markDirty(page: Page, leaf: number, slot: number): void {
     page.flags[leaf] = 1;
+    page.dirtyCount++;
     if (this.before !== undefined) {
       const at = this.dirty.count * BEFORE_WORDS;
       if (at === this.before.length) {
@@ -173,14 +178,20 @@ export class RecordTable {
         larger.set(this.before);
         this.before = larger;
       }
-      copyWords(this.before, at, page.words, recordOffset(slot) + RECORD_WORDS - BEFORE_WORDS, BEFORE_WORDS);
+      copyNodes(this.before, at, page.words, recordOffset(slot) + RECORD_WORDS - BEFORE_WORDS, BEFORE_WORDS);
     }
     this.dirty.push(slot);
   }
 
   #addPage(): void {
     const heap = emptyHeap(PAGE_DEPTH, 0);
-    this.#pages.push({ ...heap, words: new Uint32Array(PAGE_RECORDS * RECORD_WORDS), isShared: false, areNodesShared: false });
+    this.#pages.push({
+      ...heap,
+      words: new Uint32Array(PAGE_RECORDS * RECORD_WORDS),
+      isShared: false,
+      areNodesShared: false,
+      dirtyCount: 0,
+    });
     if (this.#pages.length <= 2 ** this.#topDepth) return;
     const larger = emptyHeap(this.#topDepth + 1, PAGE_DEPTH);
     for (let level = 0; level <= this.#topDepth; level++) {
@@ -191,26 +202,44 @@ export class RecordTable {
     this.#topDepth++;
   }
 
+  /** Hashes full pages of which much has changed, and takes their slots out of `dirty`. Returns their numbers. */
+  #hashDensePages(): readonly number[] {
+    const { dirty } = this;
+    const dense: number[] = [];
+    let kept = 0;
+    for (let index = 0; index < dirty.count; index++) {
+      const slot = dirty.items[index] as number;
+      const page = this.#pages[slot >>> PAGE_DEPTH] as Page;
+      if (page.areNodesShared) unshareNodes(page);
+      if (page.dirtyCount >= DENSE_RECORDS_MIN && (slot | SLOT_MASK) < this.count) {
+        this.#batch.hashHeap(page.words, page.nodes);
+        page.flags.fill(0);
+        page.dirtyCount = 0;
+        dense.push(slot >>> PAGE_DEPTH);
+      }
+      if (page.dirtyCount !== 0) dirty.items[kept++] = slot;
+    }
+    dirty.count = kept;
+    return dense;
+  }
+
   /** Leaves of the page heaps; a slot that was taken back becomes an empty leaf again. Returns the dirty parents. */
   #hashDirtyRecords(): NodeList {
     const { dirty } = this;
-    for (let index = 0; index < dirty.count; index++) {
-      const page = this.#pages[(dirty.items[index] as number) >>> PAGE_DEPTH] as Page;
-      if (page.areNodesShared) unshareNodes(page);
-    }
     this.#batch.hashRecords(
       dirty.count,
       (index, target, at) => {
         const slot = dirty.items[index] as number;
-        copyWords(target, at, this.words(slot), recordOffset(slot), RECORD_WORDS);
+        copyNodes(target, at, this.words(slot), recordOffset(slot), RECORD_WORDS);
       },
       (index, source, at) => {
         const slot = dirty.items[index] as number;
         const page = this.#pages[slot >>> PAGE_DEPTH] as Page;
         const leaf = PAGE_RECORDS + (slot & SLOT_MASK);
-        if (slot < this.count) copyWords(page.nodes, leaf * NODE_WORDS, source, at, NODE_WORDS);
+        if (slot < this.count) copyNodes(page.nodes, leaf * NODE_WORDS, source, at, NODE_WORDS);
         else page.nodes.fill(0, leaf * NODE_WORDS, (leaf + 1) * NODE_WORDS);
         page.flags[leaf] = 0;
+        page.dirtyCount = 0;
       },
     );
     const parents = new NodeList();
@@ -229,7 +258,7 @@ export class RecordTable {
     for (let index = 0; index < changed.count; index++) {
       const page = (changed.items[index] as number) >>> PAGE_SHIFT;
       const node = 2 ** this.#topDepth + page;
-      copyWords(this.#top.nodes, node * NODE_WORDS, (this.#pages[page] as Page).nodes, NODE_WORDS, NODE_WORDS);
+      copyNodes(this.#top.nodes, node * NODE_WORDS, (this.#pages[page] as Page).nodes, NODE_WORDS, NODE_WORDS);
       if (node > 1) flagOnce(this.#top.flags, node >>> 1, node >>> 1, parents);
     }
     return parents;

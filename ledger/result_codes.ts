@@ -57,6 +57,8 @@ export const OPERATION_CODES = {
   keyInUse: 45,
   notSeated: 46,
   memberTableFull: 47,
+  memberJailed: 48,
+  otherAdmission: 49,
 } as const;
 export type OperationCodeName = keyof typeof OPERATION_CODES;
 
@@ -78,6 +80,7 @@ export const TRANSACTION_CODES = {
   gasLimitExceeded: 114,
   returned: 115,
   senderClosed: 116,
+  reportVoid: 117,
 } as const;
 export type TransactionCodeName = keyof typeof TRANSACTION_CODES;
 
@@ -129,6 +132,10 @@ export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName,
   senderClosed: describe(
     "The fee is paid; an earlier transaction of the sealed lane closed the sender's account.",
     "Have the account opened again, and seal again.",
+  ),
+  reportVoid: describe(
+    "The validator's report proves nothing, or nothing new.",
+    "Validators report by themselves; nothing is to be sent again.",
   ),
 };
 
@@ -187,9 +194,14 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
     "The validator's keys do not agree to belong to this owner, with this store.",
     "Let `sealstone validator` make the request where the key file is.",
   ),
-  keyInUse: describe("Another member has one of these keys.", "Make new keys."),
+  keyInUse: describe("Another member has one of these keys, or it was convicted.", "Make new keys."),
   notSeated: describe("Only members with a seat have a voice.", "Wait until the sender's member has a seat."),
   memberTableFull: describe("The chain holds no more members.", "Try again when one has gone."),
+  memberJailed: describe("The member was convicted less than `jailMs` ago.", "Wait until that time is over, and ask with new keys."),
+  otherAdmission: describe(
+    "This chain admits members in the other way.",
+    "Use `bond` where its genesis has `bondMin`, and `approve` where not.",
+  ),
 };
 
 /** Name of any code of either table; unknown numbers are named as such. */

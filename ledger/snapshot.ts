@@ -91,7 +91,7 @@ export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot
 }
 
 /** A new state from a snapshot; undefined unless manifest and chunks are complete and reach the snapshot's root. */
-export function restoreState(snapshot: StateSnapshot, options: StateOptions): LedgerState | undefined {
+export function restoreState(snapshot: Omit<StateSnapshot, "names">, options: StateOptions): LedgerState | undefined {
   const decoded = decodeManifest(snapshot.manifest);
   if (!decoded.ok || toHex(rootOfManifest(decoded.value)) !== snapshot.root) return undefined;
   const state = new LedgerState(options);

@@ -10,6 +10,7 @@ import { plainBytes, toHex } from "../types/bytes.ts";
 import { Height } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { TAGS } from "../types/signing.ts";
+import { createSlabs } from "../types/slab.ts";
 import { OPERATION_BYTES, signedTransactionCodec, transactionPayloadCodec } from "../types/transaction.ts";
 
 /** Where the payload begins, and its operations. */
@@ -63,7 +64,7 @@ export function parseTransaction(given: Uint8Array): ParseResult {
   const operationCount = operationsBytes / OPERATION_BYTES;
   if (operationCount > TRANSACTION_OPERATIONS_MAX) return REFUSALS.tooManyOperations;
   if (!areIntegersSafe(view)) return REFUSALS.integerTooLarge;
-  const sender = bytes.slice(SENDER_AT, SENDER_AT + 32);
+  const sender = bytes.subarray(SENDER_AT, SENDER_AT + 32);
   const transaction: ParsedTransaction = {
     hash: hashTransaction(bytes),
     bytes,
@@ -72,7 +73,7 @@ export function parseTransaction(given: Uint8Array): ParseResult {
     expiryHeight: Height.of(safeInteger(view, EXPIRY_AT)),
     operationCount,
   };
-  const signature = bytes.slice(SIGNATURE_AT, PAYLOAD_AT);
+  const signature = bytes.subarray(SIGNATURE_AT, PAYLOAD_AT);
   return { ok: true, transaction, signature: { publicKey: sender, message: signingMessage(bytes), signature } };
 }
 
@@ -81,10 +82,13 @@ export function isReferenceSafe(view: DataView, operationAt: number): boolean {
   return view.getUint32(operationAt + REFERENCE_IN_OPERATION + 4, true) <= SAFE_HIGH_MAX;
 }
 
+/** Y3: messages live until their signatures are checked. */
+const messageOfLength = createSlabs();
+
 /** Tag ‖ payload as `transactionPayloadCodec` encodes it: the bytes of the transaction behind a version byte. */
 function signingMessage(bytes: Uint8Array): Uint8Array {
   const tag = TAGS.transaction;
-  const message = new Uint8Array(tag.length + bytes.length - PAYLOAD_AT + 1);
+  const message = messageOfLength(tag.length + bytes.length - PAYLOAD_AT + 1);
   message.set(tag);
   message[tag.length] = transactionPayloadCodec.version;
   message.set(bytes.subarray(PAYLOAD_AT), tag.length + 1);

@@ -16,10 +16,10 @@ const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
 
 /** L2 for an open transaction, L14 for a sealed one. */
 export function feesOf(
-  { bytes, operationCount, sealed, keygen, member }: ParsedTransaction,
+  { bytes, operationCount, sealed, keygen, member, report }: ParsedTransaction,
   { feePerTransaction, feePerOperation }: Genesis["parameters"],
 ): TransactionFees {
-  if (keygen !== undefined) return NO_FEES;
+  if (keygen !== undefined || report !== undefined) return NO_FEES;
   if (sealed !== undefined) return { fee: BigInt(sealed.fee), offered: BigInt(sealed.fee) };
   const fee = BigInt(feePerTransaction + feePerOperation * operationCount);
   if (member !== undefined) return { fee, offered: member.feeMax };
@@ -44,8 +44,9 @@ export interface CostTerms {
 }
 
 /** The most that its operations take from the sender, beside the fee. Nobody can say it of a sealed one: 0. */
-export function spendingOf({ bytes, sealed, keygen, member }: ParsedTransaction, terms: CostTerms): bigint {
-  if (sealed !== undefined || keygen !== undefined || member !== undefined) return 0n;
+export function spendingOf({ bytes, sealed, keygen, member, report }: ParsedTransaction, terms: CostTerms): bigint {
+  if (member?.operation.type === "bond") return member.operation.amount;
+  if (sealed !== undefined || keygen !== undefined || member !== undefined || report !== undefined) return 0n;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let spending = 0n;
   for (let at = OPERATIONS_AT; at < bytes.length; at += OPERATION_BYTES) spending += spentAt(view, at, terms);

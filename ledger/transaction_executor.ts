@@ -8,9 +8,10 @@ import type { BuiltBlock } from "../types/builder.ts";
 import type { Genesis } from "../types/genesis.ts";
 import type { AccountId, TransactionHash } from "../types/ids.ts";
 import { MARKETS_ACCOUNT } from "../types/markets.ts";
+import type { Report } from "../types/member_report.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { OpenResult } from "../types/sealing.ts";
-import { FEE_ACCOUNT } from "../types/transaction.ts";
+import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../types/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "./amounts.ts";
 import { BuilderExecutor } from "./builder_executor.ts";
 import { accountKey } from "./genesis_state.ts";
@@ -26,6 +27,7 @@ import { PAYLOAD } from "./transaction_bytes.ts";
 import { TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
+const MEMBER_BONDS_ID = idWords(MEMBER_BOND_ACCOUNT);
 const MARKETS_ID = idWords(MARKETS_ACCOUNT);
 
 /** Height and time that transactions run at, and the rules of the block. */
@@ -85,6 +87,8 @@ export class TransactionExecutor {
     transaction: ParsedTransaction,
     { height, reservedFees }: { readonly height: number; readonly reservedFees: bigint },
   ): TransactionCodeName {
+    const { report } = transaction;
+    if (report !== undefined) return this.#members?.conduct.isNews(report, this.#state.meta.timeMs) === true ? "ok" : "reportVoid";
     this.#reader.load(transaction);
     const envelope = this.#judgeEnvelope(height);
     if (envelope !== "ok") return envelope;
@@ -117,7 +121,7 @@ export class TransactionExecutor {
   #begin(place: ExecutionPlace): void {
     this.#place = place;
     this.#closingsBefore = this.#state.accounts.closings;
-    this.#builders.beginBlock(place);
+    this.#builders.beginBlock(place, { hasMembers: this.#members !== undefined });
     this.#markets?.beginBlock(place);
   }
 
@@ -133,6 +137,7 @@ export class TransactionExecutor {
     const { hash } = transaction;
     assert(transaction.sealed === undefined, "L14: every sealed transaction of a block was opened");
     if (transaction.keygen !== undefined) return { hash, code: CODES.ok, operationCodes: NO_CODES };
+    if (transaction.report !== undefined) return this.#runReport(hash, transaction.report);
     const charged = this.charge(transaction);
     if (charged !== "ok") return { hash, code: CODES[charged], operationCodes: NO_CODES };
     return transaction.member === undefined ? this.#run(hash) : this.#runRequest(transaction);
@@ -163,9 +168,15 @@ export class TransactionExecutor {
     return this.#isSenderOpen() ? this.#run(hash) : { hash, code: CODES.senderClosed, operationCodes: NO_CODES };
   }
 
+  #runReport(hash: TransactionHash, report: Report): TransactionReceipt {
+    const isCounted = !this.#state.undo.isOpen && this.#members?.conduct.execute(report) === true;
+    return { hash, code: isCounted ? CODES.ok : CODES.reportVoid, operationCodes: NO_CODES };
+  }
+
   #runRequest(transaction: ParsedTransaction): TransactionReceipt {
     assert(this.#members !== undefined, "requests of members are parsed only where there are any");
-    const code = this.#members.execute(transaction, this.#place.timeMs);
+    // L22: the table of members cannot be taken back, so a simulation only takes the fee.
+    const code = this.#state.undo.isOpen ? CODES.ok : this.#members.execute(transaction, this.#place.timeMs);
     return { hash: transaction.hash, code: isFailure(code) ? CODES.operationsFailed : CODES.ok, operationCodes: [code] };
   }
 
@@ -189,6 +200,7 @@ export class TransactionExecutor {
     this.#key[ACCOUNT.asset] = this.#parameters.feeAsset;
     this.#payer = this.#state.accounts.find(this.#key);
     const isVault = this.#markets !== undefined && reader.isSender(MARKETS_ID, 0);
+    if (this.#members !== undefined && reader.isSender(MEMBER_BONDS_ID, 0)) return "unknownSender";
     const isReserved = isVault || this.#payer === this.#builders.bondSlot || this.#payer === this.#storage.depositSlot;
     if (this.#payer === 0 || isReserved) return "unknownSender";
     const { accounts, nonces } = this.#state;

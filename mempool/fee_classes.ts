@@ -37,8 +37,8 @@ export function createFeeClasses(): FeeClasses {
   let laneSequence = 0;
 
   function laneOf(sender: string, feeClass: number): SenderLane {
-    const { heap, lanes } = classes.get(feeClass) ?? { heap: createSenderHeap(), lanes: new Map<string, SenderLane>() };
-    classes.set(feeClass, { heap, lanes });
+    if (!classes.has(feeClass)) classes.set(feeClass, { heap: createSenderHeap(), lanes: new Map() });
+    const { heap, lanes } = classes.get(feeClass) as FeeClass;
     const known = lanes.get(sender);
     if (known !== undefined) return known;
     const lane: SenderLane = { sender, feeClass, sequence: laneSequence++, newest: undefined, weight: 0, position: 0 };

@@ -305,9 +305,18 @@ class BoundedPool implements OpenPool {
   }
 
   #insert(arrival: Pick<PoolEntry, "transaction" | "batch" | "promised" | "weight">): void {
-    const { transaction, batch, promised } = arrival;
-    const links = { lane: undefined, previous: this.#newest, next: undefined, older: undefined, newer: undefined };
-    const entry: PoolEntry = { ...arrival, ...links };
+    const { transaction, batch, promised, weight } = arrival;
+    const entry: PoolEntry = {
+      transaction,
+      batch,
+      promised,
+      weight,
+      lane: undefined,
+      previous: this.#newest,
+      next: undefined,
+      older: undefined,
+      newer: undefined,
+    };
     if (batch !== undefined) enterBatch(batch, transaction);
     this.#classes.insert(entry, this.#fees.classOf(transaction, promised));
     if (transaction.sender !== "") this.#noteSender(entry);
@@ -345,6 +354,9 @@ class BoundedPool implements OpenPool {
     if (entry.next === undefined) this.#newest = entry.previous;
     else entry.next.previous = entry.previous;
     this.#classes.remove(entry);
+    // An old entry that has left would keep all later ones alive until the next full collection of garbage.
+    entry.next = undefined;
+    entry.newer = undefined;
     this.#byHash.delete(transaction.hash);
     if (transaction.sender !== "") this.#forgetSender(entry);
     if (entry.batch !== undefined) leaveBatch(entry.batch);

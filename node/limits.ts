@@ -35,6 +35,9 @@ export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, b
 
 export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 1_024 } as const;
 
+/** Y4: heights that are listed without a look into the store. */
+export const RECENT_SUMMARIES_MAX = 256;
+
 /** Ordered blocks that wait to be executed, of which the RPC can tell where their transactions stand. */
 export const SEALED_PROGRESS_LIMITS = { blocksMax: 256 } as const;
 
@@ -79,6 +82,8 @@ export interface HeightDistances {
   readonly commonHeightsApart: number;
   /** E30: a node this far behind loads a snapshot instead of all blocks; an archive never does if anybody has the blocks. */
   readonly joiningLeadMin: number;
+  /** A start reads no more of the last blocks, where a test has pruned closer than E33 allows. Left out: all that lanes and leaders depend on. */
+  readonly recalledBlocks?: number | undefined;
 }
 
 export const HEIGHT_DISTANCES: HeightDistances = {

@@ -33,6 +33,7 @@ import {
   type HeightDistances,
   INPUT_QUEUE_LIMITS,
   JOINING_DEADLINE_MS,
+  RECENT_SUMMARIES_MAX,
   RPC_LIMITS,
   SEALED_PROGRESS_LIMITS,
   SUMMARY_INTERVAL_MS,
@@ -53,6 +54,7 @@ import { activityState, createSealingSentence } from "./operator/activity_state.
 import type { NodeConfig } from "./operator/config.ts";
 import type { Logger } from "./operator/logger.ts";
 import { createRpcApp } from "./rpc/app.ts";
+import { createRecentSummaries } from "./rpc/block_summaries.ts";
 import { createNodeCore } from "./rpc/node_core.ts";
 import { createSealedProgress } from "./rpc/sealed_progress.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server.ts";
@@ -152,6 +154,7 @@ function createRecords() {
     built: createBuiltBlocks(),
     latest: createLatestMessages(),
     views: createViewLog(),
+    summaries: createRecentSummaries(RECENT_SUMMARIES_MAX),
   };
 }
 
@@ -187,7 +190,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   };
   const door = createNodeDoor(machine, network);
   const ingress = createNodeIngress({ machine, workers, network, tracker, door, submit });
-  const fromBatch = createNodeBatchIngress({ machine, workers, network, ingress, submit });
+  const { fromBatch, patient } = createNodeBatchIngress({ machine, workers, network, ingress, submit });
   const activity = createActivityLog({
     log,
     intervalMs: SUMMARY_INTERVAL_MS,
@@ -201,7 +204,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   const take = (input: ReplicaInput): void => {
     if (!joining.take(input)) inputs.submit(input);
   };
-  const syncClient = createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") });
+  const syncClient = patient(createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") }));
   const { store, replica } = machine;
   const answer = createSyncServer({
     ...{ store, replica, answerBytesMax: RANGE_BYTES_MAX, commonHeightsApart: base.distances.commonHeightsApart },
@@ -291,7 +294,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       ending.end(
         new CommandFailure(
           "safety",
-          `diverged: ${message}; nothing is signed any more; compare "markets" in the configuration with the other nodes': if it differs, correct it and start again; if not, keep the data directory for comparison`,
+          `diverged: ${message}; nothing is signed any more; compare "members" and "markets" in the configuration with the other nodes': if they differ, correct them and start again; if not, keep the data directory for comparison`,
         ),
       ),
   });
@@ -304,7 +307,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   };
   const driver = createDriver({
     replica: watched,
-    store,
+    store: { save: (durable) => store.save(durable).then(() => base.summaries.note(durable)) },
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
@@ -332,6 +335,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     sealed,
     built,
     views,
+    summaries: base.summaries,
     markets: machine.markets,
     epochs: machine.epochs,
     contents: history.contents,

@@ -64,6 +64,8 @@ export interface DirectLink {
   takeDropped(): number;
   /** `frame` has its length before it. */
   queueFrame(kind: FrameKind, frame: Uint8Array): void;
+  /** V3: the same for a frame that is worth no write of its own. It leaves with the next one, or at the next `check`. */
+  queueAlong(kind: FrameKind, frame: Uint8Array): void;
   /** The same for a batch, where `batches` is open. */
   queueBatch(frame: Uint8Array): void;
   queueStatus(status: LinkStatus): void;
@@ -84,13 +86,14 @@ export interface DirectLink {
   abort(error: Error): void;
 }
 
-export function createDirectLink(options: {
+export interface DirectLinkOptions {
   readonly limits: NetworkLimits;
   readonly turnEnd: TurnEnd;
   readonly nowMs: () => number;
   readonly owner: DirectLinkOwner;
-}): DirectLink {
-  const { limits, turnEnd, nowMs, owner } = options;
+}
+
+export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOptions): DirectLink {
   const queue = createFrameQueue({ bytesMax: limits.queueBytesMax, framesMax: limits.queueFramesMax });
   let outbound: Stream | undefined;
   let inbound: Stream | undefined;
@@ -121,10 +124,13 @@ export function createDirectLink(options: {
     }
   }
 
+  function queueAlong(kind: FrameKind, frame: Uint8Array): void {
+    if (!isClosed) dropped += queue.push(kind, frame);
+  }
+
   function queueFrame(kind: FrameKind, frame: Uint8Array): void {
-    if (isClosed) return;
-    dropped += queue.push(kind, frame);
-    if (isFlushDue) return;
+    queueAlong(kind, frame);
+    if (isClosed || isFlushDue) return;
     isFlushDue = true;
     turnEnd.flush(flush);
   }
@@ -204,6 +210,7 @@ export function createDirectLink(options: {
       return count;
     },
     queueFrame,
+    queueAlong,
     queueBatch(frame) {
       if (!isClosed) dropped += link.batches.push(frame);
     },
@@ -235,6 +242,7 @@ export function createDirectLink(options: {
       listen(stream, createFrameParser(batchBytesMax), (batch) => owner.onBatch(batch));
     },
     check(checkedMs) {
+      if (queue.count > 0) flush();
       if (isClosed) return;
       if (stuckSinceMs !== undefined && checkedMs - stuckSinceMs > limits.stuckMs)
         owner.onBroken({ isStreamOver: false, detail: "peer takes no frames" });

@@ -6,13 +6,16 @@
  *  - yamux answers every data frame with a window update. A stream that still has half its window sends none; and a window
  *    update on a closed connection ends the stream, not the process.
  *  - noise counts its frames with 32 bits. The frames of each connection are counted, so that it is renewed in time.
+ *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here.
  *  - gossipsub's set of direct peers is fixed at construction; ours changes with the handshakes. */
 
 import type { Connection, MessageStream, StreamMuxer, StreamMuxerFactory } from "@libp2p/interface";
+import type { Uint8ArrayList } from "uint8arraylist";
 import type { TurnEnd } from "./turn_end.ts";
 
 interface CorkableSocket {
   write(...parameters: unknown[]): boolean;
+  readonly writableLength?: number;
   cork(): void;
   uncork(): void;
 }
@@ -39,7 +42,11 @@ export function corkSocketPerTurn(connection: Connection, turnEnd: TurnEnd): boo
       socket.cork();
       turnEnd.release(release);
     }
-    return write.apply(socket, parameters);
+    if (write.apply(socket, parameters)) return true;
+    // The cork has filled it, perhaps not the peer: a busy node, whose turns are long, must get more than one buffer out in each.
+    socket.uncork();
+    socket.cork();
+    return socket.writableLength === 0;
   };
   return true;
 }
@@ -102,13 +109,40 @@ export function leanMuxer(create: () => StreamMuxerFactory): () => StreamMuxerFa
     const createStreamMuxer = factory.createStreamMuxer.bind(factory);
     factory.createStreamMuxer = (connection) => {
       const count = countFrames(connection);
+      cutFramesQuietly(connection);
       const muxer = createStreamMuxer(connection);
       frameCounts.set(muxer, count);
       guardStreams(muxer);
+      guardAbort(muxer);
       return muxer;
     };
     return factory;
   };
+}
+
+interface NoiseDecoder {
+  readonly buffer: Uint8ArrayList;
+  decode(data: Uint8Array | Uint8ArrayList): Iterable<Uint8ArrayList>;
+}
+
+const NOISE_LENGTH_BYTES = 2;
+
+/** Returns false when the connection has no such decoder. What waits in its buffer is less than a frame, whose length has 16 bits. */
+export function cutFramesQuietly(connection: object): boolean {
+  const { decoder } = connection as { readonly decoder?: Partial<NoiseDecoder> };
+  const buffer = decoder?.buffer;
+  if (typeof decoder?.decode !== "function" || typeof buffer?.sublist !== "function") return false;
+  decoder.decode = function* (data) {
+    buffer.append(data);
+    while (buffer.byteLength >= NOISE_LENGTH_BYTES) {
+      const end = NOISE_LENGTH_BYTES + ((buffer.get(0) << 8) | buffer.get(1));
+      if (buffer.byteLength < end) return;
+      const frame = buffer.sublist(NOISE_LENGTH_BYTES, end);
+      buffer.consume(end);
+      if (frame.byteLength > 0) yield frame;
+    }
+  };
+  return true;
 }
 
 function guardStreams(muxer: StreamMuxer): void {
@@ -119,6 +153,18 @@ function guardStreams(muxer: StreamMuxer): void {
     const stream = newStream.apply(muxer, parameters);
     guardWindowUpdates(stream);
     return stream;
+  };
+}
+
+/** yamux says goodbye when it is aborted, which throws where the connection can no longer be written to. */
+function guardAbort(muxer: StreamMuxer): void {
+  const abort = muxer.abort.bind(muxer);
+  muxer.abort = (reason) => {
+    try {
+      abort(reason);
+    } catch (error) {
+      if (!(error instanceof Error) || error.name !== "StreamStateError") throw error;
+    }
   };
 }
 

@@ -109,6 +109,9 @@ export interface NetworkLimits {
    *  flood: no honest node goes on like that. */
   readonly refusedRequestsPerSecond: number;
   readonly strangerBytesPerSecond: number;
+  /** E29: parts of snapshots that we serve, to all peers together. */
+  readonly validatorPartBytesPerSecond: number;
+  readonly fullNodePartBytesPerSecond: number;
 
   /** Scores: 0 is neutral, penalties subtract, time heals by half each half-life. */
   readonly scoreMin: number;
@@ -189,6 +192,8 @@ export const NETWORK_LIMITS: NetworkLimits = {
   strangerRequestsPerSecond: 5,
   refusedRequestsPerSecond: 20,
   strangerBytesPerSecond: 4 * MIB,
+  validatorPartBytesPerSecond: 16 * MIB,
+  fullNodePartBytesPerSecond: 64 * MIB,
 
   scoreMin: -100,
   scoreHalfLifeMs: 60_000,

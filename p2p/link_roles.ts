@@ -76,3 +76,7 @@ export const isOwnWord = (type: Message["type"]): boolean => type === "shares" |
 export const isTelling = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
 
 const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || type === "transactions";
+
+/** V3: a validator gets the commit votes as we do, and needs our CC only where some were kept from it. No view waits for that. */
+export const isAfterthought = (role: LinkRole, message: Message): boolean =>
+  role === "peerValidator" && message.type === "certificate" && message.certificate.ballot.kind === "commit";

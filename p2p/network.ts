@@ -19,7 +19,7 @@ import { createHost, type Host } from "./host.ts";
 import type { Network, NetworkEvent, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { corkSocketPerTurn, frameCountOf } from "./internals.ts";
 import { assertLimits } from "./limits.ts";
-import { isCarried, isOwnWord, isTelling, linkRoleOf, readFrame } from "./link_roles.ts";
+import { isAfterthought, isCarried, isOwnWord, isTelling, linkRoleOf, readFrame } from "./link_roles.ts";
 import { createLinks, type Links } from "./links.ts";
 import type { NetworkOptions, PeerAddresses } from "./options.ts";
 import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peer_table.ts";
@@ -199,7 +199,8 @@ class LibP2pNetwork implements Network {
     const frame = lengthPrefixed(body);
     for (const { link, linkRole } of this.#peers.all) {
       if (linkRole === undefined || !isCarried(linkRole, message.type)) continue;
-      if (link?.isToldTo === true || !isTelling(message.type)) link?.queueFrame(message.type, frame);
+      if (isAfterthought(linkRole, message)) link?.queueAlong(message.type, frame);
+      else if (link?.isToldTo === true || !isTelling(message.type)) link?.queueFrame(message.type, frame);
     }
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
   }

@@ -17,6 +17,7 @@ import { answerBytesMax, CHAIN_REQUESTS, type SyncRequest, type SyncResponse, sy
 import { syncRequestCodec } from "../types/sync_request.ts";
 import { describeError, NetworkError } from "./errors.ts";
 import type { NetworkLimits } from "./limits.ts";
+import { createPartTurns } from "./part_turns.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
 import { createDeadline, type Deadline, endStream, isOversizeError, orAborted, writeMessage } from "./stream_io.ts";
 import { CHAIN_PROTOCOL, SYNC_PROTOCOL } from "./wire.ts";
@@ -51,6 +52,11 @@ export function createRequests(options: {
   const underWay = new Set<Deadline>();
   let outCount = 0;
   let inCount = 0;
+  const awaitTurn = createPartTurns({
+    bytesPerSecond: self === undefined ? limits.fullNodePartBytesPerSecond : limits.validatorPartBytesPerSecond,
+    nowMs: options.nowMs,
+    sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  });
 
   async function request(
     key: PeerKey,
@@ -62,7 +68,8 @@ export function createRequests(options: {
     if (outCount >= limits.requestsOutMax || peer.requestsOut >= limits.requestsOutPerPeerMax) {
       throw new NetworkError({ code: "busy", detail: "too many requests are under way", cause: undefined });
     }
-    if (!mayAsk(peer)) throw new NetworkError({ code: "busy", detail: "a full node may not ask more often", cause: undefined });
+    if (wanted.type !== "parts" && !mayAsk(peer))
+      throw new NetworkError({ code: "busy", detail: "a full node may not ask more often", cause: undefined });
     const deadline = createDeadline(bounds.deadlineMs, `${wanted.type} request`);
     const onAbort = () => deadline.cancel(new NetworkError({ code: "aborted", detail: "caller gave up", cause: bounds.signal.reason }));
     if (bounds.signal.aborted) onAbort();
@@ -142,8 +149,7 @@ export function createRequests(options: {
   function isRefused(peer: Peer): boolean {
     if (inCount >= limits.requestsInMax || peer.requestsIn >= limits.requestsInPerPeerMax) return true;
     if (peer.identity.validator !== undefined) return options.isPoor(peer.key);
-    const limiter = peer.link === undefined ? peer.requestLimiter : peer.builderRequestLimiter;
-    if (limiter.take(1, options.nowMs())) return false;
+    if (requestLimiterOf(peer).take(1, options.nowMs())) return false;
     if (!peer.refusalLimiter.take(1, options.nowMs())) penalize(peer, "flood");
     return true;
   }
@@ -182,12 +188,17 @@ export function createRequests(options: {
       penalize(peer, "malformedMessage");
       throw new NetworkError({ code: "invalid", detail: "request does not decode", cause: undefined });
     }
+    if (decoded.value.type === "parts") {
+      await orAborted(awaitTurn(peer.key, decoded.value.names.length), signal);
+      // E29: the rate for all stands in place of the peer's own, so it gets this request back.
+      requestLimiterOf(peer).take(-1, options.nowMs());
+    }
     const response = await orAborted(options.onRequest(peer, decoded.value), signal);
     if (!isAnswerTo(decoded.value, response)) {
       throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${decoded.value.type} request`, cause: undefined });
     }
     const encoded = syncResponseCodec.encode(response);
-    await checkSize(peer, encoded.length);
+    if (response.type !== "parts") await checkSize(peer, encoded.length);
     await writeMessage(stream, encoded, { signal, onProgress: (bytes) => deadline.extend(earnedMs(bytes)) });
     // Waits for what the connection still holds back, which on a slow line takes longer than the end of a stream may.
     await stream.close({ signal });
@@ -211,6 +222,8 @@ export function createRequests(options: {
     },
   };
 }
+
+const requestLimiterOf = (peer: Peer) => (peer.link === undefined ? peer.requestLimiter : peer.builderRequestLimiter);
 
 /** Hands the source on and says how much came. */
 async function* counted<Piece extends { readonly byteLength: number }>(

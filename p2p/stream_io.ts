@@ -44,10 +44,11 @@ export function createDeadline(afterMs: number, what: string): Deadline {
 
 /** Rejects with the signal's reason as soon as it aborts. The work itself must end by its own means. */
 export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  signal.throwIfAborted();
   return await new Promise<T>((resolve, reject) => {
     const onAbort = () => reject(signal.reason);
-    signal.addEventListener("abort", onAbort, { once: true });
+    if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort, { once: true });
+    // Also after an abort: a rejection that nobody takes ends the process.
     work.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
   });
 }

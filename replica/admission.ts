@@ -12,8 +12,10 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { admitAnswer } from "./epochs/answer_flow.ts";
+import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
+import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { flawOfKeygen, refusalOfKeygen } from "./sealing/keygen_flow.ts";
+import { flawOfKeygen, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
@@ -58,10 +60,13 @@ const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: 
 
 function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBatch | undefined): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
+  if (isAnyTooEarly(context.application, [transaction], context.application.height)) return MEMBERS_NOT_YET;
   if (transaction.keygen !== undefined) {
+    keepIfEarly(context, transaction);
     const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
     if (refusal !== undefined) return refusal;
   }
+  if (transaction.report !== undefined) return admitReport(context, transaction, transaction.report);
   if (transaction.seatAnswer !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
@@ -93,7 +98,8 @@ function admissionOf(context: Context): SealedAdmission | undefined {
 }
 
 export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {
-  if (transaction.keygen !== undefined) return flawOfKeygen(context, transaction.keygen);
+  if (transaction.keygen !== undefined)
+    return mayCountLater(context, transaction.keygen) ? undefined : flawOfKeygen(context, transaction.keygen);
   if (transaction.sealed === undefined) return undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;

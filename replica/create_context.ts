@@ -23,7 +23,8 @@ import { createSyncPeers } from "./blocks/sync_peers.ts";
 import { createBuilders } from "./builders/builders.ts";
 import { openPoolFees } from "./builders/promises.ts";
 import type { Context, ReplicaConfig } from "./context.ts";
-import { createEpochs, type EpochOptions, type Epochs, seatingOf } from "./epochs/epochs.ts";
+import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, seatingOf } from "./epochs/epochs.ts";
+import { createReports } from "./epochs/report_flow.ts";
 import { createOutbox } from "./outbox.ts";
 import { createPlace, type Place, type Seating } from "./place.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
@@ -49,10 +50,10 @@ export interface ReplicaOptions {
 
 export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
   const { application, recovered, domain, validators } = options;
-  /** R17: an operator vouches for one start. What stopped us since then stays. */
+  /** R17: an operator vouches for one start. What stopped us since then stays, until the chain names this store (E24). */
   const nextPlace: Epochs["placeOf"] = (seating, before) =>
-    createPlace({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before));
-  const epochs = options.epochs && createEpochs(options.epochs, nextPlace);
+    createPlace({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
+  const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
   const seating: Seating =
     options.epochs === undefined ? { domain, validators, self: options.self, start: undefined } : seatingOf(options.epochs, domain.chainId);
   const place = createPlace(options, seating, recovered.consensus);
@@ -64,7 +65,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   );
   pool.expire(Height.next(finalHead.height));
   const bodies = createBodies();
-  const sealing = sealingOf(options);
+  const sealing = sealingOf({ ...options, ...seating });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const { builderOf } = application;
@@ -159,11 +160,11 @@ function createBlocks(
 }
 
 /** E8: what the core of the next epoch starts from. It has signed nothing yet as far as this store knows; what others know it hears (R16). */
-function recoveredAt({ blocks, application }: Context, { consensus }: Place): RecoveredConsensus {
+function recoveredAt({ blocks, application }: Context, { consensus }: Place, seating: Seating): RecoveredConsensus {
   const { finalHeader, execution } = blocks;
   assert(finalHeader !== undefined && finalHeader.height === application.height, "the closing block was executed last");
   const finalHead = { ...finalHeader, blockHash: execution.final.blockHash };
-  const { stop } = consensus.status;
+  const stop = isNewlyNamed(seating) ? undefined : consensus.status.stop;
   return { records: [], finalHead, finalCertificate: undefined, proposals: [], recentFinalHeaders: [], stop };
 }
 

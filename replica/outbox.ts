@@ -17,7 +17,6 @@ export function createOutbox(): Outbox {
 
 export function toStep(outbox: Outbox): Step {
   const { durable, effects } = outbox;
-  const { stop, boundaries, ...lists } = durable;
-  const isEmpty = stop === undefined && boundaries === undefined && Object.values(lists).every((list) => list.length === 0);
+  const isEmpty = Object.values(durable).every((part) => part === undefined || (Array.isArray(part) && part.length === 0));
   return { durable: isEmpty ? undefined : durable, effects };
 }

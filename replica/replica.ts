@@ -17,11 +17,13 @@ import { isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { effectToLink, inputFromLink } from "./epochs/border.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
+import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
 import { acceptOpeningMessage, onOpeningTimer, tendOpenings } from "./sealing/opening_flow.ts";
+import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
 
 export type { ReplicaOptions } from "./create_context.ts";
@@ -75,7 +77,9 @@ export function createReplica(options: ReplicaOptions): Replica {
       blocks: { work },
     } = context;
     const waiting = { open: context.pool.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
-    const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && isBundleWaiting(context));
+    // E3: only blocks bring the sealed lane back.
+    const isPaused = isLanePaused(context.sealing, context.blocks.execution.final.height);
+    const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
     if (isAvailable === isWorkTold) return;
     isWorkTold = isAvailable;
     context.feed({ type: "work", isAvailable });
@@ -208,7 +212,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return;
     case "persistEvidence":
       durable.evidence.push(effect.evidence);
-      return;
+      return noteEvidence(context, effect.evidence);
     case "persistStop":
       durable.stop = effect.change;
       effects.push({ type: "signingStop", change: effect.change });

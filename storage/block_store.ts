@@ -60,9 +60,10 @@ export class BlockStore {
   /** Appends; syncs unless the journal can carry the blocks. */
   save(blocks: readonly { readonly blockHash: BlockHash; readonly block: Block }[]): SavedBlocks {
     if (blocks.length === 0) return { locations: [], payloads: [], isSynced: false };
-    const payloads = blocks.map(({ blockHash, block }) => concatBytes([fromHex(blockHash), blockCodec.encode(block)]));
-    const locations = this.#log.append(payloads.map((payload) => [payload]));
-    if (payloads.reduce((sum, { length }) => sum + length, 0) <= this.#journaledBytesMax) return { locations, payloads, isSynced: false };
+    const parts = blocks.map(({ blockHash, block }) => [fromHex(blockHash), blockCodec.encode(block)]);
+    const locations = this.#log.append(parts);
+    const bytes = parts.flat().reduce((sum, { length }) => sum + length, 0);
+    if (bytes <= this.#journaledBytesMax) return { locations, payloads: parts.map(concatBytes), isSynced: false };
     this.#log.sync();
     return { locations, payloads: [], isSynced: true };
   }

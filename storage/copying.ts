@@ -5,6 +5,7 @@
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { BOUNDARY_FILE } from "./boundary_log.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
 import { IDENTITY_FILE, readIdentity } from "./identity_file.ts";
@@ -46,6 +47,8 @@ export async function restoreStore(copy: string, directory: string): Promise<voi
 
 async function copyAll(from: string, to: string): Promise<void> {
   for (let attempt = 1; !(await copyLogs(from, to)); attempt++) if (attempt === ATTEMPTS_MAX) throw noStoreError(from);
+  // E7: after the journal, since a proof is written before the finality that it belongs to.
+  await copyOne(from, to, BOUNDARY_FILE).catch(unlessMissing);
   await copySnapshots(join(from, "snapshots"), join(to, "snapshots"));
   await syncNow(to);
   // Last, as at creation: it proves that the copy is whole.

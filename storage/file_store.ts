@@ -247,7 +247,7 @@ class FileStore implements Store {
     return undefined;
   }
 
-  readonly id: Store["id"] = () => toHex(this.#parts.storeId);
+  readonly id: Store["id"] = () => toHex(this.#parts.signingId ?? this.#parts.storeId);
   readonly boundary: Store["boundary"] = (epoch) => this.#parts.boundaries.get(epoch);
 
   evidence(): readonly Evidence[] {

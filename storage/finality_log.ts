@@ -4,6 +4,7 @@
 
 import type { FinalityEntry } from "../replica/interface.ts";
 import { assert } from "../types/assert.ts";
+import { createBoundedMap } from "../types/bounded_map.ts";
 import { Height } from "../types/ids.ts";
 import { corruptError } from "./errors.ts";
 import { FRAME_HEADER_BYTES } from "./frame.ts";
@@ -22,6 +23,8 @@ export interface FinalityStart {
 export class FinalityLog {
   readonly #log: SegmentedLog;
   readonly #entriesPerSegment: number;
+  /** Whoever reads a block asks for its entry several times, and many ask for the same blocks. */
+  readonly #recent = createBoundedMap<Height, StoredFinality>(RECENT_ENTRIES_MAX);
   #start: FinalityStart;
 
   constructor(log: SegmentedLog, options: { readonly entriesPerSegment: number; readonly start: FinalityStart }) {
@@ -66,8 +69,9 @@ export class FinalityLog {
   read(height: Height): StoredFinality {
     const location = this.#placeOf(height);
     assert(location.segment >= this.#log.start.segment && height <= this.lastHeight, "the height is in the finality log");
-    const stored = decodeFinality(this.#log.read(location));
+    const stored = this.#recent.get(height) ?? decodeFinality(this.#log.read(location));
     if (stored === undefined || stored.entry.height !== height) throw corruptError(`The finality log holds no entry for height ${height}.`);
+    this.#recent.set(height, stored);
     return stored;
   }
 
@@ -91,6 +95,7 @@ export class FinalityLog {
     this.#log.rotate();
     const start = { ...this.#log.startAt(this.#log.end.segment), height };
     this.#start = start;
+    this.#recent.clear();
     return start;
   }
 
@@ -120,4 +125,5 @@ export function finalitySegmentBytes(entries: number): number {
   return SEGMENT_HEADER_BYTES + entries * FRAME_BYTES;
 }
 
+const RECENT_ENTRIES_MAX = 256;
 const FRAME_BYTES = FRAME_HEADER_BYTES + FINALITY_BYTES;

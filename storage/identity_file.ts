@@ -1,7 +1,7 @@
 /** The store's header file `identity`: which chain and key it belongs to. Written last when a store is created, so that
  *  its presence proves that everything else once existed. Readable text, sealed by a checksum in its last line. */
 
-import { createHash } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { fromHex, toHex, tryFromHex } from "../types/bytes.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import { corruptError, StoreError, storeFormatError, versionError } from "./errors.ts";
@@ -12,21 +12,31 @@ import { STORE_ID_BYTES } from "./segment_header.ts";
 
 export interface StoredIdentity extends StoreIdentity {
   readonly storeId: Uint8Array;
+  /** E32: what the chain knows it by, where that is no longer `storeId`, which all its files carry. */
+  readonly signingId?: Uint8Array | undefined;
   /** Of the release that wrote it last. */
   readonly format?: number;
 }
 
 export const IDENTITY_FILE = "identity";
 
-export function writeIdentity(files: Files, directory: string, identity: StoredIdentity): void {
+export function writeIdentity(files: Files, directory: string, identity: StoredIdentity, format = STORE_FORMAT): void {
   const text = [
-    `sealstone store format ${STORE_FORMAT}`,
+    `sealstone store format ${format}`,
     `chain ${identity.chainId}`,
     `validator ${identity.validatorKey}`,
     `store ${toHex(identity.storeId)}`,
+    ...(identity.signingId === undefined ? [] : [`signs as ${toHex(identity.signingId)}`]),
   ].join("\n");
   const bytes = new TextEncoder().encode(`${text}\nchecksum ${checksumOf(text)}\n`);
   replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
+}
+
+/** E32: a store that may have forgotten what it signed is another one from here on, which no seat names. */
+export function renewIdentity(files: Files, directory: string, identity: StoredIdentity): StoredIdentity {
+  const renewed = { ...identity, signingId: new Uint8Array(randomBytes(STORE_ID_BYTES)) };
+  writeIdentity(files, directory, renewed, identity.format);
+  return renewed;
 }
 
 /** Undefined when there is none. Throws StoreError "unknownVersion" or "corrupt". */
@@ -46,7 +56,7 @@ export function readIdentity(files: Files, directory: string): StoredIdentity | 
   if (chainId === undefined || validatorKey === undefined || storeId?.length !== STORE_ID_BYTES) {
     throw corruptError(`The file "${IDENTITY_FILE}" cannot be read.`);
   }
-  return { chainId, validatorKey, storeId, format };
+  return { chainId, validatorKey, storeId, format, ...(match?.[4] === undefined ? {} : { signingId: fromHex(match[4]) }) };
 }
 
 /** Throws StoreError "foreign" unless both name the same chain and key. */
@@ -71,7 +81,8 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
 
 /** A store of an older one is of ours as soon as it was opened: its logs and its journal are read as they are. */
 const READ_FORMATS: readonly number[] = [3, STORE_FORMAT];
-const IDENTITY_TEXT = /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n/;
+const IDENTITY_TEXT =
+  /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
 
 function checksumOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -9,6 +9,7 @@ import { fromHex, toHex } from "../types/bytes.ts";
 import { type BlockHash, Height, type TransactionHash } from "../types/ids.ts";
 import type { Files } from "./files.ts";
 import type { TransactionLocation } from "./interface.ts";
+import type { PageFilters } from "./page_filters.ts";
 import { removeDatabase } from "./range_files.ts";
 import type { FrameLocation } from "./segmented_log.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "./transaction_runs.ts";
@@ -103,10 +104,10 @@ export class IndexDatabase {
   }
 
   /** All places at which the transaction may stand, the first one first. */
-  *findTransaction(hash: TransactionHash): Generator<TransactionLocation> {
+  *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
     const row = this.#findOldRow?.get(keyOf(hash));
     if (row !== undefined) yield { height: Height.of(Number(row.height)), index: Number(row.position) };
-    yield* this.runs.find(hash);
+    yield* this.runs.find(hash, filters);
   }
 
   /** Forgets operations above `height`: they were lost before they were synced and will be derived again, alike. */

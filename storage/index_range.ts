@@ -12,6 +12,7 @@ import type { TransactionLocation } from "./interface.ts";
 import type { StoreLimits } from "./limits.ts";
 import type { StoredFinality } from "./live_state.ts";
 import type { StoredOperation } from "./operation_log.ts";
+import type { PageFilters } from "./page_filters.ts";
 import { PendingRun } from "./pending_run.ts";
 import type { FrameLocation } from "./segmented_log.ts";
 
@@ -27,6 +28,8 @@ export class IndexRange {
   #marks: IndexMarks;
   #isScheduled = false;
   #isClosed = false;
+  /** Since the last write: every save asks for it. */
+  #bytes: number | undefined;
   #failure: unknown;
 
   constructor(database: IndexDatabase, limits: StoreLimits) {
@@ -42,7 +45,8 @@ export class IndexRange {
   }
 
   get bytes(): number {
-    return this.#database.bytes;
+    this.#bytes ??= this.#database.bytes;
+    return this.#bytes;
   }
 
   /** Is there something to write? */
@@ -82,9 +86,9 @@ export class IndexRange {
   }
 
   /** All places at which the transaction may stand, the first one first: older ones are on disk. */
-  *findTransaction(hash: TransactionHash): Generator<TransactionLocation> {
+  *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
     this.#checkHealth();
-    yield* this.#database.findTransaction(hash);
+    yield* this.#database.findTransaction(hash, filters);
     for (const run of this.#runs) {
       const location = run.places.get(hash);
       if (location !== undefined) yield location;
@@ -151,6 +155,7 @@ export class IndexRange {
 
   /** One short piece of it: rows, then a run, then a part of a merge. */
   #tryWork(): void {
+    this.#bytes = undefined;
     const [run, ...later] = this.#runs;
     try {
       if (this.#queue.length > 0) this.#writeSlice();

@@ -1,6 +1,7 @@
 /** What a store holds, without changing it, and also while its node runs: everything that opening repairs is repaired in memory. */
 
-import type { ChainId, Height } from "../types/ids.ts";
+import { toHex } from "../types/bytes.ts";
+import type { ChainId, Height, StoreId } from "../types/ids.ts";
 import type { SigningStop } from "../types/signing_stop.ts";
 import { StoreError } from "./errors.ts";
 import { trackFiles } from "./files.ts";
@@ -15,6 +16,8 @@ import { snapshotHeightsAmong } from "./snapshots.ts";
 export interface StoreSummary {
   readonly chainId: ChainId;
   readonly validatorKey: string;
+  /** E24: by which a seat names it. */
+  readonly store: StoreId;
   /** 0 while nothing is final. */
   readonly oldestHeight: Height;
   readonly finalHeight: Height;
@@ -69,6 +72,7 @@ function inspect(directory: string, checksAll: boolean): StoreSummary {
     return {
       chainId: identity.chainId,
       validatorKey: identity.validatorKey,
+      store: toHex(identity.signingId ?? identity.storeId),
       oldestHeight: live.oldestHeight,
       finalHeight: live.finalHeight,
       executedHeight: parts.operations.lastHeight,

@@ -74,7 +74,7 @@ export interface TransactionLocation {
 /** Every call but the reads rejects with StoreError (errors.ts) when the store cannot or must not do it. */
 export interface Store {
   readonly recovered: Recovered;
-  /** E24: made with the store; another copy of it has the same, a new store has another one. */
+  /** E24: made with the store; a copied directory has the same, a new or restored store has another one (E32). */
   id(): StoreId;
   /** Drops recovered records, blocks, shares and snapshot from memory once the replica was built from them. */
   releaseRecovered(): void;

@@ -61,7 +61,7 @@ export const STORE_LIMITS: StoreLimits = {
   cacheBytesMax: 8 * 1024 * 1024,
   indexQueueRowsMax: 131_072,
   indexSliceRows: 256,
-  indexFlushDelayMs: 50,
+  indexFlushDelayMs: 500,
   indexRunTransactions: 16_384,
   indexRunHeights: 1_024,
   indexRangeBytes: 64 * 1024 * 1024,

@@ -50,6 +50,8 @@ export interface WrittenBlock extends MarketBlock {
   readonly trades: readonly BlockTrades[];
 }
 
+/** Levels of the tree over all heights whose complete nodes are kept: each has 256 of the one below. */
+export const KEPT_LEVELS = 8;
 const FORGOTTEN_AT_ONCE = 64;
 
 const VERSION = 1;
@@ -140,7 +142,7 @@ export class MarketEvents {
   }
 
   blockAt(height: Height): MarketBlock | undefined {
-    const row = this.#statements.findBlock.get(height);
+    const row = height < this.#first ? undefined : this.#statements.findBlock.get(height);
     if (row === undefined) return undefined;
     const [eventsRoot, receiptsRoot, events] = [row.events_root, row.receipts_root, row.events] as Uint8Array[];
     assert(eventsRoot !== undefined && receiptsRoot !== undefined && events !== undefined, "a row has all of its columns");
@@ -182,7 +184,9 @@ export class MarketEvents {
   forgetSome(below: Height): boolean {
     if (below <= this.#first) return false;
     const first = Height.of(Math.min(below, this.#first + FORGOTTEN_AT_ONCE));
-    this.#statements.forget.run(first);
+    // Proofs of the first heights need the roots of all that share a kept node with them.
+    this.#statements.forgetEvents.run(this.#first, first);
+    this.#statements.forget.run(first - (first % 2 ** KEPT_LEVELS));
     this.#statements.setMarks.run(first, this.#height);
     this.#first = first;
     return true;
@@ -207,6 +211,7 @@ function prepareStatements(database: DatabaseSync) {
     findNode: prepare("SELECT root FROM nodes WHERE level = ? AND position = ?"),
     insertNode: prepare("INSERT OR REPLACE INTO nodes VALUES (?, ?, ?)"),
     findSlot: prepare("SELECT owner, number FROM slots WHERE slot = ? AND height <= ? ORDER BY height DESC LIMIT 1"),
+    forgetEvents: prepare("UPDATE blocks SET events = x'' WHERE height >= ? AND height < ?"),
     forget: prepare("DELETE FROM blocks WHERE height < ?"),
     findCandles: prepare(
       "SELECT start, open, high, low, close, size, trades FROM candles WHERE market = ? AND span = ? AND start < ? ORDER BY start DESC LIMIT ?",

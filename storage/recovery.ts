@@ -13,7 +13,7 @@ import { type FileLock, type Files, nameOf, TEMPORARY_SUFFIX } from "./files.ts"
 import { FinalityLog, finalitySegmentBytes } from "./finality_log.ts";
 import { FRAME_TYPES, STORE_FORMAT } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
-import { checkIdentity, IDENTITY_FILE, readIdentity, type StoredIdentity, writeIdentity } from "./identity_file.ts";
+import { checkIdentity, IDENTITY_FILE, readIdentity, renewIdentity, type StoredIdentity, writeIdentity } from "./identity_file.ts";
 import type { StoreIdentity } from "./interface.ts";
 import { Journal, rolledBackError } from "./journal.ts";
 import type { LogPositions } from "./journal_codec.ts";
@@ -40,6 +40,8 @@ export interface RecoveryOptions {
 /** The open parts of a store. */
 export interface StoreParts {
   readonly storeId: Uint8Array;
+  /** E32: left out: `storeId`. */
+  readonly signingId?: Uint8Array | undefined;
   readonly journal: Journal;
   readonly blocks: BlockStore;
   readonly finality: FinalityLog;
@@ -162,6 +164,8 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   }
   const isProven = isMissing === undefined || journal.sequence === 0 || options.acceptMissingCounter;
   const isNewest = isCounted && isProven && journal.sequence >= acknowledged.highest;
+  const isCopy = !isNewest || (options.acceptOldCopy && isMissing !== undefined && !options.acceptMissingCounter);
+  const { signingId } = isCopy ? renewIdentity(files, directory, identity) : identity;
   // Before the counters are written anew, which are all that knows of it.
   if (!isNewest) journal.save(STOPPED, positions);
   const reports = [...repairs];
@@ -188,9 +192,9 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   const counters = paths.map((path) => reopenCounter(files, path, { identity, counter: journal.sequence, isNewest }));
   files.syncDirectory(directory);
   // E39: last, and at once: before, it is a whole store of the older format.
-  if (identity.format !== STORE_FORMAT) writeIdentity(files, directory, identity);
+  if (identity.format !== STORE_FORMAT) writeIdentity(files, directory, { ...identity, signingId });
   const boundaries = new BoundaryLog(files, directory);
-  return { storeId, journal, blocks, finality, operations, evidence, boundaries, counters, repairs: reports };
+  return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, repairs: reports };
 }
 
 /** Runs a check; false when it found an old copy, or nothing where there was a store, and that is accepted. */

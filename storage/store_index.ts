@@ -10,6 +10,7 @@ import type { TransactionLocation } from "./interface.ts";
 import type { StoreLimits } from "./limits.ts";
 import type { StoredFinality } from "./live_state.ts";
 import type { StoredOperation } from "./operation_log.ts";
+import { PageFilters } from "./page_filters.ts";
 import { type RangeFile, rangeFileFrom, rangesBelow, removeDatabase } from "./range_files.ts";
 import type { FrameLocation } from "./segmented_log.ts";
 
@@ -32,6 +33,8 @@ export class StoreIndex {
   readonly #place: IndexPlace;
   /** Ascending. */
   #ranges: readonly OpenRange[];
+  /** I5: of the newest ranges. */
+  #filters = new PageFilters();
 
   /** `ranges`: what there is, none of which lacks anything but the newest. */
   constructor(place: IndexPlace, ranges: readonly OpenRange[]) {
@@ -76,7 +79,8 @@ export class StoreIndex {
 
   /** All places at which the transaction may stand, the first one first. `isLate`: among the newest alone, which costs the same however long the history. */
   *findTransaction(hash: TransactionHash, { isLate }: { readonly isLate: boolean }): Generator<TransactionLocation> {
-    for (const { range } of isLate ? this.#ranges.slice(-2) : this.#ranges) yield* range.findTransaction(hash);
+    for (const { range } of isLate ? this.#ranges.slice(-2) : this.#ranges)
+      yield* range.findTransaction(hash, isLate ? this.#filters : undefined);
   }
 
   /** Writes everything that waits, but for the transactions of a run that is not complete. Throws StoreError "writeFailed". */
@@ -125,6 +129,7 @@ export class StoreIndex {
   #beginRange(): void {
     const { range } = this.#newest;
     range.endRun();
+    this.#filters = new PageFilters();
     const next = rangeFileFrom(INDEX_NAME, Height.next(range.marks.finalHeight), false);
     this.#ranges = [...this.#ranges, createRange(this.#place, next)];
   }

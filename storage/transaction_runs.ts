@@ -4,6 +4,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { Height, type TransactionHash } from "../types/ids.ts";
 import type { TransactionLocation } from "./interface.ts";
+import type { PageFilters } from "./page_filters.ts";
 import { NO_RUNS, type PendingRun, type RunsEnd } from "./pending_run.ts";
 import { EntryWriter, hashStartOf, LEVEL_MAX, pageCountFor, pageOf, placesIn, RUNS_MERGED, readEntries } from "./run_pages.ts";
 
@@ -84,17 +85,21 @@ export class TransactionRuns {
   }
 
   /** All places at which the transaction may stand, the first one first. */
-  *find(hash: TransactionHash): Generator<TransactionLocation> {
+  *find(hash: TransactionHash, filters?: PageFilters): Generator<TransactionLocation> {
     const start = hashStartOf(hash);
-    const runs = this.#runs;
+    const runs = this.#runs.filter((run) => filters?.lacks(run, start) !== true);
+    if (runs.length === 0) return;
     const ids = runs.map(({ page, entries }) => page + pageOf(start, pageCountFor(entries)));
     const pages = new Map(
       this.#finderOf(ids.length)
         .all(...ids)
         .map((row) => [row.id, row.entries as Uint8Array]),
     );
-    for (const [index, { first, level }] of runs.entries()) {
-      for (const place of placesIn(pages.get(ids[index] as number) ?? NO_ENTRIES, start, level)) {
+    for (const [index, run] of runs.entries()) {
+      const { first, level } = run;
+      const page = pages.get(ids[index] as number) ?? NO_ENTRIES;
+      filters?.note(run, start, page);
+      for (const place of placesIn(page, start, level)) {
         const found = this.#statements.findStart.get(first + place);
         if (found !== undefined) yield { height: Height.of(Number(found.height)), index: first + place - Number(found.ordinal) };
       }

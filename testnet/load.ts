@@ -68,8 +68,6 @@ const TICK_MS = 10;
 const LATE_MS_MAX = 500;
 const REQUEST_DEADLINE_MS = 10_000;
 const LANE_REQUESTS_MAX = 16;
-/** Fewer transactions than this are not split over several validators: a request costs as much as many transactions. */
-const SHARE_MIN = 32;
 const BUSY_PAUSE_MS = 50;
 /** So much that a request costs little, and so little that it fits where others wait. */
 const BATCH_BYTES = 64 * 1_024;
@@ -132,7 +130,7 @@ export function createLoad(options: LoadOptions): Load {
     submitDue(targets, nowMs);
   }
 
-  /** Spreads what is due over the validators in turn, starting with another one each time. */
+  /** Spreads what is due over the validators in turn, in as few requests as hold it: a request costs as much as many transactions. */
   function submitDue(targets: readonly LoadTarget[], nowMs: number): void {
     const roomInWindows = source.unfinishedMax - (counters.submitted - counters.refused - options.finalized());
     let count = Math.floor(due);
@@ -141,11 +139,10 @@ export function createLoad(options: LoadOptions): Load {
     const allowed = open.length === 0 ? 0 : Math.max(0, Math.min(count, roomInWindows));
     counters.heldBack += count - allowed;
     count = allowed;
-    const share = Math.min(batchMax, Math.max(SHARE_MIN, Math.ceil(count / Math.max(1, open.length))));
     for (let attempt = 0; count > 0 && attempt < 4 * open.length; attempt++) {
       const target = open[turn++ % open.length];
       if (target === undefined || !hasRoom(laneOf(target), nowMs)) continue;
-      const size = Math.min(share, count);
+      const size = Math.min(batchMax, count);
       count -= size;
       counters.submitted += size;
       send(target, { bytes: source.batch(target.validator, size), count: size, wasTaken: false });

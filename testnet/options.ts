@@ -19,6 +19,8 @@ export interface TestnetOptions {
   readonly bundles: number;
   /** Markets on which automatic makers and takers trade; 0: none. */
   readonly markets: number;
+  /** Two-sided quotes of all makers in a second; 0: at their own pace. */
+  readonly quotes: number;
   readonly makers: number;
   readonly takers: number;
   readonly operationsPerTransaction: number;
@@ -50,6 +52,7 @@ const BUILDERS_MAX = 16;
 const BUNDLES_MAX = 400;
 const LOAD_PER_BUNDLE = 10;
 const MARKETS_MAX = 16;
+const QUOTES_MAX = 200_000;
 const TRADERS_MAX = 200;
 /** Largest values that the protocol takes, from types/limits.ts; not imported, so that a wrong option answers at once. */
 export const OPERATIONS_MAX = 1_024;
@@ -86,6 +89,11 @@ export const TESTNET_OPTIONS = {
     about: `markets with automatic traders, up to ${MARKETS_MAX}; 0 for none (0). There is no other load then unless --load asks for it`,
   },
   makers: { type: "string", value: "N", about: "traders that quote on both sides of every market (4); needs --markets" },
+  quotes: {
+    type: "string",
+    value: "N",
+    about: "two-sided quotes per second of all makers (16 for each maker and market); needs --markets",
+  },
   takers: { type: "string", value: "N", about: "traders that send a sealed order each second (20); needs --markets" },
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
   application: { type: "string", value: "ledger|null", about: "what executes; null only orders opaque bytes (ledger)" },
@@ -164,6 +172,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
     ...{ markets, makers: tradersOf("makers", 4), takers: tradersOf("takers", 20) },
+    quotes: integerOf(values.quotes, { name: "--quotes", min: 1, max: QUOTES_MAX, fallback: 0 }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",
       min: 1,
@@ -232,6 +241,7 @@ function requireSense(options: TestnetOptions, values: Values): void {
   if (options.markets === 0 && (options.makers > 0 || options.takers > 0)) {
     throw new CommandFailure("usage", "--makers and --takers need --markets: there is nothing to trade on without");
   }
+  if (options.quotes > 0 && options.makers === 0) throw new CommandFailure("usage", "--quotes needs --markets and at least one maker");
   if (options.application === "null" && options.markets > 0) {
     throw new CommandFailure("usage", "--markets needs --application ledger: the null application has no money");
   }

@@ -28,12 +28,18 @@ export function createRpcClient(): RpcClient {
     return new Promise((resolve, reject) => {
       const unreachable = (cause: Error): void => reject(new RpcUnreachable(`${method} ${url.href}: ${cause.message}`, { cause }));
       const headers = body === undefined ? {} : { "content-type": "application/octet-stream", "content-length": String(body.length) };
-      const outgoing = request(url, { method, agent, headers, signal: AbortSignal.timeout(deadlineMs) }, (incoming) => {
+      const outgoing = request(url, { method, agent, headers }, (incoming) => {
         const chunks: Buffer[] = [];
         incoming.on("data", (chunk: Buffer) => chunks.push(chunk));
         incoming.on("end", () => resolve({ status: incoming.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
         incoming.on("error", unreachable);
       });
+      // A signal would stay until its time is over, for each of hundreds of requests a second.
+      const deadline = setTimeout(() => {
+        unreachable(new Error(`no answer within ${deadlineMs} ms`));
+        outgoing.destroy();
+      }, deadlineMs).unref();
+      outgoing.on("close", () => clearTimeout(deadline));
       outgoing.on("error", unreachable);
       outgoing.end(body);
     });

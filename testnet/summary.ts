@@ -83,6 +83,10 @@ export interface SealedSummary {
 }
 
 export interface MarketsSummary {
+  /** Two-sided ones that were executed with success. */
+  readonly quotesPerSecond: number;
+  /** From sending until a validator's events tell the receipt, or the first trade of a sealed order. */
+  readonly medianMs: Readonly<Record<"quote" | "fill" | "transfer", number | null>>;
   /** Orders and sides of quotes that validators took. */
   readonly orders: number;
   readonly fills: number;

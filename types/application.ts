@@ -1,18 +1,22 @@
 /** The boundary between ordering and execution. Consensus fixes the order; an Application gives it meaning.
  *  Two implementations: the ledger, and the null application that orders opaque bytes. Everything here is deterministic. */
 
+import type { BlockHeader } from "./block.ts";
 import type { Brand } from "./brand.ts";
 import type { Builder, BuiltBlock } from "./builder.ts";
 import type { SealedEnvelope } from "./envelope.ts";
-import type { AccountId, ChainId, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
+import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { SignedKeygenMessage } from "./keygen.ts";
+import type { Report } from "./member_report.ts";
 import type { MemberRequest, SignedSeatAnswer } from "./member_request.ts";
+import type { Conviction } from "./member_table.ts";
 import type { Member } from "./members.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
 import type { KeyId, OpenResult } from "./sealing.ts";
+import type { ValidatorSetContext } from "./validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
-export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6 } as const;
+export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7, handover: 9 } as const;
 
 /** A transaction as the ordering side sees it; its meaning stays with the application. */
 export interface ParsedTransaction {
@@ -33,6 +37,8 @@ export interface ParsedTransaction {
   readonly member?: MemberRequest | undefined;
   /** Set when this is the answer of a validator that is about to get a seat (E2). */
   readonly seatAnswer?: SignedSeatAnswer | undefined;
+  /** Set when a validator brings evidence, or is back (E21, E23). */
+  readonly report?: Report | undefined;
   /** Our share of it, where it was computed before it is needed. Not part of `bytes`. */
   readonly ownShare?: OwnShare | undefined;
 }
@@ -41,6 +47,8 @@ export interface ParsedTransaction {
  *  opened (SL3), so it is never encoded or logged with the transaction. */
 export interface OwnShare {
   readonly keyId: KeyId;
+  /** E17: the id stays when the shares change. Left out: those of the first set. */
+  readonly epoch?: Epoch | undefined;
   readonly share: Uint8Array;
 }
 
@@ -104,12 +112,27 @@ export interface EpochNews {
   readonly digest: Uint8Array;
   /** The members that have seats from here on; absent: the same as before. */
   readonly seated?: readonly AccountId[] | undefined;
+  readonly seats: SeatNews;
+}
+
+/** Who answers for a block and for those after it (E21, E23). */
+export interface SeatNews extends Pick<BlockHeader, "view" | "parentView" | "proposer"> {
+  /** Of the block's epoch. */
+  readonly before: ValidatorSetContext;
+  /** Another one after a closing block. */
+  readonly after: ValidatorSetContext;
+  /** The set that waits to take over. */
+  readonly next: ValidatorSetContext | undefined;
 }
 
 /** E13: the table of members, as the application holds it after its last height. */
 export interface MembersTable {
+  /** E38: the first height with members; 0: the chain began with them. */
+  readonly fromHeight: number;
   /** Ascending by id. */
   readonly all: readonly Member[];
+  /** E22: oldest first. */
+  readonly convictions: readonly Conviction[];
   /** What `EpochNews` said last; undefined before it said anything. */
   readonly epochDigest: Uint8Array | undefined;
   encode(): Uint8Array;

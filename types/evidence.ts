@@ -2,6 +2,7 @@
 
 import { type BlockHeader, ENDING_HEADERS, type HeaderForm, PLAIN_HEADERS } from "./block.ts";
 import { type Codec, defineCodec, eitherCodec, ssz } from "./codec.ts";
+import type { Epoch, ValidatorIndex, View } from "./ids.ts";
 import { type SignedVote, signedVoteFromSsz, signedVoteToSsz, signedVoteType } from "./vote.ts";
 
 /** A header with its proposer's signature. */
@@ -14,6 +15,12 @@ export interface SignedHeader {
 export type Evidence =
   | { readonly type: "doubleVote"; readonly first: SignedVote; readonly second: SignedVote }
   | { readonly type: "doubleProposal"; readonly first: SignedHeader; readonly second: SignedHeader };
+
+/** Whom it accuses, and of when, if it holds. */
+export function offenceOf({ type, first }: Evidence): { readonly epoch: Epoch; readonly view: View; readonly validator: ValidatorIndex } {
+  const { epoch, view } = type === "doubleVote" ? first.ballot : first.header;
+  return { epoch, view, validator: type === "doubleVote" ? first.validator : first.header.proposer };
+}
 
 function evidenceCodecOf(version: number, form: HeaderForm): Codec<Evidence> {
   const signedHeaderType = ssz.container({ header: form.type, signature: ssz.bytes(64) }, "SignedHeader");

@@ -1,10 +1,10 @@
 /** Genesis: everything that all validators of a chain start from. Its hash is the chain id, so a chain keeps the format that it was made
  *  with: 3 where it begins with the first rules of the protocol (R15), 4 where it begins with later ones. Where the validator set can change it is 5: one of
- *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. */
+ *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. With the state of another chain it is 7. */
 
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
-import { type AccountId, Epoch, TimestampMs } from "./ids.ts";
+import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "./ids.ts";
 import { VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
 import type { FeeLevel, MarketParameters } from "./markets.ts";
 import type { MembersParameters } from "./members.ts";
@@ -61,6 +61,13 @@ export const FIRST_RULES_PARAMETERS = {
   feeBurnPercent: 0,
 } as const satisfies Partial<ChainParameters>;
 
+/** E16: the state that a chain begins with, as another one had it after its last block. */
+export interface GenesisOrigin {
+  readonly chainId: ChainId;
+  readonly height: Height;
+  readonly stateRoot: StateRoot;
+}
+
 export interface Genesis {
   /** Printable ASCII, 1 to 64 characters. */
   readonly name: string;
@@ -72,6 +79,8 @@ export interface Genesis {
   readonly validators: readonly Validator[];
   readonly assets: readonly GenesisAsset[];
   readonly balances: readonly GenesisBalance[];
+  /** With it there are no `balances`, and `assets` only tell those that the first chain began with. */
+  readonly origin?: GenesisOrigin | undefined;
   /** Undefined: the chain begins without markets. */
   readonly markets?: MarketParameters | undefined;
   /** E13. Undefined: these validators are the chain's for good. */
@@ -220,7 +229,18 @@ export const marketParametersCodec: Codec<MarketParameters> = defineCodec({
 });
 
 const membersType = ssz.container(
-  { epochMsMin: ssz.uint64, answerMs: ssz.uint64, absentMs: ssz.uint64, voiceMs: ssz.uint64, seatsMax: ssz.uint16 },
+  {
+    epochMsMin: ssz.uint64,
+    answerMs: ssz.uint64,
+    absentMs: ssz.uint64,
+    voiceMs: ssz.uint64,
+    seatsMax: ssz.uint16,
+    evidenceMs: ssz.uint64,
+    jailMs: ssz.uint64,
+    finePercent: ssz.uint8,
+    absenceHeights: ssz.uint64,
+    bondMin: ssz.uint128,
+  },
   "MembersParameters",
 );
 
@@ -232,11 +252,12 @@ export const membersGenesisCodec: Codec<Genesis> = defineCodec({
   bytesMax: GENESIS_BYTES_MAX,
   toSsz({ members, ...genesis }: Genesis) {
     assert(members !== undefined, "this format is for chains whose validator set can change");
-    return { genesis: plainGenesisCodec.encode(genesis), members };
+    return { genesis: plainGenesisCodec.encode(genesis), members: { ...members, bondMin: members.bondMin ?? 0n } };
   },
   fromSsz(value) {
     const plain = plainGenesisCodec.decode(value.genesis);
-    return plain.ok ? { ...plain.value, members: value.members } : undefined;
+    const { bondMin, ...byVotes } = value.members;
+    return plain.ok && byVotes.finePercent <= 100 ? { ...plain.value, members: bondMin === 0n ? byVotes : value.members } : undefined;
   },
 });
 
@@ -261,10 +282,36 @@ export const marketsGenesisCodec: Codec<Genesis> = defineCodec({
   },
 });
 
-export const genesisCodec: Codec<Genesis> = {
-  name: firstGenesisCodec.name,
-  version: marketsGenesisCodec.version,
-  bytesMax: GENESIS_BYTES_MAX,
+const freshGenesisCodec: typeof plainGenesisCodec = {
   encode: (genesis) => (genesis.markets === undefined ? unmarkedGenesisCodec : marketsGenesisCodec).encode(genesis),
   decode: (bytes) => (bytes[0] === marketsGenesisCodec.version ? marketsGenesisCodec : unmarkedGenesisCodec).decode(bytes),
+};
+
+/** Format 7. */
+export const successorGenesisCodec: Codec<Genesis> = defineCodec({
+  name: "SuccessorGenesis",
+  version: 7,
+  type: ssz.container(
+    { genesis: ssz.byteList(GENESIS_BYTES_MAX), chainId: ssz.bytes(32), height: ssz.uint64, stateRoot: ssz.bytes(32) },
+    "SuccessorGenesis",
+  ),
+  bytesMax: GENESIS_BYTES_MAX,
+  toSsz({ origin, ...genesis }: Genesis) {
+    assert(origin !== undefined, "this format is for chains that begin with the state of another one");
+    const { chainId, height, stateRoot } = origin;
+    return { genesis: freshGenesisCodec.encode(genesis), chainId: hashToBytes(chainId), height, stateRoot: hashToBytes(stateRoot) };
+  },
+  fromSsz({ genesis, chainId, height, stateRoot }) {
+    const fresh = freshGenesisCodec.decode(genesis);
+    const origin: GenesisOrigin = { chainId: hashFromBytes(chainId), height: Height.of(height), stateRoot: hashFromBytes(stateRoot) };
+    return fresh.ok ? { ...fresh.value, origin } : undefined;
+  },
+});
+
+export const genesisCodec: Codec<Genesis> = {
+  name: firstGenesisCodec.name,
+  version: successorGenesisCodec.version,
+  bytesMax: GENESIS_BYTES_MAX,
+  encode: (genesis) => (genesis.origin === undefined ? freshGenesisCodec : successorGenesisCodec).encode(genesis),
+  decode: (bytes) => (bytes[0] === successorGenesisCodec.version ? successorGenesisCodec : freshGenesisCodec).decode(bytes),
 };

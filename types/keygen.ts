@@ -6,7 +6,7 @@
 
 import { bytesEqual, concatBytes } from "./bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
-import { type ChainId, Epoch, ValidatorIndex } from "./ids.ts";
+import { type ChainId, Epoch, ValidatorIndex, type ValidatorSetHash } from "./ids.ts";
 import { TRANSACTION_BYTES_MAX, VALIDATORS_MAX } from "./limits.ts";
 import { type KeyDeal, type KeyId, SEALING_SIZES, type ShareDisclosure } from "./sealing.ts";
 import { bytesOfDomain, type SigningDomain, TAGS } from "./signing.ts";
@@ -49,7 +49,19 @@ export interface SignedKeygenMessage {
   readonly message: KeygenMessage;
   /** Ed25519 over `keygenSigningBytes`, 64 bytes. */
   readonly signature: Uint8Array;
+  /** Of a handover (E17), and of no other message. */
+  readonly author?: HandoverAuthor;
 }
+
+/** Messages of a handover travel as kind 9, and say what their signature is checked with: a block parses alike for all, however far they have executed. */
+export interface HandoverAuthor {
+  /** Ed25519 public key, hex. */
+  readonly key: string;
+  /** Names the next set and the try; it stands for the set in what is signed. */
+  readonly session: ValidatorSetHash;
+}
+
+export type HandoverMessage = Required<SignedKeygenMessage>;
 
 const { point, scalar, dealProof } = SEALING_SIZES;
 
@@ -164,6 +176,27 @@ export const signedKeygenMessageCodec: Codec<SignedKeygenMessage> = defineCodec(
   fromSsz: (value) => {
     const message = messageFromSsz(value.message);
     return message === undefined ? undefined : { message, signature: value.signature };
+  },
+});
+
+export const handoverMessageCodec: Codec<HandoverMessage> = defineCodec({
+  name: "HandoverMessage",
+  version: 9,
+  type: ssz.container(
+    { message: keygenMessageType, signature: ssz.bytes(64), key: ssz.bytes(32), session: ssz.bytes(32) },
+    "HandoverMessage",
+  ),
+  bytesMax: TRANSACTION_BYTES_MAX,
+  toSsz: ({ message, signature, author }: HandoverMessage) => ({
+    message: messageToSsz(message),
+    signature,
+    key: hashToBytes(author.key),
+    session: hashToBytes(author.session),
+  }),
+  fromSsz: (value) => {
+    const message = messageFromSsz(value.message);
+    const author: HandoverAuthor = { key: hashFromBytes(value.key), session: hashFromBytes(value.session) };
+    return message === undefined ? undefined : { message, signature: value.signature, author };
   },
 });
 

@@ -95,11 +95,12 @@ export function hasAccountField(kind: number): boolean {
 
 /** As an operation of a transaction; set its linked flag where it belongs to a chain. */
 export function encodeMarketOperation(operation: MarketOperation): Operation {
-  const view = new DataView(new ArrayBuffer(OPERATION_BYTES));
+  const { view, bytes } = scratch;
+  bytes.fill(0);
   view.setUint8(0, MARKET_OPERATION_KINDS[operation.type]);
   const values: Readonly<Record<string, unknown>> = { ...operation };
-  for (const [name, field] of Object.entries(FIELDS[operation.type])) field.write(view, values[name]);
-  const bytes = new Uint8Array(view.buffer);
+  const fields = FIELDS[operation.type];
+  for (const name of Object.keys(fields)) (fields[name] as Field).write(view, values[name]);
   return {
     kind: view.getUint8(0),
     flags: 0,
@@ -209,6 +210,10 @@ const FIELDS: Readonly<Record<MarketOperationKind, Readonly<Record<string, Field
   marketSet: { market: uint32(4), state: choice(8, 0xff, MARKET_STATES) },
   marketOpen: { market: uint32(4), base: uint32(8), quote: uint32(12), lot: uint53(16), tickValue: uint53(24) },
 };
+
+/** A maker encodes thousands of quotes a second, and a buffer for each would cost more than the rest. */
+const scratchBuffer = new ArrayBuffer(OPERATION_BYTES);
+const scratch = { view: new DataView(scratchBuffer), bytes: new Uint8Array(scratchBuffer) };
 
 const TYPES: ReadonlyMap<number, MarketOperationKind> = new Map(
   Object.entries(MARKET_OPERATION_KINDS).map(([type, kind]) => [kind, type as MarketOperationKind]),

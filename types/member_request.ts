@@ -21,11 +21,12 @@ export interface KeyChange {
 }
 
 /** register: asks for a seat, or takes `leave` back. rotate: other keys or another store. approve: whose owner has a seat is for a member that asks for one,
- *  or wants one that has a seat to go. address, owner: count at once. */
+ *  or wants one that has a seat to go. address, owner: count at once. bond, unbond: of the fee asset, where seats go by bonds (E14). */
 export type MemberOperation =
   | ({ readonly type: "register"; readonly address: string } & KeyChange)
   | ({ readonly type: "rotate" } & KeyChange)
   | { readonly type: "leave" }
+  | { readonly type: "bond" | "unbond"; readonly amount: bigint }
   | { readonly type: "approve"; readonly member: AccountId; readonly isExpulsion: boolean }
   | { readonly type: "address"; readonly address: string }
   | { readonly type: "owner"; readonly owner: AccountId };
@@ -46,7 +47,7 @@ export interface SignedMemberRequest {
   readonly signature: Uint8Array;
 }
 
-const KINDS: readonly MemberOperation["type"][] = ["register", "rotate", "leave", "approve", "address", "owner"];
+const KINDS: readonly MemberOperation["type"][] = ["register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"];
 
 /** One flat shape for all; what an operation does not use is empty or zero. */
 const requestType = ssz.container(
@@ -59,6 +60,7 @@ const requestType = ssz.container(
     kind: ssz.uint8,
     isExpulsion: ssz.uint8,
     account: ssz.bytes(32),
+    amount: ssz.uint128,
     address: ssz.byteList(ADDRESS_BYTES_MAX),
     changes: ssz.list(
       ssz.container({ ...memberKeysFields, store: ssz.bytes(STORE_ID_BYTES), bls: ssz.bytes(96), ed25519: ssz.bytes(64) }, "KeyChange"),
@@ -93,6 +95,7 @@ function requestToSsz({ operation, ...request }: MemberRequest): RequestSsz {
     kind: KINDS.indexOf(operation.type),
     isExpulsion: operation.type === "approve" && operation.isExpulsion ? 1 : 0,
     account: hashToBytes(account),
+    amount: "amount" in operation ? operation.amount : 0n,
     address: "address" in operation ? encodeAddress(operation.address) : new Uint8Array(0),
     changes: "keys" in operation ? [changeToSsz(operation)] : [],
   };
@@ -105,6 +108,8 @@ function operationFromSsz(value: RequestSsz): MemberOperation | undefined {
   const [first] = value.changes;
   const uses = `${first === undefined ? "" : "k"}${value.address.length > 0 ? "a" : ""}${(account as string) === ZERO_HASH ? "" : "m"}${value.isExpulsion === 0 ? "" : "x"}`;
   if (address === undefined || value.isExpulsion > 1) return undefined;
+  if (type === "bond" || type === "unbond") return uses === "" ? { type, amount: value.amount } : undefined;
+  if (value.amount !== 0n) return undefined;
   switch (type) {
     case "register":
       return first !== undefined && (uses === "k" || uses === "ka") ? { type, address, ...changeFromSsz(first) } : undefined;
@@ -176,6 +181,8 @@ export interface SeatAnswer {
   /** The epoch that would begin. */
   readonly epoch: Epoch;
   readonly nextSetHash: ValidatorSetHash;
+  /** Block time of the cut: the same set may be tried again, and is answered again. */
+  readonly cutMs: number;
   /** Ed25519 public key of the seat. */
   readonly key: string;
 }
@@ -190,28 +197,38 @@ export const signedSeatAnswerCodec: Codec<SignedSeatAnswer> = defineCodec({
   name: "SignedSeatAnswer",
   version: 6,
   type: ssz.container(
-    { chainId: ssz.bytes(32), epoch: ssz.uint64, nextSetHash: ssz.bytes(32), key: ssz.bytes(32), signature: ssz.bytes(64) },
+    {
+      chainId: ssz.bytes(32),
+      epoch: ssz.uint64,
+      nextSetHash: ssz.bytes(32),
+      cutMs: ssz.uint64,
+      key: ssz.bytes(32),
+      signature: ssz.bytes(64),
+    },
     "SignedSeatAnswer",
   ),
-  bytesMax: 1 + 3 * 32 + 8 + 64,
+  bytesMax: 1 + 3 * 32 + 2 * 8 + 64,
   toSsz: ({ answer, signature }: SignedSeatAnswer) => ({
     chainId: hashToBytes(answer.chainId),
     epoch: answer.epoch,
     nextSetHash: hashToBytes(answer.nextSetHash),
+    cutMs: answer.cutMs,
     key: hashToBytes(answer.key),
     signature,
   }),
-  fromSsz: ({ chainId, epoch, nextSetHash, key, signature }) => ({
+  fromSsz: ({ chainId, epoch, nextSetHash, cutMs, key, signature }) => ({
     answer: {
       chainId: hashFromBytes(chainId),
       epoch: Epoch.of(epoch),
       nextSetHash: hashFromBytes(nextSetHash),
+      cutMs,
       key: hashFromBytes(key),
     },
     signature,
   }),
 });
 
-export function seatAnswerSigningBytes({ chainId, epoch, nextSetHash }: Omit<SeatAnswer, "key">): Uint8Array {
-  return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.ZERO);
+/** The time of the cut stands where other signed bytes have their view. */
+export function seatAnswerSigningBytes({ chainId, epoch, nextSetHash, cutMs }: Omit<SeatAnswer, "key">): Uint8Array {
+  return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.of(cutMs));
 }

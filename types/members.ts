@@ -1,6 +1,7 @@
 /** Members of a chain whose validator set can change (E13): who may have a seat, with which keys, and what the others say of it. The table is part of the
  *  state; which members sit is decided with each epoch (E15). */
 
+import { bytesEqual } from "./bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, type StoreId, TimestampMs } from "./ids.ts";
 
@@ -19,12 +20,22 @@ export interface MembersParameters {
   readonly epochMsMin: number;
   /** E2: so long newcomers have to answer. */
   readonly answerMs: number;
-  /** E2: who did not answer is passed over for so long. */
+  /** E2, E23: who did not answer, or was absent, is passed over for so long. */
   readonly absentMs: number;
   /** E14: so long a voice for or against a member counts. */
   readonly voiceMs: number;
   /** E15. */
   readonly seatsMax: number;
+  /** E21: so long after its epoch evidence counts, and so long a bond answers for it. */
+  readonly evidenceMs: number;
+  /** E22: so long a convicted member cannot ask for its seat again. */
+  readonly jailMs: number;
+  /** E22: of the bond. */
+  readonly finePercent: number;
+  /** E23: so long a validator may lose its turns. */
+  readonly absenceHeights: number;
+  /** E14: whoever has bonded so much of the fee asset may sit. Left out: the validators vote on who does. */
+  readonly bondMin?: bigint | undefined;
 }
 
 /** What a consortium needs that has not thought about it. */
@@ -34,6 +45,10 @@ export const DEFAULT_MEMBERS_PARAMETERS: MembersParameters = {
   absentMs: 600_000,
   voiceMs: 604_800_000,
   seatsMax: 32,
+  evidenceMs: 1_209_600_000,
+  jailMs: 86_400_000,
+  finePercent: 5,
+  absenceHeights: 10_000,
 };
 
 export interface MemberKeys {
@@ -51,7 +66,42 @@ export interface Voice {
   readonly timeMs: TimestampMs;
 }
 
-export interface Member {
+export const sharesKey = (left: SigningKeys, right: SigningKeys): boolean =>
+  left.ed25519PublicKey === right.ed25519PublicKey || bytesEqual(left.blsPublicKey, right.blsPublicKey);
+
+export type SigningKeys = Pick<MemberKeys, "blsPublicKey" | "ed25519PublicKey">;
+
+/** What a member has at stake, and how it has behaved. Times in ms of block time; 0: it has not happened. */
+export interface Standing {
+  /** When it came into the table. */
+  readonly sinceMs: number;
+  /** E14: it has had a seat and was not expelled, so it needs no voices to come back. */
+  readonly isAdmitted: boolean;
+  readonly bond: bigint;
+  /** E14: what the bond is worth, before the cap; 0: no seat. Without bonds 1. */
+  readonly weight: number;
+  /** On its way back to the owner, and still liable. */
+  readonly unbonding: bigint;
+  /** From when on that is paid; 0 while a seat rests on it. */
+  readonly payableMs: number;
+  /** E22: until it sits again with other keys. */
+  readonly convictedMs: number;
+  /** E23: turns lost in a row, counted as far as they matter, and the height at which the first one showed. */
+  readonly lostTurns: number;
+  readonly lostHeight: number;
+  /** E23: until it is back. */
+  readonly absentMs: number;
+}
+
+export const FIRST_STANDING: Standing = {
+  ...{ sinceMs: 0, isAdmitted: false, bond: 0n, weight: 1, unbonding: 0n, payableMs: 0 },
+  ...{ convictedMs: 0, lostTurns: 0, lostHeight: 0, absentMs: 0 },
+};
+
+/** E22: convicted, and its owner has not asked for the seat since. */
+export const isBarred = ({ convictedMs, requestedMs }: Member): boolean => convictedMs > 0 && requestedMs <= convictedMs;
+
+export interface Member extends Standing {
   /** The account that registered it: names it for good. */
   readonly id: AccountId;
   /** The account that speaks for it. */
@@ -90,6 +140,16 @@ const memberType = ssz.container(
     requestedMs: ssz.uint64,
     leavingMs: ssz.uint64,
     isSeated: ssz.uint8,
+    sinceMs: ssz.uint64,
+    isAdmitted: ssz.uint8,
+    bond: ssz.uint128,
+    weight: ssz.uint8,
+    unbonding: ssz.uint128,
+    payableMs: ssz.uint64,
+    convictedMs: ssz.uint64,
+    lostTurns: ssz.uint8,
+    lostHeight: ssz.uint64,
+    absentMs: ssz.uint64,
     admitting: ssz.list(voiceType, MEMBERS_MAX),
     expelling: ssz.list(voiceType, MEMBERS_MAX),
   },
@@ -127,19 +187,22 @@ export const membersCodec: Codec<readonly Member[]> = defineCodec({
       store: hashToBytes(member.store),
       address: encodeAddress(member.address),
       isSeated: member.isSeated ? 1 : 0,
+      isAdmitted: member.isAdmitted ? 1 : 0,
       admitting: voicesToSsz(member.admitting),
       expelling: voicesToSsz(member.expelling),
     })),
   fromSsz: (values) => {
     const members = values.flatMap((value): Member[] => {
-      const { blsPublicKey, blsPossession, sealingPublicKey } = value;
+      const { blsPublicKey, blsPossession, sealingPublicKey, ed25519PublicKey, ...rest } = value;
       const address = decodeAddress(value.address);
-      if (address === undefined || value.isSeated > 1) return [];
+      if (address === undefined || value.isSeated > 1 || value.isAdmitted > 1) return [];
       return [
         {
+          ...rest,
+          isAdmitted: value.isAdmitted === 1,
           id: hashFromBytes(value.id),
           owner: hashFromBytes(value.owner),
-          keys: { blsPublicKey, blsPossession, sealingPublicKey, ed25519PublicKey: hashFromBytes(value.ed25519PublicKey) },
+          keys: { blsPublicKey, blsPossession, sealingPublicKey, ed25519PublicKey: hashFromBytes(ed25519PublicKey) },
           store: hashFromBytes(value.store),
           address,
           requestedMs: TimestampMs.of(value.requestedMs),

@@ -4,10 +4,11 @@
 import { type OfferedBid, offeredBidCodec } from "./bid.ts";
 import { type Proposal, proposalCodec } from "./block.ts";
 import { type BoundaryProof, boundaryCodec } from "./boundary.ts";
-import { type Codec, type DecodeFailure, defineCodec, ssz } from "./codec.ts";
+import type { DecodeFailure } from "./codec.ts";
 import { type HeldSignatures, heldSignaturesCodec } from "./held_signatures.ts";
-import { BLOCK_TRANSACTIONS_MAX, FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "./limits.ts";
+import { FRAME_BYTES_MAX } from "./limits.ts";
 import { decodeSealingMessage, encodeSealingMessage, type SealingMessage } from "./opening_message.ts";
+import { transactionBatchCodec } from "./transaction_list.ts";
 import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./vote.ts";
 
 export type Message =
@@ -29,14 +30,7 @@ export type DecodedMessage =
   | { readonly ok: true; readonly message: Message }
   | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
 
-export const transactionBatchCodec: Codec<readonly Uint8Array[]> = defineCodec({
-  name: "TransactionBatch",
-  version: 1,
-  type: ssz.list(ssz.byteList(TRANSACTION_BYTES_MAX), BLOCK_TRANSACTIONS_MAX),
-  bytesMax: FRAME_BYTES_MAX - 1,
-  toSsz: (transactions: readonly Uint8Array[]) => [...transactions],
-  fromSsz: (value) => (value.length === 0 ? undefined : value),
-});
+export { transactionBatchCodec };
 
 const FRAME_TYPES = {
   proposal: 1,

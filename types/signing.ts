@@ -38,6 +38,7 @@ export const TAGS = {
   groupTransaction: tag("sls/group-tx/1"),
   member: tag("sls/member/1"),
   memberKey: tag("sls/member-key/1"),
+  report: tag("sls/report/1"),
   seatAnswer: tag("sls/answer/1"),
 } as const;
 

@@ -179,6 +179,8 @@ export const FEE_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("seals
 
 /** Reserved account in which the bonds of all builders lie, in the fee asset. It is no sender on a chain that takes builders. */
 export const BUILDER_BOND_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone bond account 000000001"));
+/** Holds the bonds of all members (E14). Nobody sends from it. */
+export const MEMBER_BOND_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone bond account 000000002"));
 
 /** Reserved account in which the deposits for accounts and assets lie, in the fee asset. It is no sender on a chain that takes deposits. */
 export const STORAGE_DEPOSIT_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone deposits 0000000000001"));

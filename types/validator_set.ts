@@ -5,7 +5,7 @@ import { assert } from "./assert.ts";
 import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, Epoch, type StoreId, ValidatorIndex, type ValidatorSetHash } from "./ids.ts";
 import { SIGNERS_BYTES, VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
-import { STORE_ID_BYTES } from "./members.ts";
+import { ANY_STORE, STORE_ID_BYTES } from "./members.ts";
 
 export interface Validator {
   /** Compressed G1 point, 48 bytes: votes, commit votes and timeouts. */
@@ -28,6 +28,10 @@ export interface Seat {
   /** The only store that signs for it (E24); all zero: any. */
   readonly store: StoreId;
 }
+
+/** Whose seat it is: in the set of genesis, that of the account of its key. */
+export const seatOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
+  seat ?? { member: ed25519PublicKey as string as AccountId, store: ANY_STORE };
 
 export interface ValidatorSet {
   readonly epoch: Epoch;

@@ -29,6 +29,12 @@ export function createStore<Value>(first: Value): Store<Value> {
 
 export function useStore<Value>(store: Store<Value>): Value {
   const [, renew] = useState(0);
-  useEffect(() => store.follow(() => renew((count) => count + 1)), [store]);
-  return store.value;
+  const { value } = store;
+  useEffect(() => {
+    const onChange = (): void => renew((count) => count + 1);
+    // Effects run a frame after the page was built.
+    if (store.value !== value) onChange();
+    return store.follow(onChange);
+  }, [store]);
+  return value;
 }

@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 const fileOf = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 export default {
+  // Codecs that the page never uses are left out.
+  worker: { rolldownOptions: { treeshake: { manualPureFunctions: ["defineCodec", "ssz"] } } },
   resolve: {
     alias: [
       { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("proof/sha256.ts") },

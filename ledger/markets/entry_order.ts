@@ -5,8 +5,8 @@ import type { NodeList } from "../hash_batch.ts";
 import { ORDER } from "./market_layout.ts";
 import type { RecordStore } from "./record_store.ts";
 
-/** Positions in a list are below this: a key has one behind its 32 bits, so that equal keys keep their order. */
-const POSITIONS = 2 ** 21;
+const DIGIT_BITS = 8;
+const DIGITS = 2 ** DIGIT_BITS;
 const SIZE_MAX = 2 ** 32 - 1;
 
 /** Sorts the list in place. */
@@ -18,18 +18,38 @@ export function inOrderOfEntry(list: NodeList, { records, height }: { readonly r
   slots.set(sortedBy(byTurn, (slot) => SIZE_MAX - records.get(slot, ORDER.size)));
 }
 
-/** Numbers in typed arrays are sorted without a comparison in JavaScript, which would cost more than all the rest of entering. */
-function sortedBy(slots: Uint32Array, keyOf: (slot: number) => number): Uint32Array {
-  const keys = new Float64Array(slots.length);
-  for (let index = 0; index < slots.length; index++) keys[index] = keyOf(slots[index] as number) * POSITIONS + index;
-  keys.sort();
-  const sorted = new Uint32Array(slots.length);
-  for (let index = 0; index < slots.length; index++) {
-    const key = keys[index] as number;
-    sorted[index] = slots[key - Math.floor(key / POSITIONS) * POSITIONS] as number;
+/** A radix sort: equal keys keep their order, and digits that all keys share cost nothing. Comparisons would cost more than all the rest of entering. May write to `given`. */
+function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Array {
+  const { length } = given;
+  let [slots, keys] = [given, new Int32Array(length)];
+  let [nextSlots, nextKeys]: [typeof slots, typeof keys] = [new Uint32Array(length), new Int32Array(length)];
+  let differing = 0;
+  for (let index = 0; index < length; index++) {
+    keys[index] = keyOf(slots[index] as number);
+    differing |= (keys[index] as number) ^ (keys[0] as number);
   }
-  return sorted;
+  for (let shift = 0; shift < 32; shift += DIGIT_BITS) {
+    if (((differing >>> shift) & (DIGITS - 1)) === 0) continue;
+    starts.fill(0);
+    for (let index = 0; index < length; index++) {
+      const behind = (((keys[index] as number) >>> shift) & (DIGITS - 1)) + 1;
+      starts[behind] = (starts[behind] as number) + 1;
+    }
+    for (let digit = 1; digit < DIGITS; digit++) starts[digit] = (starts[digit] as number) + (starts[digit - 1] as number);
+    for (let index = 0; index < length; index++) {
+      const digit = ((keys[index] as number) >>> shift) & (DIGITS - 1);
+      const to = starts[digit] as number;
+      starts[digit] = to + 1;
+      nextSlots[to] = slots[index] as number;
+      nextKeys[to] = keys[index] as number;
+    }
+    [slots, keys, nextSlots, nextKeys] = [nextSlots, nextKeys, slots, keys];
+  }
+  return slots;
 }
+
+/** By digit, where its next slot goes; of one pass at a time. */
+const starts = new Uint32Array(DIGITS + 1);
 
 /** A one-to-one mixture of 32 bits, another one for each height (the finalizer of MurmurHash3). */
 export function turnOf(subaccount: number, height: number): number {

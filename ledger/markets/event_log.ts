@@ -42,8 +42,10 @@ export class EventLog {
     const words = this.#words;
     words[at + EVENT.price] = fill.price;
     words[at + EVENT.size] = fill.size;
-    const [buyer, seller] = [this.#orders.words(fill.buyer), this.#orders.words(fill.seller)];
-    const [buyerAt, sellerAt] = [recordOffset(fill.buyer), recordOffset(fill.seller)];
+    const buyer = this.#orders.words(fill.buyer);
+    const seller = this.#orders.words(fill.seller);
+    const buyerAt = recordOffset(fill.buyer);
+    const sellerAt = recordOffset(fill.seller);
     words[at + EVENT.buyer] = buyer[buyerAt + ORDER.subaccount] as number;
     words[at + EVENT.seller] = seller[sellerAt + ORDER.subaccount] as number;
     copyWords(words, at + EVENT.buyerId, buyer, buyerAt + ORDER.id, 2);

@@ -1,29 +1,36 @@
-/** The markets as they were after one height, for proofs against its root while execution goes on (types/market_proof.ts). */
+/** X60: the markets as they were after one height, for proofs against its root while execution goes on (types/market_proof.ts). */
 
 import { Height } from "../../types/ids.ts";
 import {
   CONTAINER_DEPTH,
   HOLDINGS_DEPTH,
   MARKET_FIELDS,
+  ORDERS_DEPTH,
+  type OrderProof,
   type ProvenLeaf,
   STATE_FIELDS,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../types/market_proof.ts";
 import type { SubaccountId } from "../../types/markets.ts";
+import { readInteger } from "../amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ZERO_ROOTS } from "../pair_hasher.ts";
 import { idWords } from "../record_layout.ts";
 import type { FrozenTable } from "../record_table.ts";
 import { type HashPair, recordRoot } from "../state_root.ts";
-import { HOLDING, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 
 export interface FrozenMarkets {
   readonly height: Height;
+  /** Records that are held for proofs. */
+  readonly count: number;
   /** From the root of the list of heights up to the state's. */
   readonly historySiblings: readonly Uint8Array[];
   /** With all of its holdings; undefined: it was not open. */
   proveSubaccount(id: SubaccountId): SubaccountProof | undefined;
+  /** Undefined: it was not open then, or is not any more. */
+  proveOrder(name: SubaccountId & { readonly id: number }): OrderProof | undefined;
 }
 
 /** Call between blocks, when the state's tree is up to date. Undefined: the chain has no markets. */
@@ -33,6 +40,7 @@ export function freezeMarkets(state: LedgerState): FrozenMarkets | undefined {
   const hashPair: HashPair = (left, right) => state.hashPair(left, right);
   const subaccounts = markets.subaccounts.table.freeze();
   const holdings = markets.holdings.records.table.freeze();
+  const orders = markets.orders.records.table.freeze();
   const tables = [...markets.tables.map((table) => table.root()), recordRoot(markets.meta.bytes, hashPair), ZERO_ROOTS[0] as Uint8Array];
   const { accounts, senders, pendings, assets, builders } = fields;
   const inState = [accounts, senders, pendings, assets, fields.meta, builders, fields.markets, fields.history];
@@ -54,6 +62,22 @@ export function freezeMarkets(state: LedgerState): FrozenMarkets | undefined {
   return {
     height: Height.of(meta.height),
     historySiblings: siblingsIn(inState, STATE_FIELDS.history, hashPair),
+    count: subaccounts.count + holdings.count + orders.count,
+    proveOrder(name) {
+      const subaccount = findSubaccount(name);
+      const slot = markets.orders.find(subaccount, name.id);
+      if (slot === 0 || slot >= orders.count) return undefined;
+      const record = orders.record(slot);
+      if (record[ORDER.subaccount] !== subaccount || readInteger(record, ORDER.id) !== name.id) return undefined;
+      return {
+        subaccount: leafOf(subaccounts, subaccount, SUBACCOUNTS_DEPTH),
+        subaccountCount: subaccounts.count,
+        subaccountsSiblings: ledUpFrom(MARKET_FIELDS.subaccounts),
+        order: leafOf(orders, slot, ORDERS_DEPTH),
+        orderCount: orders.count,
+        ordersSiblings: ledUpFrom(MARKET_FIELDS.orders),
+      };
+    },
     proveSubaccount(id) {
       const slot = findSubaccount(id);
       if (slot === 0) return undefined;

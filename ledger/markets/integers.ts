@@ -4,16 +4,19 @@ import { writeAmount } from "../amounts.ts";
 
 /** Rates are in millionths. */
 export const PPM = 1_000_000;
+const EXACT_MAX = 2 ** 52;
 
 /** a · b / d, rounded down. Exact while a, b · d and the result are below 2^52: a quotient that is not whole differs from the next whole number by more than
  *  a double rounds. */
 export function mulDivFloor(a: number, b: number, d: number): number {
+  if (a * b < EXACT_MAX) return Math.floor((a * b) / d);
   const whole = Math.floor(a / d);
   return whole * b + Math.floor(((a - whole * d) * b) / d);
 }
 
 /** The same, rounded up. */
 export function mulDivCeil(a: number, b: number, d: number): number {
+  if (a * b < EXACT_MAX) return Math.ceil((a * b) / d);
   const whole = Math.floor(a / d);
   return whole * b + Math.ceil(((a - whole * d) * b) / d);
 }

@@ -4,6 +4,7 @@
 import type { BlockEvents, TransactionReceipt } from "../../types/application.ts";
 import { GONE_REASONS } from "../../types/market_event.ts";
 import { ORDER_OPTIONS } from "../../types/market_operation.ts";
+import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../types/market_proof.ts";
 import { ExpiryQueue } from "../expiry_queue.ts";
 import { NodeList } from "../hash_batch.ts";
 import type { PairHasher } from "../pair_hasher.ts";
@@ -14,7 +15,7 @@ import { EventLog } from "./event_log.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, ORDER, POOLED, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH, receiptPairs, rootOfPairs } from "./merkle_list.ts";
+import { receiptPairs, rootOfPairs } from "./merkle_list.ts";
 import type { OrderBook } from "./order_book.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
 

@@ -3,6 +3,7 @@
  *  Reads records alone, so a mistake in book or matching cannot hide here. */
 
 import { assert } from "../../types/assert.ts";
+import { ORDER_OPTIONS } from "../../types/market_operation.ts";
 import { readInteger } from "../amounts.ts";
 import { RECORD_WORDS } from "../record_layout.ts";
 import { BEFORE_WORDS, type RecordTable, recordOffset } from "../record_table.ts";
@@ -41,24 +42,36 @@ export function checkMarkets(state: MarketsState): void {
 /** By holding: how much more its open orders need than before the block. */
 function neededMore({ orders }: MarketsState): Map<number, number> {
   const needs = new Map<number, number>();
-  eachChanged(orders.records.table, (slot, now, at, before, then) => {
+  const { table } = orders.records;
+  const { dirty, before = NOTHING } = table;
+  // Orders of one trader follow each other, so sums are kept for the last two holdings before they go into the map.
+  const [holdings, sums] = [new Uint32Array(2), new Float64Array(2)];
+  const settle = (side: number): void => {
+    const holding = holdings[side] as number;
+    needs.set(holding, (needs.get(holding) ?? 0) + (sums[side] as number));
+    sums[side] = 0;
+  };
+  for (let index = 0; index < dirty.count; index++) {
+    const slot = dirty.items[index] as number;
+    if (slot === 0 || slot >= table.count) continue;
+    const now = table.words(slot);
+    const at = recordOffset(slot);
     const market = now[at + ORDER.market] as number;
-    const needIn = (words: Uint32Array, from: number): number => {
-      const status = words[from + ORDER.status] as number;
-      if (status === STATUS.free || status === STATUS.ended) return 0;
-      return orders.need(
-        market,
-        words[from + ORDER.flags] as number,
-        words[from + ORDER.price] as number,
-        words[from + ORDER.size] as number,
-      );
-    };
-    const more = needIn(now, at) - needIn(before, then);
-    if (more === 0) return;
-    const holding = orders.payingHolding(slot);
-    needs.set(holding, (needs.get(holding) ?? 0) + more);
-  });
+    const side = (now[at + ORDER.flags] as number) & ORDER_OPTIONS.sell;
+    const holding = now[at + (side === 0 ? ORDER.quote : ORDER.base)] as number;
+    if (holdings[side] !== holding) settle(side);
+    holdings[side] = holding;
+    const more = needIn(orders, market, now, at) - needIn(orders, market, before, index * BEFORE_WORDS - BEFORE_FROM);
+    sums[side] = (sums[side] as number) + more;
+  }
+  for (const side of holdings.keys()) settle(side);
   return needs;
+}
+
+function needIn(orders: MarketsState["orders"], market: number, words: Uint32Array, at: number): number {
+  const status = words[at + ORDER.status] as number;
+  if (status === STATUS.free || status === STATUS.ended) return 0;
+  return orders.need(market, words[at + ORDER.flags] as number, words[at + ORDER.price] as number, words[at + ORDER.size] as number);
 }
 
 /** Calls `look` for each record that was written since the last root, with its words now and as they were; of those only the last BEFORE_WORDS are there. */

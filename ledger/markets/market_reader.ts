@@ -1,4 +1,4 @@
-/** Answers questions about the markets (types/markets.ts) from the records and the book. Changes nothing. */
+/** Answers questions about the markets (types/markets.ts, X61) from the records and the book. Changes nothing. */
 
 import { AGENT_RIGHTS, ORDER_OPTIONS } from "../../types/market_operation.ts";
 import {

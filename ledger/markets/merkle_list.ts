@@ -8,10 +8,6 @@ import { type HashPair, listRoot } from "../state_root.ts";
 
 const HASH_BYTES = 32;
 
-/** log2 of the most events and receipts of a block. */
-export const EVENTS_DEPTH = 24;
-export const RECEIPTS_DEPTH = 15;
-
 /** hash_tree_root of a list of containers of 64 bytes: List[…, 2^depth]. */
 export function rootOfPairs(pairs: Uint8Array, { depth, hasher }: { readonly depth: number; readonly hasher: PairHasher }): Uint8Array {
   const count = pairs.length / (2 * HASH_BYTES);

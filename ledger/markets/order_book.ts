@@ -10,9 +10,10 @@ type Level = number;
 
 export class OrderBook {
   readonly #trees = new PriceTrees();
-  /** By market and side (2 · market + 1 for sales): root of its prices, whose values are levels; and how many orders wait there. */
+  /** By market and side (2 · market + 1 for sales): root of its prices, whose values are levels; how many orders wait there; and its best price. */
   readonly #roots: number[] = [];
   readonly #counts: number[] = [];
+  readonly #best: number[] = [];
   /** By order: neighbours in line, and its level. Lines are rings, so that the first one knows the last. */
   #next = new Uint32Array(1_024);
   #previous = new Uint32Array(1_024);
@@ -28,8 +29,7 @@ export class OrderBook {
 
   /** Best price of a side: highest to buy, lowest to sell; 0: nobody waits there. */
   best(market: number, isSell: boolean): number {
-    const root = this.#rootOf(market, isSell);
-    return isSell ? this.#trees.lowest(root) : this.#trees.highest(root);
+    return this.#best[sideOf(market, isSell)] ?? 0;
   }
 
   /** The next worse price than one at which somebody waits; 0: there is none. */
@@ -88,6 +88,7 @@ export class OrderBook {
     if (level === 0) {
       level = this.#takeLevel(side, price);
       this.#trees.set(root, price, level);
+      this.#findBest(side);
       this.#first[level] = order;
       this.#next[order] = order;
       this.#previous[order] = order;
@@ -119,6 +120,7 @@ export class OrderBook {
     const next = this.#next[order] as number;
     if (next === order) {
       this.#trees.remove(this.#roots[side] as number, this.#prices[level] as number);
+      this.#findBest(side);
       this.#first[level] = this.#freeLevel;
       this.#freeLevel = level;
       return;
@@ -129,6 +131,11 @@ export class OrderBook {
     if (this.#first[level] === order) this.#first[level] = next;
     this.#orders[level] = (this.#orders[level] as number) - 1;
     this.#lots[level] = (this.#lots[level] as number) - size;
+  }
+
+  #findBest(side: number): void {
+    const root = this.#roots[side] as number;
+    this.#best[side] = isSale(side) ? this.#trees.lowest(root) : this.#trees.highest(root);
   }
 
   #levelAt(market: number, isSell: boolean, price: number): Level {
@@ -170,6 +177,7 @@ export class OrderBook {
     while (this.#roots.length <= side) {
       this.#roots.push(this.#trees.create());
       this.#counts.push(0);
+      this.#best.push(0);
     }
     return this.#roots[side] as number;
   }

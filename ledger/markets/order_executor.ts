@@ -76,7 +76,8 @@ export class OrderExecutor {
   place(at: number): number {
     const words = this.#words;
     const options = words[at + FIELD.options] as number;
-    const [price, size] = [words[at + FIELD.price] as number, words[at + FIELD.size] as number];
+    const price = words[at + FIELD.price] as number;
+    const size = words[at + FIELD.size] as number;
     const mode = options & ~ORDER_OPTIONS.sell;
     if (!MODES.includes(mode)) return CODES.optionUnknown;
     const id = readInteger(words, at + FIELD.last);
@@ -169,8 +170,10 @@ export class OrderExecutor {
   quote(at: number): number {
     const words = this.#words;
     const layer = words[at + FIELD.options] as number;
-    const [bid, bidSize] = [words[at + FIELD.price] as number, words[at + FIELD.size] as number];
-    const [ask, askSize] = [words[at + FIELD.ask] as number, words[at + FIELD.askSize] as number];
+    const bid = words[at + FIELD.price] as number;
+    const bidSize = words[at + FIELD.size] as number;
+    const ask = words[at + FIELD.ask] as number;
+    const askSize = words[at + FIELD.askSize] as number;
     const tillMs = readInteger(words, at + FIELD.tillMs);
     if (layer >= QUOTE_LAYERS) return CODES.optionUnknown;
     if (tillMs > Number.MAX_SAFE_INTEGER) return CODES.integerTooLarge;
@@ -188,7 +191,8 @@ export class OrderExecutor {
     const unfit = this.#judgeSizes({ bid, bidSize, ask, askSize });
     if (unfit !== ok) return unfit;
     const bidId = quoteOrderId({ market, layer, side: "buy" });
-    const [bidSlot, askSlot] = [orders.find(subaccount, bidId), orders.find(subaccount, bidId + 1)];
+    const bidSlot = orders.find(subaccount, bidId);
+    const askSlot = orders.find(subaccount, bidId + 1);
     const full = this.#judgeRoom((bidSlot === 0 && bidSize !== 0 ? 1 : 0) + (askSlot === 0 && askSize !== 0 ? 1 : 0));
     if (full !== ok) return full;
     subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
@@ -263,7 +267,8 @@ export class OrderExecutor {
     const terms = this.#terms;
     const { subaccount } = this.#party;
     if (terms.market === market && terms.subaccount === subaccount) return ok;
-    const [base, quote] = [markets.get(market, MARKET.base), markets.get(market, MARKET.quote)];
+    const base = markets.get(market, MARKET.base);
+    const quote = markets.get(market, MARKET.quote);
     this.#assetKey[MARKET_ASSET.asset] = quote;
     terms.market = market;
     terms.subaccount = subaccount;

@@ -109,9 +109,11 @@ export class OrderStore {
   }
 
   /** Slot of the holding that the order pays from. */
-  payingHolding(slot: number): number {
-    const isSell = (this.records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) !== 0;
-    return this.records.get(slot, isSell ? ORDER.base : ORDER.quote);
+  #payingHolding(slot: number): number {
+    const words = this.records.table.words(slot);
+    const at = recordOffset(slot);
+    const isSell = ((words[at + ORDER.flags] as number) & ORDER_OPTIONS.sell) !== 0;
+    return words[at + (isSell ? ORDER.base : ORDER.quote)] as number;
   }
 
   /** Finds the open orders of a loaded table. */
@@ -124,6 +126,6 @@ export class OrderStore {
   }
 
   #reserve(slot: number, grains: number): void {
-    if (grains !== 0) this.#holdings.change(this.payingHolding(slot), -grains, grains);
+    if (grains !== 0) this.#holdings.change(this.#payingHolding(slot), -grains, grains);
   }
 }

@@ -155,7 +155,8 @@ export class RecordStore implements Undoable {
     const words = this.prepare(slot);
     const at = recordOffset(slot);
     this.#meta.set(freeHead, words[at + POOLED.nextFree] as number);
-    words.fill(0, at, at + RECORD_WORDS);
+    // X5: the rest is zero already, or is the key, which is written next.
+    words[at + POOLED.nextFree] = 0;
     return slot;
   }
 }

@@ -138,8 +138,10 @@ export class MarketTrading {
     }
     const [buyers, sellers] = sides;
     for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
-      const [buyerAt, sellerAt] = [buyers[buying] as number, sellers[selling] as number];
-      const [buyer, seller] = [sealed.items[buyerAt] as number, sealed.items[sellerAt] as number];
+      const buyerAt = buyers[buying] as number;
+      const sellerAt = sellers[selling] as number;
+      const buyer = sealed.items[buyerAt] as number;
+      const seller = sealed.items[sellerAt] as number;
       if (this.#haveOneOwner(buyer, seller)) this.#drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
       else if (this.#useRoom()) this.#trade({ buyer, seller, price: middle, taker: "both" });
       else return;
@@ -241,8 +243,10 @@ export class MarketTrading {
     const one = orders.records.get(left, ORDER.subaccount);
     const other = orders.records.get(right, ORDER.subaccount);
     if (one === other) return true;
-    const [words, otherWords] = [subaccounts.table.words(one), subaccounts.table.words(other)];
-    const [at, otherAt] = [recordOffset(one), recordOffset(other)];
+    const words = subaccounts.table.words(one);
+    const otherWords = subaccounts.table.words(other);
+    const at = recordOffset(one);
+    const otherAt = recordOffset(other);
     for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== otherWords[otherAt + word]) return false;
     return true;
   }

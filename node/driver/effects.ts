@@ -29,7 +29,7 @@ export interface EffectsOptions {
   readonly ingress: Pick<TransactionIngress, "fromRequest" | "onAdmitted">;
   readonly tracker: Pick<TransactionTracker, "noteDropped" | "noteOrdered" | "noteFinal">;
   readonly door: Pick<Door, "noteDropped" | "noteFinal">;
-  readonly sealed: Pick<SealedProgress, "noteOrdered" | "noteOpened" | "noteFinal">;
+  readonly sealed: Pick<SealedProgress, "noteListed" | "noteOrdered" | "noteOpened" | "noteFinal">;
   readonly syncClient: Pick<SyncClient, "perform">;
   readonly store: Pick<Store, "saveSnapshot" | "boundary">;
   readonly log: Logger;
@@ -87,6 +87,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         broadcast({ type: "certificate", certificate: effect.certificate });
         return undefined;
       case "sendDirect":
+        if (effect.message.type === "list") options.sealed.noteListed(effect.message.list.entries, performance.now());
         // Not among the latest messages: who was not linked gets by without it.
         if (effect.to === undefined) network.broadcast(effect.message);
         else network.send(effect.to, effect.message);

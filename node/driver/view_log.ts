@@ -32,6 +32,8 @@ export interface ViewLog {
   latestFrom(from: number, count: number): readonly ViewRecord[];
   /** When a block was executed here last. */
   readonly executedAtMs: number | undefined;
+  /** In all blocks that were executed since the start, without those of bundles. */
+  readonly transactionCount: number;
 }
 
 /** Some minutes under load, hours on an idle chain. */
@@ -45,6 +47,7 @@ export function createViewLog(): ViewLog {
   let latest: ViewRecord | undefined;
   /** The newest view that a proposal was seen of. */
   let led = 0;
+  let transactionCount = 0;
   let executedAtMs: number | undefined;
 
   function recordOf(view: View, { nowMs, wallMs }: Moment): ViewRecord | undefined {
@@ -88,6 +91,7 @@ export function createViewLog(): ViewLog {
         if (record !== undefined)
           record.executed = { atMs: nowMs, transactionCount: receipts.length, sealedCount, isBuilt: built !== undefined };
         executedAtMs = nowMs;
+        transactionCount += receipts.length;
       }
     },
     viewsOf(height) {
@@ -112,6 +116,9 @@ export function createViewLog(): ViewLog {
         if (record !== undefined) found.push(record);
       }
       return found.reverse();
+    },
+    get transactionCount() {
+      return transactionCount;
     },
     get executedAtMs() {
       return executedAtMs;

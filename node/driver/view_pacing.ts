@@ -1,5 +1,6 @@
 /** V1: how long a leader with work waits before it proposes, so that views leave time for everything else. What a view costs is measured where it runs:
- *  validators that share a machine, or have a slow one, make fewer and fuller blocks. A view that follows a pause waits for nothing.
+ *  validators that share a machine, or have a slow one, make fewer and fuller blocks. A view that follows a pause waits for nothing, and neither does one for
+ *  which waiting would gather nothing.
  *
  *  It reads no clock. What consensus is told is fixed when a view begins (consensus/pacemaker.ts). */
 
@@ -19,6 +20,8 @@ export interface ViewPacing {
 const TIME_PARTS = 3;
 /** How fast the cost of a view follows the last one. */
 const COST_PART = 1 / 8;
+/** So many transactions must have come between a proposal and the next view for that one to wait: with fewer, views keep up with them. */
+const ARRIVALS_MIN = 2;
 
 /** `fixedMs`: what the operator wants instead. `delayMsMax`: what the timers of followers leave room for. */
 export function createViewPacing({
@@ -35,6 +38,9 @@ export function createViewPacing({
   let creditMs = 0;
   let creditAtMs = 0;
   let lastView: View | undefined;
+  /** Transactions since the latest proposal, and since the latest one that we voted for: anybody may send a proposal. */
+  let sinceProposal = 0;
+  let arrivals = 0;
 
   function spend(nowMs: number): void {
     costMs = costMs === undefined ? busyMs : costMs + COST_PART * (busyMs - costMs);
@@ -50,12 +56,18 @@ export function createViewPacing({
     },
     note(input, nowMs) {
       if (fixedMs !== undefined) return;
+      if (input.type === "proposal" || input.type === "signedProposal") sinceProposal = 0;
+      if (input.type === "transactions") {
+        sinceProposal += input.transactions.length;
+        arrivals += input.transactions.length;
+      }
       // We vote once for each block that is proposed in time, our own included.
       if (input.type === "signedVote" && input.vote.ballot.kind === "vote" && input.vote.ballot.view !== lastView) {
         lastView = input.vote.ballot.view;
+        arrivals = sinceProposal;
         spend(nowMs);
       }
-      delayMs = Math.min(delayMsMax, Math.max(0, creditAtMs - TIME_PARTS * creditMs - nowMs));
+      delayMs = arrivals < ARRIVALS_MIN ? 0 : Math.min(delayMsMax, Math.max(0, creditAtMs - TIME_PARTS * creditMs - nowMs));
     },
     noteBusy(ms) {
       busyMs += ms;

@@ -2,6 +2,7 @@
  *  Followers are served one after the other, a few milliseconds at a time with rests between: the more there are, the more blocks each of them gets at
  *  once, and consensus does not wait for them. */
 
+import { nextTick } from "node:process";
 import { createBoundedMap } from "../../types/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
 import type { ChainEvent, EventSource, Wish } from "./source.ts";
@@ -43,9 +44,12 @@ export interface Following {
 }
 
 const LOOK_INTERVAL_MS = 20;
-/** A step ends after this time; then it rests so many times as long. */
+/** A step ends after this time or so many writes; then it rests so many times as long as it took, the work of the sockets included. */
 const STEP_MS = 2;
-const REST_FACTOR = 4;
+const STEP_WRITES_MAX = 32;
+const REST_FACTOR = 6;
+/** A step that the system interrupted does not keep everybody waiting. */
+const REST_MS_MAX = 100;
 /** When nothing is new, everybody is looked after so often. */
 const IDLE_ROUND_MS = 1_000;
 /** Of one write, unless a single height has more. */
@@ -107,21 +111,26 @@ export function createFollowers(options: {
     return write;
   }
 
-  function serve(place: Place, nowMs: number): void {
+  /** True: something was written. */
+  function serve(place: Place, nowMs: number): boolean {
     const { connection } = place;
     const { executedHeight, oldestHeight } = heights();
     const silentMs = nowMs - place.writtenMs;
     if (!connection.isReady) {
       if (silentMs > SLOW_MS_MAX) leave(place, "ended");
-      return;
+      return false;
     }
-    if (place.next < oldestHeight) return leave(place, "ended");
+    if (place.next < oldestHeight) {
+      leave(place, "ended");
+      return false;
+    }
     const { bytes, next } = writeFor(place, executedHeight);
     place.next = next;
     if (bytes !== undefined) connection.write(bytes);
     else if (silentMs >= SILENCE_MS_MAX) connection.keepAlive(Height.previous(next));
-    else return;
+    else return false;
     place.writtenMs = nowMs;
+    return true;
   }
 
   function leave(place: Place, how: "left" | "ended"): void {
@@ -136,21 +145,26 @@ export function createFollowers(options: {
   }
 
   function step(): void {
-    isScheduled = false;
     const startMs = performance.now();
     let nowMs = startMs;
+    let written = 0;
     if (round === undefined) beginRound(startMs);
-    if (round === undefined) return schedule(LOOK_INTERVAL_MS);
+    if (round === undefined) return rest(0);
     for (let next = round.next(); ; next = round.next()) {
       if (next.done === true) {
         round = undefined;
         break;
       }
-      if (places.has(next.value)) serve(next.value, nowMs);
+      if (places.has(next.value) && serve(next.value, nowMs)) written += 1;
       nowMs = performance.now();
-      if (nowMs - startMs >= STEP_MS) break;
+      if (nowMs - startMs >= STEP_MS || written >= STEP_WRITES_MAX) break;
     }
-    schedule(Math.max(round === undefined ? LOOK_INTERVAL_MS : 0, REST_FACTOR * (nowMs - startMs)));
+    afterWrites(() => rest(performance.now() - startMs));
+  }
+
+  function rest(workedMs: number): void {
+    isScheduled = false;
+    schedule(Math.max(round === undefined ? LOOK_INTERVAL_MS : 0, Math.min(REST_MS_MAX, REST_FACTOR * workedMs)));
   }
 
   function schedule(afterMs: number): void {
@@ -176,4 +190,9 @@ export function createFollowers(options: {
       return { wake, leave: () => leave(place, "left") };
     },
   };
+}
+
+/** A stream hands its bytes to the HTTP server in a promise job, and the server writes to the socket a tick later. That is most of what a write costs. */
+function afterWrites(then: () => void): void {
+  queueMicrotask(() => nextTick(() => nextTick(then)));
 }

@@ -48,7 +48,7 @@ interface HeightEvents {
   /** Receipts by whom they concern; made when somebody asks. */
   readonly byAccount: () => ReadonlyMap<AccountId, readonly ChainEvent[]>;
   /** Made when somebody asks. */
-  readonly ofMarkets: () => readonly MarketChainEvent[];
+  readonly ofMarkets: (type: (typeof MARKET_EVENTS)[number]) => readonly MarketChainEvent[];
 }
 
 interface MarketChainEvent extends ChainEvent {
@@ -80,10 +80,12 @@ export function createEventSource(core: NodeCore): EventSource {
       const isAfter = wish.after?.height === height;
       const receipts =
         isAfter || !types.includes("receipt") ? NONE : account === undefined ? events.receipts : (events.byAccount().get(account) ?? NONE);
-      const isOfMarkets = types.some((type) => MARKET_EVENTS.some((each) => each === type));
+      const ofMarkets = MARKET_EVENTS.filter((type) => types.includes(type)).flatMap((type) =>
+        events.ofMarkets(type).filter((event) => isWanted(event, wish)),
+      );
       return [
         ...receipts,
-        ...(isOfMarkets ? events.ofMarkets().filter((event) => isWanted(event, wish)) : NONE),
+        ...ofMarkets.sort((left, right) => left.told.index - right.told.index),
         ...(types.includes("finality") ? [events.finality] : NONE),
         ...(types.includes("block") ? [events.block] : NONE),
       ];
@@ -91,8 +93,8 @@ export function createEventSource(core: NodeCore): EventSource {
   };
 }
 
-function isWanted({ type, height, told }: MarketChainEvent, { types, account, market, after }: Wish): boolean {
-  if (!types.includes(type) || (market !== undefined && told.event.market !== market)) return false;
+function isWanted({ height, told }: MarketChainEvent, { account, market, after }: Wish): boolean {
+  if (market !== undefined && told.event.market !== market) return false;
   if (after?.height === height && told.index <= after.index) return false;
   return account === undefined || ownersOf(told).includes(account);
 }
@@ -111,7 +113,7 @@ function eventsOf(core: NodeCore, stored: ExecutedBlock): HeightEvents {
   const receipts = [...operation.receipts, ...operation.bundleReceipts].map(receiptEvent);
   const proof = { header: toHex(blockHeaderCodec.encode(block.header)), certificate: toHex(certificateCodec.encode(finality.certificate)) };
   let byAccount: Map<AccountId, ChainEvent[]> | undefined;
-  let ofMarkets: readonly MarketChainEvent[] | undefined;
+  const ofMarkets = new Map<EventType, readonly MarketChainEvent[]>();
   const marketEvent = (told: ToldEvent): MarketChainEvent => ({
     ...event(told.event.type, eventJson(told)),
     ...{ id: `${height}.${told.index}`, told },
@@ -120,9 +122,10 @@ function eventsOf(core: NodeCore, stored: ExecutedBlock): HeightEvents {
     receipts,
     finality: event("finality", { height, blockHash, ...proof }),
     block: event("block", summaryJson(stored, core)),
-    ofMarkets() {
-      ofMarkets ??= (core.markets?.history?.eventsAt(height) ?? []).map(marketEvent);
-      return ofMarkets;
+    ofMarkets(type) {
+      const made = ofMarkets.get(type) ?? (core.markets?.history?.eventsAt(height, type) ?? []).map(marketEvent);
+      ofMarkets.set(type, made);
+      return made;
     },
     byAccount() {
       if (byAccount !== undefined) return byAccount;

@@ -24,7 +24,10 @@ export function startNodeHistory(options: {
   if (genesis.application !== "ledger") return { contents: undefined, indexer: undefined };
   const contents = createContents({
     chainId,
-    sealing: sealing && { suite: sealing.suite, publicKey: (keyId) => sealingKeyInUse(machine.keygen, keyId)?.publicKey },
+    sealing: sealing && {
+      suite: sealing.suite,
+      publicKey: (keyId) => sealingKeyInUse(machine.keygen, keyId)?.publicKey ?? machine.keygen?.custody?.retiredKey(keyId),
+    },
   });
   if (!config.rpc.history) return { contents, indexer: undefined };
   const { store } = machine;

@@ -9,6 +9,8 @@ import type { Height } from "../../types/ids.ts";
 import { DOOR_LIMITS, INGRESS_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
+import { createAwaitedBatches } from "../network/awaited_batches.ts";
+import type { SyncClient } from "../network/sync_client.ts";
 import type { NodeConfig } from "../operator/config.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -63,6 +65,7 @@ export function createNodeIngress(parts: {
     parse: (bytes) => replica.parse(bytes),
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
+    canKeyChange: machine.epochs !== undefined,
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
@@ -78,13 +81,19 @@ export function createNodeIngress(parts: {
   });
 }
 
+export interface NodeBatches {
+  readonly fromBatch: TransactionIngress["fromGossip"];
+  /** D11: the same client, which waits for batches before it asks for transactions. */
+  readonly patient: (client: SyncClient) => SyncClient;
+}
+
 export function createNodeBatchIngress(parts: {
-  readonly machine: Pick<Machine, "replica">;
+  readonly machine: Pick<Machine, "replica" | "identity">;
   readonly workers: SignatureWorkers;
   readonly network: Network;
   readonly ingress: TransactionIngress;
   readonly submit: (input: ReplicaInput) => void;
-}): TransactionIngress["fromGossip"] {
+}): NodeBatches {
   const { machine, workers, network, ingress, submit } = parts;
   const fromBatch = createBatchIngress({
     parse: (bytes) => machine.replica.parse(bytes),
@@ -94,7 +103,17 @@ export function createNodeBatchIngress(parts: {
     submit,
     penalize: (sender, reason) => network.penalize(sender, reason),
   });
-  return (sender, transactions) => new Promise((resolve) => fromBatch(sender, transactions, resolve));
+  const awaited = createAwaitedBatches({
+    waitMsMax: machine.identity.genesis.parameters.deltaMsMin / 2,
+    isPending: (hash) => machine.replica.isPending(hash),
+    submit,
+    nowMs: () => performance.now(),
+    sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  });
+  return {
+    fromBatch: (sender, transactions) => awaited.note(new Promise((resolve) => fromBatch(sender, transactions, resolve))),
+    patient: (client) => ({ ...client, perform: (effect) => void awaited.perform(effect, client.perform) }),
+  };
 }
 
 /** L4: the application refuses whatever used its nonce, so that most questions need no disk. Without a sender there is no nonce. */

@@ -20,6 +20,7 @@ import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { SubmitResult } from "../rpc/core.ts";
 import type { Entrant } from "./client_queue.ts";
 import type { Door, Visit } from "./door.ts";
+import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
@@ -32,6 +33,8 @@ export interface TransactionIngressOptions {
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
   /** What seals are checked with; undefined when this key is not live here. */
   readonly sealingKey: (keyId: KeyId) => SealingKeyInUse | undefined;
+  /** E19: a fresh key may take the place of the live one, and honest peers know of it sooner or later than we do. */
+  readonly canKeyChange?: boolean;
   readonly finalHeight: () => Height;
   /** The highest final height that a peer has told; undefined before any has. */
   readonly peerHeight: () => Height | undefined;
@@ -74,31 +77,6 @@ export interface TransactionIngress {
 
 /** Transactions parsed before the event loop gets its turn; also the size of one batch for the workers. */
 const SLICE = 64;
-
-const BUSY: Refusal = {
-  code: "busy",
-  canRetry: true,
-  advice: "this validator has more to check than it can; send the same bytes again in a moment",
-};
-const STOPPING: Refusal = { code: "stopping", canRetry: true, advice: "this validator is stopping; send the same bytes to another one" };
-const BAD_SIGNATURE: Refusal = {
-  code: "badSignature",
-  canRetry: false,
-  advice:
-    "the Ed25519 signature does not fit sender and payload; sign tag and encoded payload with the sender's key (what was signed for a bundle runs in that bundle alone)",
-};
-
-/** Refusals that do not depend on where a node stands: the sealing key is the same for all as long as this release has but one. */
-const FAULT_CODES: ReadonlySet<string> = new Set([
-  BAD_SIGNATURE.code,
-  SEALED_REFUSALS.badSeal.code,
-  SEALED_REFUSALS.wrongChain.code,
-  SEALED_REFUSALS.unknownSuite.code,
-  SEALED_REFUSALS.wrongSealingKey.code,
-  SEALED_REFUSALS.gasLimitOutOfRange.code,
-  // Asked of sealed ones alone, whose fee stands in the envelope; what a chain asks for is fixed in its genesis.
-  "feeTooLow",
-]);
 
 type Settle = (refusal: Refusal | undefined) => void;
 
@@ -143,6 +121,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** `done` gets what became of each, in order. What is being checked already is not checked again; busy ones are refused as such. */
   function check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): void {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
+    if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
     const ours: number[] = [];
     let missing = 1;
     const settle = (): void => {
@@ -177,7 +156,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** Checks signatures, then seals, of what is not known to be valid. False when the workers take nothing more. */
   function checkNew(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): boolean {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
-    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash));
+    const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !options.isPending(transaction.hash));
 
     function refuse(position: number, refusal: Refusal): void {
       checked[position] = { ...(checked[position] as Checked), refusal };
@@ -204,17 +183,18 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     }
 
     function checkSeals(): boolean {
+      const keys = candidates.map(({ seal }) => seal && options.sealingKey(seal.keyId));
       for (const [position, { seal }] of candidates.entries()) {
-        const isSealable = seal === undefined || options.sealingKey(seal.keyId) !== undefined;
+        const isSealable = seal === undefined || keys[position] !== undefined;
         if (!isSealable && checked[position]?.refusal === undefined) refuse(position, SEALED_REFUSALS.noSealingKey);
       }
       const judge = ({ isValid, share }: CheckVerdict, position: number): void => {
         const { transaction, seal } = candidates[position] as Candidate;
-        if (!isValid) refuse(position, SEALED_REFUSALS.badSeal);
-        // The check carried our share of the key that the seal names, whatever key is live by now.
-        else if (seal !== undefined && share !== undefined) {
-          checked[position] = { transaction: { ...transaction, ownShare: { keyId: seal.keyId, share } }, refusal: undefined };
-        }
+        if (!isValid) return refuse(position, SEALED_REFUSALS.badSeal);
+        if (seal === undefined || share === undefined) return;
+        // The check carried our share of the key that the seal names, whatever key and epoch there are by now.
+        const ownShare = { keyId: seal.keyId, epoch: keys[position]?.epoch, share };
+        checked[position] = { transaction: { ...transaction, ownShare }, refusal: undefined };
       };
       return checkAll(sealCheckOf, judge, conclude);
     }
@@ -242,45 +222,47 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   function sealCheckOf({ seal }: Candidate): WorkerCheck | undefined {
     const key = seal === undefined ? undefined : options.sealingKey(seal.keyId);
-    if (seal === undefined || key === undefined) return undefined;
-    return { publicKey: key.publicKey, label: seal.label, sealed: seal.sealed, secretShare: key.secretShare };
+    return seal && key && { publicKey: key.publicKey, label: seal.label, sealed: seal.sealed, secretShare: key.secretShare };
   }
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     const request = { arrivedAtMs: performance.now(), visit: options.door.visit(), connection };
-    const results: Promise<SubmitResult>[] = [];
+    const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
-      results.push(...admitSlice(encoded.slice(start, start + SLICE), request));
+      results.push(admitSlice(encoded.slice(start, start + SLICE), request));
     }
-    return Promise.all(results);
+    return (await Promise.all(results)).flat();
   }
 
-  function admitSlice(encoded: readonly Uint8Array[], { arrivedAtMs, visit, connection }: ClientRequest): Promise<SubmitResult>[] {
+  function admitSlice(encoded: readonly Uint8Array[], { arrivedAtMs, visit, connection }: ClientRequest): Promise<readonly SubmitResult[]> {
+    const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
     const candidates: Candidate[] = [];
     const settled: Settle[] = [];
-    const results = encoded.map((bytes): Promise<SubmitResult> => {
+    let settledCount = 0;
+    const results: SubmitResult[] = encoded.map((bytes, index) => {
       const parsed = parse(bytes);
-      if (!parsed.ok) return Promise.resolve({ hash: undefined, refusal: parsed.refusal });
+      if (!parsed.ok) return { hash: undefined, refusal: parsed.refusal };
       const { hash } = parsed.transaction;
-      if (options.isPending(hash) || options.isFinal(parsed.transaction)) return Promise.resolve({ hash, refusal: undefined });
+      if (options.isPending(hash) || options.isFinal(parsed.transaction)) return { hash, refusal: undefined };
       const refusal = options.refusalOf(parsed.transaction);
-      if (refusal !== undefined) return Promise.resolve({ hash, refusal });
-      if (isStopped) return Promise.resolve({ hash, refusal: STOPPING });
-      if (admissionCount >= limits.admissionsMax) return Promise.resolve({ hash, refusal: BUSY });
+      if (refusal !== undefined) return { hash, refusal };
+      if (isStopped) return { hash, refusal: STOPPING };
+      if (admissionCount >= limits.admissionsMax) return { hash, refusal: BUSY };
       const entrant = options.entrantOf(parsed.transaction, connection);
       const closed = entrant && visit.enter(entrant);
-      if (closed !== undefined) return Promise.resolve({ hash, refusal: closed });
-      return new Promise((resolve) => {
-        candidates.push(parsed);
-        settled.push((refusal) => {
-          if (entrant !== undefined) options.door.leave(entrant, refusal === undefined ? hash : undefined);
-          resolve({ hash, refusal });
-        });
+      if (closed !== undefined) return { hash, refusal: closed };
+      candidates.push(parsed);
+      settled.push((refusal) => {
+        if (entrant !== undefined) options.door.leave(entrant, refusal === undefined ? hash : undefined);
+        if (refusal !== undefined) results[index] = { hash, refusal };
+        if (++settledCount === settled.length) resolve(results);
       });
+      return { hash, refusal: undefined };
     });
     if (candidates.length > 0) verifyForClients(candidates, settled, arrivedAtMs);
-    return results;
+    else resolve(results);
+    return promise;
   }
 
   function verifyForClients(candidates: readonly Candidate[], settled: readonly Settle[], arrivedAtMs: number): void {
@@ -349,10 +331,10 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   /** Would an honest node have refused it as well, wherever it stands? */
   function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction): boolean {
     if (refusal === undefined) return false;
-    const { code } = refusal;
+    if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
     // Whoever was cut off holds what has expired meanwhile; and it is we who are behind when all others' heights are too far.
-    if (code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
-    if (code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(code);
+    if (refusal.code === "expired") return expiryHeight + SEALED_EXPIRY_HEIGHTS_MAX < options.finalHeight();
+    if (refusal.code !== SEALED_REFUSALS.expiryTooFar.code) return FAULT_CODES.has(refusal.code);
     const nearMax = expiryHeight - SEALED_EXPIRY_HEIGHTS_MAX - HEIGHTS_APART_MAX;
     if (nearMax <= options.finalHeight()) return false;
     const peerHeight = options.peerHeight();

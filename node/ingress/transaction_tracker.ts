@@ -52,7 +52,8 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
   let waiterCount = 0;
 
   function release(hash: TransactionHash): void {
-    for (const finish of [...(waiters.get(hash) ?? [])]) finish();
+    const group = waiters.get(hash);
+    if (group !== undefined) for (const finish of [...group]) finish();
   }
 
   function wait(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined {

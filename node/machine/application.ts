@@ -3,17 +3,20 @@
 import { randomBytes } from "node:crypto";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { useHashPairs } from "../../crypto/hashes.ts";
+import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
+import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import {
   createLedger,
   type Ledger,
   type AccountAnswer as LedgerAccount,
+  type LedgerOptions,
   type MarketsSwitch,
   type MembersOptions,
 } from "../../ledger/ledger.ts";
 import type { FrozenMarkets } from "../../ledger/markets/frozen_markets.ts";
 import { hashMarketParameters } from "../../ledger/markets/genesis_markets.ts";
+import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
@@ -26,9 +29,11 @@ import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import type { MarketsReader } from "../../types/markets.ts";
-import { SEALING_SUITES } from "../../types/sealing.ts";
 import { certificateCodec } from "../../types/vote.ts";
+import { withMembers } from "../operator/chain_members.ts";
+import type { NodeConfig } from "../operator/config.ts";
 import type { Logger } from "../operator/logger.ts";
+import { readStateFile, stateFailure, stateFileOf } from "../operator/state_file.ts";
 import { type CertifiedState, createCertifiedAccounts } from "../rpc/certified_accounts.ts";
 import type { AccountAnswer } from "../rpc/core.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
@@ -47,12 +52,19 @@ export interface NodeApplication {
   account(query: AccountQuery): AccountAnswer;
   /** Blocks were executed; in order. */
   noteFinal(blocks: readonly FinalizedBlock[], nowMs: number): void;
-  /** Does this chain have markets, now or later? */
-  readonly takesMarkets: boolean;
+  /** Undefined: this chain has no markets, neither now nor later. */
+  readonly marketsPlan: MarketsPlan | undefined;
   /** The state after the last executed block; undefined while there are none. */
   readonly markets: CertifiedMarkets | undefined;
   /** Tells of each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
+}
+
+/** X8: what all nodes of a chain must agree on. */
+export interface MarketsPlan {
+  /** 0: from genesis. */
+  readonly fromHeight: number;
+  readonly parametersHash: string;
 }
 
 export interface CertifiedMarkets {
@@ -73,11 +85,20 @@ export interface ApplicationChain {
   readonly chainId: ChainId;
   /** X8. */
   readonly marketsSwitch: MarketsSwitch | undefined;
+  /** E38. */
+  readonly membersSwitch: MembersSwitch | undefined;
+  /** E16: read where genesis has an origin. */
+  readonly stateFile: string;
 }
 
-/** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets that the
+export function chainOf(genesis: Genesis, config: Pick<NodeConfig, "genesis" | "markets" | "members">): ApplicationChain {
+  const { markets: marketsSwitch, members: membersSwitch } = config;
+  return { genesis, chainId: chainIdOf(genesis), marketsSwitch, membersSwitch, stateFile: stateFileOf(config.genesis) };
+}
+
+/** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets or members that the
  *  chain cannot get. */
-export async function createApplication(chain: ApplicationChain, log: Logger): Promise<NodeApplication> {
+export async function createApplication(chain: ApplicationChain, log: Pick<Logger, "info" | "warn">): Promise<NodeApplication> {
   const { genesis, chainId } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
@@ -85,21 +106,23 @@ export async function createApplication(chain: ApplicationChain, log: Logger): P
     const { fromHeight, parameters } = chain.marketsSwitch;
     log.info({ fromHeight, parameters: hashMarketParameters(parameters) }, "this chain gets markets; all nodes must say the same");
   }
+  const { membersSwitch } = chain;
+  if (membersSwitch !== undefined) {
+    const mark = markOfSwitch(genesis, membersSwitch).toString(16);
+    log.info({ fromHeight: membersSwitch.fromHeight, mark }, "this chain gets members; all nodes must say the same");
+  }
+  const members = membersSwitch ?? (genesis.members && { parameters: genesis.members });
   switch (genesis.application) {
     case "ledger":
-      return ledgerApplication(
-        chain,
-        hasher,
-        genesis.members && { parameters: genesis.members, bls: (await loadBlsSuite()).suite, verifyEd25519 },
-      );
+      return ledgerApplication(chain, hasher, members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 });
     case "null":
-      requireStartable(genesis);
+      requireStartable(withMembers(genesis, membersSwitch));
       return {
         application: createNullApplication({ chainId }),
         isFailedContent: () => false,
         account: () => ({ ok: false, reason: "notSupported" }),
         noteFinal: () => undefined,
-        takesMarkets: false,
+        marketsPlan: undefined,
         markets: undefined,
         listen: () => undefined,
       };
@@ -124,6 +147,7 @@ const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
   supplyOverflow: "the balances of one asset add up to 2^128 or more; lower them",
   depositTooHigh: 'lower "parameters.accountDeposit" and "parameters.assetDeposit" below 2^64',
   marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
+  marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
   marketsBand: 'set "markets.bandPpm" between 1 and 999999',
   marketsFeeLevels:
     'let "markets.feeLevels" begin at 0 units and ascend, with rates between 0 and 100 % for takers, none of them below what a maker gets',
@@ -132,6 +156,9 @@ const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
 /** Throws CommandFailure "usage" for a genesis that the application which it names refuses. */
 export function requireStartable(genesis: Genesis): void {
   requireSeatable(genesis);
+  if (genesis.origin !== undefined && genesis.balances.length > 0) {
+    throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
+  }
   if (genesis.application !== "ledger") {
     if (genesis.parameters.builderBondMin === 0n) return;
     throw new CommandFailure(
@@ -143,16 +170,13 @@ export function requireStartable(genesis: Genesis): void {
   if (flaw !== undefined) throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${GENESIS_FLAWS[flaw]}`);
 }
 
-/** E13: what a validator set that can change does not go with yet. */
-function requireSeatable({ members, application, parameters, validators }: Genesis): void {
+/** E13: what a validator set that can change does not go with. */
+function requireSeatable({ members, application, validators }: Genesis): void {
   if (members === undefined) return;
   const refuse = (why: string): never => {
     throw new CommandFailure("usage", `genesis: the validator set can change ("members"), and ${why}`);
   };
   if (application !== "ledger") refuse('members are kept by the application "ledger"; set "application" to it, or remove "members"');
-  if (parameters.sealingSuite !== SEALING_SUITES.none)
-    refuse('this release cannot hand the sealing key on to another set; set "parameters.sealingSuite" to 0, or remove "members"');
-  if (parameters.builderBondMin > 0n) refuse('builders need sealing; set "parameters.builderBondMin" to "0", or remove "members"');
   if (validators.some(({ weight }) => weight !== 1)) refuse("members decide with one vote each; give all validators the weight 1");
 }
 
@@ -166,7 +190,8 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 /** Throws CommandFailure "usage" for a switch that this chain cannot make. */
-function requireSwitchable({ genesis, marketsSwitch }: ApplicationChain): void {
+function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: ApplicationChain): void {
+  if (membersSwitch !== undefined) requireStartable(withMembers(genesis, membersSwitch));
   if (marketsSwitch === undefined) return;
   if (genesis.markets !== undefined) {
     throw new CommandFailure("usage", 'configuration: this chain has had markets since its genesis; remove "markets"');
@@ -178,14 +203,14 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
   const { genesis, chainId, marketsSwitch } = chain;
   requireStartable(genesis);
   requireSwitchable(chain);
-  const ledger = createLedger({ genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
+  const ledger = startLedger(chain.stateFile, { genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
   const certified = createCertifiedAccounts(() => ledger.freezeAccounts());
   const showCertified = createCertifiedText();
   const { application, listen } = heard(ledger);
   return {
     application,
     listen,
-    takesMarkets: genesis.markets !== undefined || marketsSwitch !== undefined,
+    marketsPlan: marketsPlanOf(genesis, marketsSwitch),
     get markets() {
       const { latest } = certified;
       const frozen = latest?.accounts.markets;
@@ -216,6 +241,14 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
     },
     noteFinal: certified.noteFinal,
   };
+}
+
+function startLedger(stateFile: string, options: LedgerOptions): Ledger {
+  try {
+    return createLedger({ ...options, readInheritance: () => readStateFile(stateFile) });
+  } catch (error) {
+    throw error instanceof WrongInheritance ? stateFailure(stateFile, error) : error;
+  }
 }
 
 /** The same ledger, which tells what it does. */
@@ -278,7 +311,7 @@ function builderJson(record: Builder | undefined): Record<string, unknown> | nul
 }
 
 /** The native hasher where it loads; the portable one gives the same roots more slowly. */
-async function loadPairHasher(log: Logger): Promise<PairHasher> {
+async function loadPairHasher(log: Pick<Logger, "warn">): Promise<PairHasher> {
   try {
     return (await import("../../ledger/pair_hasher_native.ts")).nativePairHasher;
   } catch (error) {
@@ -298,4 +331,9 @@ function jsonValue(value: unknown): unknown {
   if (value instanceof Uint8Array) return toHex(value);
   if (Array.isArray(value)) return value.map(jsonValue);
   return typeof value === "object" && value !== null ? jsonOf(value) : value;
+}
+
+function marketsPlanOf({ markets }: Genesis, marketsSwitch: MarketsSwitch | undefined): MarketsPlan | undefined {
+  const parameters = markets ?? marketsSwitch?.parameters;
+  return parameters && { fromHeight: marketsSwitch?.fromHeight ?? 0, parametersHash: hashMarketParameters(parameters) };
 }

@@ -3,6 +3,8 @@
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../replica/epochs/epochs.ts";
+import { storedAccusations } from "../../replica/epochs/report_flow.ts";
+import type { Custody } from "../../sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -15,14 +17,14 @@ export interface NodeEpochs extends EpochOptions {
 }
 
 /** At genesis. Undefined: the chain has one validator set for good. */
-export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet): EpochMachine | undefined {
-  return members && createEpochMachine({ genesis, timeMs, parameters: members });
+export function startEpochMachine({ members, timeMs }: Genesis, genesis: ValidatorSet, custody?: Custody): EpochMachine | undefined {
+  return members && createEpochMachine({ genesis, timeMs, parameters: members, custody });
 }
 
 /** `machine`: brought to the final head. */
 export function createNodeEpochs(
   machine: EpochMachine | undefined,
-  parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id"> },
+  parts: { readonly identity: NodeIdentity; readonly genesis: ValidatorSet; readonly store: Pick<Store, "boundary" | "id" | "evidence"> },
 ): NodeEpochs | undefined {
   if (machine === undefined) return undefined;
   const { identity, genesis, store } = parts;
@@ -33,5 +35,5 @@ export function createNodeEpochs(
     sign: (message: Uint8Array) => signEd25519(ed25519Seed, message),
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
-  return { machine, links, own: identity.isValidator ? own : undefined };
+  return { machine, links, own: identity.isValidator ? own : undefined, accusations: storedAccusations(store, genesis) };
 }

@@ -19,13 +19,15 @@ import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import type { Cleanup } from "../ending.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import { type NodeMarkets, startMarkets } from "../markets/setup.ts";
+import { withMembers } from "../operator/chain_members.ts";
 import type { NodeConfig } from "../operator/config.ts";
 import { type NodeIdentity, readIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { Passphrase } from "../operator/passphrase.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
+import { seatSentence } from "../rpc/seat_sentence.ts";
 import { stopSentence } from "../rpc/stop_sentence.ts";
-import { createApplication, type NodeApplication } from "./application.ts";
+import { chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
 import { createSealingOptions } from "./sealing_setup.ts";
@@ -59,7 +61,7 @@ export interface Machine {
   readonly store: Store;
   readonly replica: Replica;
   /** The machine's own, to be looked at only. Undefined on a chain without sealed transactions. */
-  readonly keygen: Pick<Keygen, "live" | "secretShare" | "status"> | undefined;
+  readonly keygen: Pick<Keygen, "live" | "secretShare" | "status" | "custody"> | undefined;
   /** Undefined for an observer. */
   readonly signer: Signer | undefined;
   /** Undefined on a chain with one validator set for good. */
@@ -74,7 +76,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const application = await createApplication({ genesis, chainId, marketsSwitch: config.markets }, log);
+  const application = await createApplication(chainOf(genesis, config), log);
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
     identity: { chainId, validatorKey: storeKey },
@@ -89,8 +91,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const domain = domainOf(chainId, validators);
   const { blsSecretKey, ed25519Seed } = keys;
   const sealing =
-    identity.sealing === undefined ? undefined : createSealingOptions({ sealing: identity.sealing, genesis, domain, self, ed25519Seed });
-  const epochMachine = startEpochMachine(genesis, validators.set);
+    identity.sealing === undefined ? undefined : createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed });
+  const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
   const pacing = createViewPacing({ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 });
@@ -108,7 +110,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     resumesSigning: options.resumeSigning,
   });
   store.releaseRecovered();
-  if (replica.status.hasStoppedSigning) log.error(stopSentence(replica.status));
+  const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
+  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopSentence(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
     identity,
@@ -148,6 +151,7 @@ async function recover(
     chainId,
     genesisTimeMs: genesis.timeMs,
     genesisRules: genesis.parameters.rules,
+    recalledBlocks: parts.distances.recalledBlocks,
     commonHeightsApart: parts.distances.commonHeightsApart,
     directory,
     log,

@@ -55,6 +55,7 @@ export async function recoverFromStore(options: {
   readonly genesisTimeMs: TimestampMs;
   readonly genesisRules: ProtocolRules;
   readonly commonHeightsApart: number;
+  readonly recalledBlocks?: number | undefined;
   readonly directory: string;
   readonly log: Logger;
 }): Promise<RecoveredReplica> {
@@ -99,6 +100,7 @@ export function replayStore(options: {
   readonly genesisTimeMs: TimestampMs;
   readonly genesisRules: ProtocolRules;
   readonly commonHeightsApart: number;
+  readonly recalledBlocks?: number | undefined;
 }): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
   const { store, ...rest } = options;
   const result = recoverReplica({
@@ -118,8 +120,8 @@ async function written(saving: Promise<void>): Promise<void> {
 
 function failureText(failure: RecoveryFailure): string {
   const restore = "restore the data directory from a healthy copy of this validator, or start a new validator with new keys";
-  // X8: with other markets, or none, a good store looks damaged.
-  const compare = 'see whether "markets" in the configuration is as on the other nodes; only then';
+  // X8, E38: with other markets or members, or none, a good store looks damaged.
+  const compare = 'see whether "members" and "markets" in the configuration are as on the other nodes; only then';
   switch (failure.reason) {
     case "snapshotRefused":
       return `the snapshot at height ${failure.height} does not reach its own state root; ${compare} ${restore}`;

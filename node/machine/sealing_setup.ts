@@ -4,13 +4,14 @@
  *  The secret sealing key is derived from the validator's Ed25519 seed: one key file guards all. It never leaves this process. */
 
 import { CommandFailure } from "../../command/failure.ts";
-import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { listQuorumOf, type SealingOptions } from "../../replica/sealing/sealing.ts";
+import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import type { SealingOptions } from "../../replica/sealing/sealing.ts";
+import { createCustody } from "../../sealing/keygen/custody.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { createKeygen } from "../../sealing/keygen/keygen.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { ValidatorIndex } from "../../types/ids.ts";
+import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { type KeyId, SEALING_SUITES, type SealingSuite } from "../../types/sealing.ts";
 import type { SigningDomain } from "../../types/signing.ts";
 import { SEALING_CONFIG } from "../limits.ts";
@@ -18,7 +19,7 @@ import { SEALING_CONFIG } from "../limits.ts";
 /** What is fixed for the life of a node; the key generation's own state is made at each recovery. */
 export interface NodeSealing {
   readonly suite: SealingSuite;
-  /** Undefined for an observer. */
+  /** Undefined without a seat at genesis. */
   readonly secretKey: Uint8Array | undefined;
 }
 
@@ -27,12 +28,17 @@ export interface SealingKeyInUse {
   readonly publicKey: Uint8Array;
   /** Undefined when we hold no share of it: an observer, or a validator that a dealer cheated while it was away. */
   readonly secretShare: Uint8Array | undefined;
+  /** Of that share, as in `OwnShare`. */
+  readonly epoch?: Epoch;
 }
 
 /** Undefined when the key of this id is not live. */
 export function sealingKeyInUse(keygen: Pick<Keygen, "live" | "secretShare"> | undefined, keyId: KeyId): SealingKeyInUse | undefined {
   const key = keygen?.live?.key;
-  return key?.keyId === keyId ? { publicKey: key.publicKey, secretShare: keygen?.secretShare } : undefined;
+  const handed = keygen?.live?.handed;
+  return key?.keyId === keyId
+    ? { publicKey: key.publicKey, secretShare: keygen?.secretShare, ...(handed && { epoch: handed.epoch }) }
+    : undefined;
 }
 
 export const takesSealed = ({ parameters }: Genesis): boolean => parameters.sealingSuite !== SEALING_SUITES.none;
@@ -96,29 +102,25 @@ export function createSealingOptions(given: {
   readonly genesis: Genesis;
   readonly domain: SigningDomain;
   readonly self: ValidatorIndex | undefined;
+  /** It has a seat at genesis, or may get one. Left out: as `self` says. */
+  readonly isValidator?: boolean;
   readonly ed25519Seed: Uint8Array;
 }): SealingOptions {
-  const { sealing, self, ed25519Seed } = given;
+  const { sealing, genesis, domain, self, ed25519Seed, isValidator = self !== undefined } = given;
+  const { suite } = sealing;
   const sign = (message: Uint8Array): Uint8Array => signEd25519(ed25519Seed, message);
+  const own = isValidator
+    ? {
+        ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
+        sealingSecretKey: sealing.secretKey ?? sealingSecretKeyOf(suite, ed25519Seed),
+        sign,
+      }
+    : undefined;
+  const { validators, parameters } = genesis;
   return {
-    suite: sealing.suite,
-    keygen: keygenOf(given, sign),
-    sign: self === undefined ? undefined : sign,
+    suite,
+    keygen: createCustody({ suite, verify: verifyEd25519, domain, validators, windowMs: parameters.keygenWindowMs, own, createKeygen }),
+    sign: own?.sign,
     config: SEALING_CONFIG,
   };
-}
-
-function keygenOf(given: Parameters<typeof createSealingOptions>[0], sign: (message: Uint8Array) => Uint8Array): Keygen {
-  const { sealing, genesis, domain, self } = given;
-  const { suite, secretKey } = sealing;
-  return createKeygen({
-    suite,
-    verify: verifyEd25519,
-    domain,
-    validators: genesis.validators,
-    threshold: listQuorumOf(genesis.validators.length),
-    windowMs: genesis.parameters.keygenWindowMs,
-    resharing: undefined,
-    self: self === undefined || secretKey === undefined ? undefined : { index: self, sealingSecretKey: secretKey, sign, holder: undefined },
-  });
 }

@@ -11,6 +11,7 @@ import {
   type MarketEvent,
 } from "../../types/market_event.ts";
 import { quoteOfOrderId, type SubaccountId } from "../../types/markets.ts";
+import type { PlacedEvent } from "./event_scan.ts";
 
 export interface ToldEvent {
   readonly event: MarketEvent;
@@ -28,12 +29,26 @@ export function toldEvents(
   { first, count }: { readonly first: number; readonly count: number } = { first: 0, count: block.events.length / MARKET_EVENT_BYTES },
 ): readonly ToldEvent[] {
   const events = decodeMarketEvents(block.events.subarray(first * MARKET_EVENT_BYTES, (first + count) * MARKET_EVENT_BYTES)) ?? [];
+  return withNames(
+    events.map((event, index) => ({ event, index: first + index })),
+    block,
+    nameOf,
+  );
+}
+
+/** Asks for each name once. */
+export function withNames(
+  placed: readonly PlacedEvent[],
+  { height, timeMs }: ToldEvent["block"],
+  nameOf: (slot: number) => SubaccountId | undefined,
+): readonly ToldEvent[] {
+  const block = { height, timeMs };
   const names = new Map<number, SubaccountId>();
-  for (const slot of new Set(events.flatMap(slotsOf))) {
+  for (const slot of new Set(placed.flatMap(({ event }) => slotsOf(event)))) {
     const name = nameOf(slot);
     if (name !== undefined) names.set(slot, name);
   }
-  return events.map((event, index) => ({ event, names, index: first + index, block }));
+  return placed.map(({ event, index }) => ({ event, names, index, block }));
 }
 
 /** Where the trades of a market stand among a block's events, the newest first; none but these are decoded. */
@@ -45,7 +60,7 @@ export function* fillsFromEnd({ events }: Pick<MarketBlock, "events">, market: n
   }
 }
 
-export const slotsOf = (event: MarketEvent): readonly number[] =>
+const slotsOf = (event: MarketEvent): readonly number[] =>
   event.type === "market" ? [] : event.type === "fill" ? [event.buyer.subaccount, event.seller.subaccount] : [event.subaccount];
 
 export const ownersOf = ({ event, names }: ToldEvent): readonly AccountId[] =>

@@ -1,32 +1,42 @@
-/** Trees over what markets leave behind: siblings of one event of a block, and of one entry of the list that has an entry for each height (X59). */
+/** Trees over what markets leave behind: siblings of one event or receipt of a block, and of one entry of the list that has an entry for each height (X59). */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import type { MarketEvents } from "../../storage/market_events.ts";
+import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
+import { KEPT_LEVELS, type MarketEvents } from "../../storage/market_events.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { MARKET_EVENT_BYTES } from "../../types/market_event.ts";
-import { EVENTS_DEPTH, HISTORY_DEPTH } from "../../types/market_proof.ts";
+import { HISTORY_DEPTH } from "../../types/market_proof.ts";
 
 type Node = Uint8Array;
 
 const hashPair = (left: Node, right: Node): Node => sha256(concatBytes([left, right]));
 
-const ZERO: Node = new Uint8Array(32);
+const NODE_BYTES = 32;
+const ZERO: Node = new Uint8Array(NODE_BYTES);
 /** By depth: the root over nothing. */
 const EMPTY: Node[] = [ZERO];
 while (EMPTY.length <= HISTORY_DEPTH) EMPTY.push(hashPair(EMPTY.at(-1) as Node, EMPTY.at(-1) as Node));
 const emptyAt = (depth: number): Node => EMPTY[depth] as Node;
 
-/** Up to the list's depth, without its length. */
-export function siblingsOfEvent(events: Uint8Array, index: number): readonly Node[] {
-  const leaves = Array.from({ length: events.length / MARKET_EVENT_BYTES }, (_, at) =>
-    sha256(events.subarray(at * MARKET_EVENT_BYTES, (at + 1) * MARKET_EVENT_BYTES)),
-  );
-  const levels = levelsOver(leaves);
-  return Array.from({ length: EVENTS_DEPTH }, (_, level) => levels[level]?.[Math.floor(index / 2 ** level) ^ 1] ?? emptyAt(level));
+/** Of one of a block's events or receipts, which have 64 bytes each: up to the list's depth, without its length. */
+export function siblingsOfPair(pairs: Uint8Array, { index, depth }: { readonly index: number; readonly depth: number }): readonly Node[] {
+  const siblings: Node[] = [];
+  for (let level = 0, below = pairs; level < depth; level++) {
+    const count = below.length / (2 * NODE_BYTES);
+    const nodes = new Uint8Array((count + (count % 2)) * NODE_BYTES);
+    nodes.set(emptyAt(level), nodes.length - NODE_BYTES);
+    wasmPairHasher.hashPairs(below, nodes.subarray(0, count * NODE_BYTES));
+    const at = besideOf(index, level) * NODE_BYTES;
+    siblings.push(nodes.slice(at, at + NODE_BYTES));
+    below = nodes;
+  }
+  return siblings;
 }
 
-/** Levels whose complete nodes are kept: each has 256 of the one below. */
-const KEPT_LEVELS = 8;
+/** Position of the sibling at a level of the way up from a leaf. Heights outgrow the 32 bits of `^`. */
+function besideOf(leaf: number, level: number): number {
+  const position = Math.floor(leaf / 2 ** level);
+  return position % 2 === 0 ? position + 1 : position - 1;
+}
 
 type Entries = Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode">;
 
@@ -36,7 +46,7 @@ export function siblingsOfEntry(
   { height, count }: { readonly height: number; readonly count: number },
 ): readonly Node[] | undefined {
   const siblings = Array.from({ length: HISTORY_DEPTH }, (_, level) =>
-    nodeAt(entries, { level, position: Math.floor(height / 2 ** level) ^ 1, count }),
+    nodeAt(entries, { level, position: besideOf(height, level), count }),
   );
   return siblings.every((node) => node !== undefined) ? siblings : undefined;
 }
@@ -77,17 +87,4 @@ export function noteEdge(entries: Entries, count: number, edge: readonly Node[] 
     const position = Math.floor(count / 2 ** level);
     if (position % 2 === 1) entries.keepNode(level, position - 1, nodes?.next().value ?? emptyAt(level));
   }
-}
-
-/** The smallest tree over them, level by level. */
-function levelsOver(leaves: readonly Node[]): readonly (readonly Node[])[] {
-  const levels = [leaves];
-  for (let below = leaves; below.length > 1; below = levels.at(-1) as readonly Node[]) {
-    const nodes = below;
-    const empty = emptyAt(levels.length - 1);
-    levels.push(
-      Array.from({ length: Math.ceil(nodes.length / 2) }, (_, at) => hashPair(nodes[2 * at] as Node, nodes[2 * at + 1] ?? empty)),
-    );
-  }
-  return levels;
 }

@@ -1,11 +1,14 @@
 /** What this node remembers of the markets beyond the newest state: every event, candles, and where the events of an order or of an account's trades stand. */
 
+import { receiptPairs } from "../../ledger/markets/merkle_list.ts";
 import type { MarketBlock, MarketEvents } from "../../storage/market_events.ts";
+import type { TransactionReceipt } from "../../types/application.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES } from "../../types/market_event.ts";
-import type { MarketEventProof } from "../../types/market_proof.ts";
-import { fillsFromEnd, type ToldEvent, toldEvents } from "./event_json.ts";
-import { siblingsOfEntry, siblingsOfEvent } from "./event_trees.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/market_event.ts";
+import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../types/market_proof.ts";
+import { fillsFromEnd, type ToldEvent, toldEvents, withNames } from "./event_json.ts";
+import { eventsOfType } from "./event_scan.ts";
+import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
@@ -21,7 +24,8 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   readonly first: Height;
   /** Up to here orders and trades are found. */
   readonly indexedHeight: Height;
-  eventsAt(height: Height): readonly ToldEvent[] | undefined;
+  eventsAt(height: Height, type: MarketEvent["type"]): readonly ToldEvent[] | undefined;
+  eventAt(place: EventPlace): ToldEvent | undefined;
   /** The newest trades of a market, the oldest first: at most `count`, from heights between these. Where very much happened, fewer heights are looked at. */
   latestFills(wanted: {
     readonly market: number;
@@ -35,6 +39,11 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   order(name: OrderName): OrderOutcome | undefined;
   /** For the state after a height, whose list of heights has `historyCount` entries. Undefined: there is no such event, or this node knows too little. */
   prove(place: EventPlace, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
+  /** Alike. `receipts`: all of that height, in the order of execution. */
+  proveReceipt(
+    place: EventPlace & { readonly receipts: readonly TransactionReceipt[] },
+    historyCount: number,
+  ): Omit<ReceiptProof, "stateSiblings"> | undefined;
 }
 
 /** Events of one order that are read at a time. */
@@ -50,11 +59,18 @@ export function createMarketHistory(parts: {
   const { events, recorder, index } = parts;
 
   const namesAt = (height: Height) => (slot: number) => recorder.nameOf(slot, height);
-  const blockAt = (height: Height): MarketBlock | undefined => (height < recorder.first ? undefined : recorder.blockAt(height));
+  /** One order may have thousands of trades in one block. */
+  let lastRead: MarketBlock | undefined;
 
-  function eventsAt(height: Height): readonly ToldEvent[] | undefined {
+  function blockAt(height: Height): MarketBlock | undefined {
+    if (height < recorder.first) return undefined;
+    if (lastRead?.height !== height) lastRead = recorder.blockAt(height);
+    return lastRead;
+  }
+
+  function eventsAt(height: Height, type: MarketEvent["type"]): readonly ToldEvent[] | undefined {
     const block = blockAt(height);
-    return block && toldEvents(block, namesAt(height));
+    return block && withNames(eventsOfType(block.events, type), block, namesAt(height));
   }
 
   function toldAt({ height, index: at }: EventPlace): readonly ToldEvent[] {
@@ -94,22 +110,51 @@ export function createMarketHistory(parts: {
       return index.height;
     },
     eventsAt,
+    eventAt: (place) => toldAt(place)[0],
     latestFills,
     trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(toldAt),
     order: (name) => outcomeOf(name, eventsOf(name)),
     candles: (query) => events.candles(query),
-    prove({ height, index: at }, historyCount) {
-      // What waits to be written is part of the list.
-      recorder.flush();
-      const block = recorder.blockAt(height);
-      const eventCount = (block?.events.length ?? 0) / MARKET_EVENT_BYTES;
-      const historySiblings = siblingsOfEntry(events, { height, count: historyCount });
-      if (block === undefined || at >= eventCount || historySiblings === undefined) return undefined;
+    ...proversOf(events, recorder),
+  };
+}
+
+function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
+  function entryAt(height: Height, historyCount: number) {
+    // What waits to be written is part of the list.
+    recorder.flush();
+    const block = recorder.blockAt(height);
+    const historySiblings = block && siblingsOfEntry(events, { height, count: historyCount });
+    return block && historySiblings && { block, inHistory: { height, historyCount, historySiblings } };
+  }
+
+  return {
+    prove({ height, index }, historyCount) {
+      const entry = entryAt(height, historyCount);
+      const eventCount = (entry?.block.events.length ?? 0) / MARKET_EVENT_BYTES;
+      if (entry === undefined || index >= eventCount) return undefined;
+      const { block, inHistory } = entry;
       return {
-        ...{ height, index: at, eventCount, receiptsRoot: block.receiptsRoot, historyCount },
-        event: block.events.slice(MARKET_EVENT_BYTES * at, MARKET_EVENT_BYTES * (at + 1)),
-        eventSiblings: siblingsOfEvent(block.events, at),
-        historySiblings,
+        ...inHistory,
+        index,
+        eventCount,
+        receiptsRoot: block.receiptsRoot,
+        event: block.events.slice(MARKET_EVENT_BYTES * index, MARKET_EVENT_BYTES * (index + 1)),
+        eventSiblings: siblingsOfPair(block.events, { index, depth: EVENTS_DEPTH }),
+      };
+    },
+    proveReceipt({ height, index, receipts }, historyCount) {
+      const entry = entryAt(height, historyCount);
+      const receipt = receipts[index];
+      if (entry === undefined || receipt === undefined) return undefined;
+      return {
+        ...entry.inHistory,
+        index,
+        code: receipt.code,
+        operationCodes: Uint8Array.from(receipt.operationCodes),
+        receiptCount: receipts.length,
+        eventsRoot: entry.block.eventsRoot,
+        receiptSiblings: siblingsOfPair(receiptPairs(receipts), { index, depth: RECEIPTS_DEPTH }),
       };
     },
   };

@@ -6,10 +6,12 @@ import type { HistoryRanges } from "../../storage/history_ranges.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
-import { decodeMarketEvents, type MarketEvent } from "../../types/market_event.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/market_event.ts";
 import { ORDER_ID_MAX, type SubaccountId } from "../../types/markets.ts";
 import { createBackgroundWork } from "../history/background.ts";
 import type { Logger } from "../operator/logger.ts";
+import { withNames } from "./event_json.ts";
+import { eventsButOfQuotes } from "./event_scan.ts";
 import type { MarketRecorder } from "./recorder.ts";
 
 export interface OrderName extends SubaccountId {
@@ -27,7 +29,7 @@ export interface OrderIndex {
   stop(): void;
 }
 
-/** More events than any block has. */
+/** Events of a block that are indexed. Only one that cancels nearly all orders of a full chain has more; streams and proofs have those too. */
 export const EVENTS_MAX = 2 ** 20;
 
 export function startOrderIndex(options: {
@@ -46,8 +48,9 @@ export function startOrderIndex(options: {
     const block = height > recorder.height ? undefined : recorder.blockAt(height);
     const blockHash = options.blockHashAt(height);
     if (block === undefined || blockHash === undefined) return false;
-    for (const [index, event] of (decodeMarketEvents(block.events) ?? []).entries()) {
-      const keys = keysOf(event, (slot) => recorder.nameOf(slot, height));
+    const placed = eventsButOfQuotes(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
+    for (const { index, event, names } of withNames(placed, block, (slot) => recorder.nameOf(slot, height))) {
+      const keys = keysOf(event, (slot) => names.get(slot));
       if (keys.size > 0) places.note({ height, index }, keys);
     }
     places.finish(height, blockHash);

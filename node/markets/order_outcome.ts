@@ -22,11 +22,12 @@ export interface OrderOutcome {
   readonly openSize: number;
   /** Of its last event. */
   readonly height: Height;
+  readonly index: number;
   readonly timeMs: number;
 }
 
 /** One event as it concerns one order. */
-interface Step extends Pick<OrderOutcome, "why" | "market" | "side" | "height" | "timeMs"> {
+interface Step extends Pick<OrderOutcome, "why" | "market" | "side" | "height" | "index" | "timeMs"> {
   readonly isEnd: boolean;
   readonly filled: { readonly size: number; readonly price: number; readonly fee: number } | undefined;
   readonly openSize: number;
@@ -45,18 +46,18 @@ export function outcomeOf(name: OrderName, events: Iterable<ToldEvent>): OrderOu
   const fills = steps.flatMap(({ filled }) => filled ?? []);
   const filledSize = fills.reduce((sum, { size }) => sum + size, 0);
   const value = fills.reduce((sum, { size, price }) => sum + size * price, 0);
-  const { why, market, side, height, timeMs, openSize, isEnd } = newest;
+  const { why, market, side, height, index, timeMs, openSize, isEnd } = newest;
   return {
     ...{ status: why !== null ? "gone" : isEnd ? "filled" : "open", why, market, side, filledSize },
     averagePrice: filledSize === 0 ? null : value / filledSize,
-    ...{ fees: fills.reduce((sum, { fee }) => sum + fee, 0), openSize, height, timeMs },
+    ...{ fees: fills.reduce((sum, { fee }) => sum + fee, 0), openSize, height, index, timeMs },
   };
 }
 
-function stepOf({ owner, number, id }: OrderName, { event, names, block }: ToldEvent): Step | undefined {
+function stepOf({ owner, number, id }: OrderName, { event, names, block, index }: ToldEvent): Step | undefined {
   const { height, timeMs } = block;
   if (event.type === "market") return undefined;
-  const common = { market: event.market, height, timeMs };
+  const common = { market: event.market, height, index, timeMs };
   if (event.type !== "fill") {
     const why = event.type === "gone" ? event.why : null;
     return { ...common, isEnd: event.type === "gone", why, side: event.side, filled: undefined, openSize: event.size };

@@ -5,11 +5,10 @@ import { messageOf } from "../../command/failure.ts";
 import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "../../storage/market_events.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
-import { decodeMarketEvents, type FillEvent, type MarketEvent } from "../../types/market_event.ts";
 import type { MarketsReader, SubaccountId } from "../../types/markets.ts";
 import { createBackgroundWork } from "../history/background.ts";
 import type { Logger } from "../operator/logger.ts";
-import { slotsOf } from "./event_json.ts";
+import { eventsOfType, slotsIn } from "./event_scan.ts";
 import { noteEdge, noteEntry } from "./event_trees.ts";
 
 export interface MarketRecorder {
@@ -46,9 +45,9 @@ export function createMarketRecorder(options: {
   const names = new Map<number, SubaccountId>();
   let waitingBytes = 0;
 
-  function newNames(told: readonly MarketEvent[], reader: MarketsReader): readonly SlotName[] {
+  function newNames(told: Uint8Array, reader: MarketsReader): readonly SlotName[] {
     const found: SlotName[] = [];
-    for (const slot of new Set(told.flatMap(slotsOf))) {
+    for (const slot of slotsIn(told)) {
       const name = reader.subaccountAt(slot);
       const known = names.get(slot);
       if (name === undefined || (known?.owner === name.owner && known.number === name.number)) continue;
@@ -118,9 +117,8 @@ export function createMarketRecorder(options: {
         return;
       }
       const { bytes, eventsRoot, receiptsRoot } = told;
-      const decoded = decodeMarketEvents(bytes) ?? [];
-      const names = newNames(decoded, reader);
-      const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(decoded) };
+      const names = newNames(bytes, reader);
+      const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
       waitingBytes += bytesOf(block);
       work.noteMore();
@@ -141,9 +139,9 @@ export function createMarketRecorder(options: {
 
 const bytesOf = ({ events, names }: WrittenBlock): number => 1_024 + events.length + 128 * names.length;
 
-function tradesIn(events: readonly MarketEvent[]): readonly BlockTrades[] {
+function tradesIn(events: Uint8Array): readonly BlockTrades[] {
   const fills = Map.groupBy(
-    events.filter((event): event is FillEvent => event.type === "fill"),
+    eventsOfType(events, "fill").flatMap(({ event }) => (event.type === "fill" ? [event] : [])),
     ({ market }) => market,
   );
   return [...fills].map(([market, own]) => {

@@ -30,12 +30,12 @@ export interface NodeMarkets {
 export function startMarkets(options: {
   readonly config: Pick<NodeConfig, "dataDirectory" | "rpc" | "markets">;
   readonly chainId: ChainId;
-  readonly application: Pick<NodeApplication, "takesMarkets" | "listen">;
+  readonly application: Pick<NodeApplication, "marketsPlan" | "listen">;
   readonly store: Pick<Store, "finality" | "oldestHeight">;
   readonly log: Logger;
 }): NodeMarkets | undefined {
   const { config, chainId, application, store, log } = options;
-  if (!application.takesMarkets || !config.rpc.history) return undefined;
+  if (application.marketsPlan === undefined || !config.rpc.history) return undefined;
   const { dataDirectory: directory } = config;
   const oldestHeight = () => store.oldestHeight;
   const blockHashAt = (height: Parameters<Store["finality"]>[0]) => store.finality(height)?.blockHash;

@@ -51,7 +51,8 @@ export function followValidators(
 function peersOf(config: NodeConfig, { epochs, identity, application }: Machine): readonly PeerAddresses[] {
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
-  const told = new Map(application.application.members?.all.map(({ id, address }) => [id, address]));
+  // A member tells its address while it is a full node, whose peer id does not last. The handshake proves who answers.
+  const told = new Map(application.application.members?.all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]));
   const found = new Map<ValidatorIndex, readonly string[]>();
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);

@@ -6,7 +6,7 @@ import { fromHex } from "../../types/bytes.ts";
 import { isCommon } from "../../types/common_heights.ts";
 import { Height } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
-import { piecesOf } from "../../types/pieces.ts";
+import { PIECE_BYTES, piecesOf } from "../../types/pieces.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
 
@@ -65,7 +65,8 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
       const parts: Uint8Array[] = [];
       for (const name of request.names) {
         const part = store.snapshots.part(name);
-        if (part === undefined) break;
+        // E29: it was counted as a page.
+        if (part === undefined || part.length > PIECE_BYTES) break;
         parts.push(part);
       }
       return { type: "parts", parts };

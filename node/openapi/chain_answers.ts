@@ -141,6 +141,7 @@ const operation = z.object({
     .record(z.string(), z.union([z.string(), z.int()]))
     .optional()
     .meta({ description: "of an operation on markets: its own fields" }),
+  code: count("0: success; null: it did not run").nullable(),
   codeName: sentence("what became of it; null: it did not run").nullable(),
 });
 
@@ -161,6 +162,8 @@ export const detailsAnswer = listed
   .extend({
     times: z.object({
       accepted: time("when a client gave it to this node"),
+      listed: time("of a sealed one: when this node first named it to a leader"),
+      opened: time("of a sealed one: when it could be read here"),
       ...{ proposed: time("when its block was proposed"), certified: time("when that had the votes of a quorum") },
       ...{ final: time("when it had the commit votes of a quorum"), executed: time("when it was executed here") },
     }),

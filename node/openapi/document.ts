@@ -36,6 +36,7 @@ import {
   fillsAnswer,
   latestFillsAnswer,
   marketEventAnswer,
+  marketProofAnswer,
   marketsAnswer,
   orderAnswer,
   subaccountAnswer,
@@ -152,6 +153,16 @@ const MARKET_ROUTES: ZodOpenApiPathsObject = {
     summary: "Something that happened, with proof",
     takes: marketEventParameters,
     answer: marketEventAnswer,
+  }),
+  "/v1/transactions/{hash}/proof": get({
+    summary: "Proof of a transaction's result, on a chain with markets",
+    takes: detailsParameters,
+    answer: marketProofAnswer,
+  }),
+  "/v1/accounts/{id}/subaccounts/{number}/orders/{order}/proof": get({
+    summary: "Proof of an open order",
+    takes: orderParameters,
+    answer: marketProofAnswer,
   }),
   "/v1/accounts/{id}/subaccounts/{number}": get({
     summary: "What a subaccount holds and has open, with proof",

@@ -97,7 +97,11 @@ export const orderAnswer = z
     toHeight: height("what happened later is missing yet"),
     ...{ id: count("of the order"), status: z.enum(["open", "filled", "gone"]), why, market: count("its market"), side },
     ...{ filledSize: lots("traded"), averagePrice: z.number().nullable(), fees: fee, openSize: lots("open, or when it ended") },
-    ...{ height: height("of its last event"), timeMs: ms("of its last event, since 1970") },
+    ...{
+      height: height("of its last event"),
+      index: count("of its last event, in that height"),
+      timeMs: ms("of its last event, since 1970"),
+    },
   })
   .meta({ id: "OrderOutcome" });
 
@@ -134,3 +138,11 @@ export const marketEventAnswer = z
     certificate: hex("commit certificate over that header"),
   })
   .meta({ id: "MarketEvent" });
+
+export const marketProofAnswer = z
+  .object({
+    proof: hex("what is proven, and the way from it to the state's root"),
+    header: hex("header that names the state's root"),
+    certificate: hex("commit certificate over that header"),
+  })
+  .meta({ id: "MarketProof" });

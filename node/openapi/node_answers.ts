@@ -77,6 +77,10 @@ export const statusAnswer = z
     finality: durations,
     sealing: sealing.nullable().meta({ description: "null: the chain takes no sealed transactions" }),
     builders: builders.nullable().meta({ description: "null: the chain takes none" }),
+    markets: z
+      .object({ fromHeight: count("0: from genesis"), parametersHash: hash("equal on all nodes of a chain") })
+      .nullable()
+      .meta({ description: "null: this node knows of none, now or later" }),
     ...{ memoryBytes: count("of the process"), cpuMs: ms("processor time"), uptimeMs: ms("since the start"), version: z.string() },
   })
   .meta({ id: "Status" });

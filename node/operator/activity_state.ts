@@ -5,25 +5,27 @@ import type { Replica } from "../../replica/interface.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
 import { describeKeygen } from "../rpc/sealing_answer.ts";
+import { seatSentence } from "../rpc/seat_sentence.ts";
 import { whyNotFinalAt } from "../rpc/why_not_final.ts";
 import type { ActivityLogOptions } from "./activity_log.ts";
 
 export function activityState(parts: {
-  readonly machine: Pick<Machine, "identity" | "replica">;
+  readonly machine: Pick<Machine, "identity" | "replica" | "epochs" | "application">;
   readonly network: Pick<Network, "peers">;
   readonly tracker: Pick<TransactionTracker, "finality">;
 }): ReturnType<ActivityLogOptions["state"]> {
-  const { identity, replica } = parts.machine;
+  const { identity, replica, epochs, application } = parts.machine;
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
+  const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, status);
   return {
     height: status.executedHeight,
     view: status.view,
     peers: peers.length,
     isCatchingUp: status.isCatchingUp,
-    hasStoppedSigning: status.hasStoppedSigning,
-    whyNotFinal: whyNotFinalAt({ replica: status, self: identity.self, validators: identity.genesis.validators, peers }),
+    hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
+    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, self: identity.self, validators: identity.genesis.validators, peers }),
     p50Ms,
     p99Ms,
   };
@@ -36,7 +38,7 @@ export function createSealingSentence(replica: Pick<Replica, "status" | "sealing
     if (last !== undefined) return last;
     const { sealing } = replica.status;
     const sentence = sealing === undefined ? undefined : describeKeygen(sealing.keygen);
-    if (replica.sealingKey !== undefined) last = sentence;
+    if (replica.sealingKey !== undefined && sealing?.keygen.handover === undefined) last = sentence;
     return sentence;
   };
 }

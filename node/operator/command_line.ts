@@ -1,6 +1,7 @@
 /** The validator's command line: run, check, keygen, genesis. Returns the exit code; prints results on stdout, everything else on
  *  stderr. */
 
+import { existsSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
 import { asksForHelp, helpOf, integerOf, printResult, readOptions, readOptionsAndWords, required } from "../../command/options.ts";
@@ -9,11 +10,12 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
-import { requireStartable } from "../machine/application.ts";
+import { chainOf, createApplication, requireStartable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import { withMembers } from "./chain_members.ts";
 import { readConfig } from "./config.ts";
 import {
   genesisTemplateSchema,
@@ -27,6 +29,8 @@ import { findSeat, requirePossession, sealingOf } from "./identity.ts";
 import { readJsonFile } from "./json_file.ts";
 import { newKeys, readKeyFile, writeKeyFile } from "./key_store.ts";
 import { readPassphrase } from "./passphrase.ts";
+import { stateFileOf, writeStateFile } from "./state_file.ts";
+import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the validator's configuration (node/OPERATING.md)" },
@@ -63,6 +67,11 @@ export const GENESIS_OPTIONS = {
     about:
       'may set application, parameters, assets and balances; "parameters": { "sealingSuite": 1 } makes a chain that takes sealed transactions, for which all validators need one weight',
   },
+  "from-store": {
+    type: "string",
+    value: "FILE",
+    about: "configuration of a stopped node: the new chain begins with the state in its store (docs/operate/new_chain.md)",
+  },
 } as const;
 
 const COMMANDS = ["keygen", "genesis"];
@@ -83,7 +92,7 @@ const helpText = (): string =>
       examples: ["npm run -s validator -- keygen --out v0-keys.json > v0.json"],
     }),
     helpOf(GENESIS_OPTIONS, {
-      usage: "npm run validator -- genesis --out FILE --name NAME [--template FILE] VALIDATOR.json…",
+      usage: "npm run validator -- genesis --out FILE --name NAME [--template FILE | --from-store FILE] VALIDATOR.json…",
       about:
         "Makes a genesis from the public parts of validators, in the order given. Prints the chain id: all operators must see the same.",
       examples: ["npm run validator -- genesis --name my-venue --template ledger.json --out genesis.json v0.json v1.json v2.json v3.json"],
@@ -126,10 +135,10 @@ async function check(configFile: string, passphraseFile: string | undefined): Pr
   const genesis = await readGenesis(config.genesis, warn);
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
-  requireStartable(genesis);
+  await createApplication(chainOf(genesis, config), { info: () => undefined, warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, keyFile, dataDirectory, listen, rpc } = config;
-  const validator = observer ? null : (findSeat({ keys, genesis, bls, keyFile }) ?? null);
+  const validator = observer ? null : (findSeat({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);
   const sealing = await sealingOf(genesis, { self: validator ?? undefined, keys, keyFile });
   printResult({
     ok: true,
@@ -178,18 +187,37 @@ async function makeGenesis(arguments_: readonly string[]): Promise<number> {
       ? genesisTemplateSchema.parse({})
       : await readJsonFile(templateFile, "template", genesisTemplateSchema, warn);
   const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
+  const configFile = values["from-store"];
+  const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path });
   const genesis = {
     ...template,
-    name,
     timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
     epoch: Epoch.ZERO,
+    ...successor?.genesis,
+    name,
     validators: validators.map(validatorFromJson),
   };
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
   requireStartable(genesis);
   if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());
+  if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);
-  printResult({ chainId: chainIdOf(await readGenesis(path)), validators: words.length, out: path });
+  const inherited = successor && { origin: successor.genesis.origin, state: stateFileOf(path) };
+  printResult({ chainId: chainIdOf(await readGenesis(path)), validators: words.length, out: path, ...inherited });
   return EXIT_CODES.ok;
+}
+
+async function readSuccessor(given: {
+  readonly configFile: string;
+  readonly templateFile: string | undefined;
+  readonly path: string;
+}): Promise<Successor> {
+  const { configFile, templateFile, path } = given;
+  if (templateFile !== undefined)
+    throw new CommandFailure("usage", "--from-store keeps the parameters of the old chain; leave --template out");
+  // It may be the old genesis, without which no old store can be read.
+  if (existsSync(path)) throw new CommandFailure("usage", `${path} exists, and --from-store replaces no genesis; name another file`);
+  const { successorOf } = await import("./successor.ts");
+  return successorOf(await readConfig(configFile));
 }

@@ -6,11 +6,12 @@ import { dirname, resolve } from "node:path";
 import { z } from "zod";
 import { STRATEGIES, type StrategyName } from "../../builder/strategies.ts";
 import type { MarketsSwitch } from "../../ledger/ledger.ts";
+import type { MembersSwitch } from "../../ledger/members_switch.ts";
 import type { Checkpoint } from "../../replica/joining/interface.ts";
 import type { BuilderEndpoint } from "../../types/builder.ts";
 import { type BlockHash, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { marketsFromJson, marketsSchema } from "./genesis_file.ts";
+import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "./returned_lanes.ts";
 
@@ -46,6 +47,8 @@ export interface NodeConfig {
   readonly history: "all" | number;
   /** X8: when this chain, which began without markets, gets them, and which; the same for all nodes of the chain. */
   readonly markets: MarketsSwitch | undefined;
+  /** E38: from when on the validators of this chain, which began without members, can change, and how; the same for all nodes of the chain. */
+  readonly members: MembersSwitch | undefined;
   /** E25: a final block of the chain, from somebody whom the operator trusts: what is loaded from peers has to be on its chain. "genesis": all that its
    *  validators and their successors have signed is believed, however long ago they changed. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
@@ -190,6 +193,9 @@ export const configSchema = strict({
     })
     .default("all"),
   markets: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...marketsSchema.shape }).optional(),
+  members: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...membersSchema.shape })
+    .transform(({ fromHeight, ...parameters }): MembersSwitch => ({ fromHeight, parameters }))
+    .optional(),
   checkpoint: z.union([z.literal("genesis"), checkpoint], { error: 'must be what `sealstone checkpoint` prints, or "genesis"' }).optional(),
   observer: z.boolean({ error: "must be true or false" }).default(false),
   bids: z.boolean({ error: "must be true or false" }).default(true),
@@ -211,6 +217,7 @@ export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig>
     newRulesFromHeight: parsed.newRulesFromHeight,
     returnedLanes: parsed.returnedLanes,
     markets: parsed.markets && switchOf(parsed.markets),
+    members: parsed.members,
     checkpoint: parsed.checkpoint,
     peers: parsed.peers.map(({ validator, addresses }) => ({ validator, addresses })),
     // A builder follows the chain as an observer does.

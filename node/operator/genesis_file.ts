@@ -13,6 +13,7 @@ import {
   GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
+  type GenesisOrigin,
   genesisCodec,
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
@@ -46,7 +47,7 @@ const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
       const allowed = Object.keys(shape).join(", ");
       if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
       const unknown = issue.keys.map((key) => JSON.stringify(key)).join(", ");
-      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 6`;
+      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 7`;
     },
   });
 
@@ -146,7 +147,15 @@ const membersFields = {
   absentMs: timeSpan,
   voiceMs: timeSpan,
   seatsMax: integer(4, VALIDATORS_MAX / 2),
+  evidenceMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs),
+  jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs),
+  finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent),
+  // Leaders that lost their turns in a halt pause for some hundred heights afterwards.
+  absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
+  bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
 };
+
+export const membersSchema = strict(membersFields);
 
 export const genesisSchema = strict({
   name: chainName,
@@ -157,8 +166,9 @@ export const genesisSchema = strict({
   validators: z.array(validatorSchema).min(1).max(VALIDATORS_MAX),
   assets,
   balances,
+  origin: strict({ chainId: hex(32), height: integer(1, Number.MAX_SAFE_INTEGER), stateRoot: hex(32) }).optional(),
   markets: marketsSchema.optional(),
-  members: strict(membersFields).optional(),
+  members: membersSchema.optional(),
 });
 
 /** What an operator may fix before the validators are known; everything has a default. */
@@ -191,6 +201,7 @@ export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
     ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),
     timeMs: TimestampMs.of(json.timeMs),
     epoch: Epoch.of(json.epoch),
+    origin: json.origin as GenesisOrigin | undefined,
     validators: json.validators.map(validatorFromJson),
     assets: json.assets.map((asset) => ({ ...asset, issuer: asset.issuer as AccountId })),
     balances: json.balances.map((balance) => ({ ...balance, account: balance.account as AccountId })),
@@ -210,12 +221,16 @@ export function validatorFromJson(json: ValidatorJson): Genesis["validators"][nu
   };
 }
 
+function membersToJson({ bondMin, ...figures }: MembersParameters) {
+  return bondMin === undefined ? figures : { ...figures, bondMin: bondMin.toString() };
+}
+
 /** The JSON value that `readGenesis` reads back to an equal genesis. */
 export function genesisToJson({ markets, members, ...genesis }: Genesis): z.input<typeof genesisSchema> {
   return {
     ...genesis,
     ...(markets === undefined ? {} : { markets: marketsToJson(markets) }),
-    ...(members === undefined ? {} : { members: { ...members } }),
+    ...(members === undefined ? {} : { members: membersToJson(members) }),
     application: genesis.application === "null" ? "null" : "ledger",
     parameters: parametersToJson(genesis.parameters),
     validators: genesis.validators.map((validator) => ({

@@ -13,6 +13,7 @@ import type { Validator } from "../../types/validator_set.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import { type NodeSealing, requireSealable, sealingSecretKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import { withMembers } from "./chain_members.ts";
 import type { NodeConfig } from "./config.ts";
 import { readGenesis } from "./genesis_file.ts";
 import { readKeyFile } from "./key_store.ts";
@@ -47,10 +48,11 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   if (loaded.warning !== undefined) log.warn(loaded.warning);
   const bls = loaded.suite;
   requirePossession(genesis.validators, bls);
-  const self = config.observer ? undefined : findSeat({ keys, genesis, bls, keyFile: config.keyFile });
-  const sealing = await sealingOf(genesis, { self, keys, keyFile: config.keyFile });
+  const chain = withMembers(genesis, config.members);
+  const self = config.observer ? undefined : findSeat({ keys, genesis: chain, bls, keyFile: config.keyFile });
+  const sealing = await sealingOf(chain, { self, keys, keyFile: config.keyFile });
   const builder = config.builder === undefined ? undefined : builderAccountOf(genesis, keys);
-  const isValidator = self !== undefined || (genesis.members !== undefined && !config.observer);
+  const isValidator = self !== undefined || (chain.members !== undefined && !config.observer);
   const storeKey = toHex(ed25519PublicKeyOf(isValidator ? keys.ed25519Seed : keys.nodeSeed));
   return { genesis, chainId: chainIdOf(genesis), bls, keys, self, isValidator, builder, sealing, storeKey };
 }

@@ -8,6 +8,7 @@ import { busy, failureResponse, notFound } from "./errors.ts";
 import { addEventRoute } from "./events.ts";
 import { addHealthRoutes } from "./health.ts";
 import { addHistoryRoute } from "./history.ts";
+import { addMarketProofRoutes } from "./market_proofs.ts";
 import { addMarketRoutes } from "./markets.ts";
 import { addMemberRoutes } from "./members.ts";
 import { addMetricsRoute } from "./metrics_route.ts";
@@ -49,6 +50,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   addHistoryRoute(app, core);
   addBuilderRoutes(app, core);
   addMarketRoutes(app, core);
+  addMarketProofRoutes(app, core);
   addMemberRoutes(app, core);
   addEventRoute(app, core);
   addHealthRoutes(app, core);

@@ -3,14 +3,15 @@
 import type { Hono } from "hono";
 import { z } from "zod";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { TRANSACTION_KINDS, type TransactionReceipt } from "../../types/application.ts";
-import { type Block, blockHeaderCodec } from "../../types/block.ts";
+import type { TransactionReceipt } from "../../types/application.ts";
+import { blockHeaderCodec } from "../../types/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type BlockHash, Height, parseHash, ValidatorIndex } from "../../types/ids.ts";
 import { SEALING_SUITES } from "../../types/sealing.ts";
 import { Signers } from "../../types/validator_set.ts";
 import { type Certificate, certificateCodec } from "../../types/vote.ts";
 import { genesisToJson } from "../operator/genesis_file.ts";
+import { type BlockSummary, summaryOf } from "./block_summaries.ts";
 import type { NodeCore, StoredBlock } from "./core.ts";
 import { failureResponse, notFound, pruned } from "./errors.ts";
 import { accountText, heightFrom, readParameters, wholeNumber } from "./parameters.ts";
@@ -103,28 +104,31 @@ export function addChainRoutes(app: Hono, core: NodeCore): void {
 async function listBlocks(core: NodeCore, from: Height, count: number): Promise<Readonly<Record<string, unknown>>[]> {
   const blocks: Readonly<Record<string, unknown>>[] = [];
   for (let offset = 0; offset < count; offset++) {
-    const stored = from + offset === 0 ? undefined : core.blockAt(Height.plus(from, offset));
-    if (stored === undefined && from + offset > 0) break;
-    if (stored !== undefined) blocks.push(summaryJson(stored, core));
+    const summary = from + offset === 0 ? undefined : summaryAt(core, Height.plus(from, offset));
+    if (summary === undefined && from + offset > 0) break;
+    if (summary !== undefined) blocks.push(listedJson(summary, core));
     if (offset % LIST_SLICE === LIST_SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
   }
   return blocks;
 }
 
-export function summaryJson(stored: StoredBlock, core: NodeCore): Readonly<Record<string, unknown>> {
-  const { blockHash, block, operation } = stored;
-  const { height, view, transactionCount, sealedCount, timeMs, proposer } = block.header;
-  const keygenCount = core.genesis.parameters.sealingSuite === SEALING_SUITES.none ? 0 : block.transactions.filter(isKeygen).length;
-  const bundleTransactions = operation?.bundleReceipts.length;
-  const counts = { transactionCount, sealedCount, sealedFailed: sealedFailedOf(stored, core), keygenCount, bundleTransactions };
-  return { ...builtJson(block), height, hash: blockHash, view, stateRoot: operation?.stateRoot, ...counts, timeMs, proposer };
+function summaryAt(core: NodeCore, height: Height): BlockSummary | undefined {
+  const recent = core.recentSummary(height);
+  if (recent !== undefined) return recent;
+  const stored = core.blockAt(height);
+  return stored && summaryOf(stored);
 }
 
-const isKeygen = (transaction: Uint8Array): boolean => transaction[0] === TRANSACTION_KINDS.keygen;
+export const summaryJson = (stored: StoredBlock, core: NodeCore): Readonly<Record<string, unknown>> => listedJson(summaryOf(stored), core);
 
-/** Sealed transactions of the block that paid and had no content that could run; undefined until it is executed. */
-function sealedFailedOf({ block, operation }: StoredBlock, core: NodeCore): number | undefined {
-  return operation?.receipts.slice(0, block.header.sealedCount).filter(({ code }) => core.isFailedContent(code)).length;
+function listedJson(summary: BlockSummary, core: NodeCore): Readonly<Record<string, unknown>> {
+  const { blockHash, header, executed } = summary;
+  const { height, view, transactionCount, sealedCount, timeMs, proposer } = header;
+  const keygenCount = core.genesis.parameters.sealingSuite === SEALING_SUITES.none ? 0 : summary.keygenCount;
+  // They paid and had no content that could run.
+  const sealedFailed = executed?.sealedCodes.filter((code) => core.isFailedContent(code)).length;
+  const counts = { transactionCount, sealedCount, sealedFailed, keygenCount, bundleTransactions: executed?.bundleCount };
+  return { ...builtJson(summary), height, hash: blockHash, view, stateRoot: executed?.stateRoot, ...counts, timeMs, proposer };
 }
 
 function blockJson({ blockHash, block, operation }: StoredBlock, core: NodeCore): Readonly<Record<string, unknown>> {
@@ -147,7 +151,7 @@ function blockJson({ blockHash, block, operation }: StoredBlock, core: NodeCore)
 }
 
 /** Who built everything but the sealed lane, null being the proposer, and what it promised for that. */
-function builtJson({ bid }: Block): Readonly<Record<string, unknown>> {
+function builtJson({ bid }: Partial<Pick<BlockSummary, "bid">>): Readonly<Record<string, unknown>> {
   if (bid === undefined) return { builder: null, paid: "0" };
   return { builder: bid.builder, paid: bid.value.toString() };
 }

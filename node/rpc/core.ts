@@ -17,10 +17,12 @@ import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
-import type { CertifiedMarkets } from "../machine/application.ts";
+import type { CertifiedMarkets, MarketsPlan } from "../machine/application.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
+import type { BlockSummary } from "./block_summaries.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
 import type { MembersCore } from "./members.ts";
+import type { SealedProgress } from "./sealed_progress.ts";
 import type { SealingAnswer } from "./sealing_answer.ts";
 
 /** A transaction that did not parse has no hash. */
@@ -94,16 +96,20 @@ export interface NodeCore {
   transaction(hash: TransactionHash): TransactionStatus;
   /** When a client gave it to this node, on the monotonic clock; undefined: none did, or it is forgotten. */
   acceptedAtMs(hash: TransactionHash): number | undefined;
+  readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
   blockAt(height: Height): StoredBlock | undefined;
+  /** Y4; undefined: `blockAt` knows. */
+  recentSummary(height: Height): BlockSummary | undefined;
   heightOf(hash: BlockHash): Height | undefined;
   /** The views that led to a height, as far as this node saw them and remembers. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
-  readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs">;
+  readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount">;
   account(query: { readonly account: string; readonly asset: number }): AccountAnswer;
   /** Undefined on a chain without markets. */
   readonly markets: MarketsCore | undefined;
+  readonly marketsPlan: MarketsPlan | undefined;
   /** Undefined on a chain with one validator set for good. */
   readonly members?: MembersCore | undefined;
   /** What transactions said. Undefined where the application has no accounts. */

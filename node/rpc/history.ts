@@ -105,7 +105,12 @@ function operationsJson(
     const operation = operationFromSsz(operationType.deserialize(encoded));
     if (account !== undefined && sender !== account && operation.account !== account) continue;
     const code = codes[position];
-    shown.push({ position, ...operationJson(operation), codeName: code === undefined ? null : core.describeCode(code) });
+    shown.push({
+      position,
+      ...operationJson(operation),
+      code: code ?? null,
+      codeName: code === undefined ? null : core.describeCode(code),
+    });
   }
   return shown;
 }

@@ -1,16 +1,16 @@
-/** Reading the markets: terms, books, candles; what a subaccount holds and has open; what became of orders; trades, with proof. */
+/** Reading the markets: terms, books, candles; what a subaccount holds and has open; what became of orders; trades. */
 
 import type { Context, Hono } from "hono";
 import { z } from "zod";
 import { CANDLE_SPANS_MS, type CandleSpan } from "../../storage/market_events.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
-import { marketEventProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { subaccountProofCodec } from "../../types/market_proof.ts";
 import type { Market, MarketAsset, MarketsReader } from "../../types/markets.ts";
 import { eventJson } from "../markets/event_json.ts";
 import type { EventPlace, MarketHistory } from "../markets/market_history.ts";
 import type { MarketsCore, NodeCore } from "./core.ts";
-import { busy, failureResponse, notFound } from "./errors.ts";
+import { failureResponse, notFound } from "./errors.ts";
 import { accountText, HEIGHT_MAX, readParameters, wholeNumber } from "./parameters.ts";
 
 export const BOOK_DEPTH_MAX = 1_000;
@@ -70,7 +70,7 @@ export const fillParameters = {
 };
 export const marketEventParameters = { path: z.object({ place: placeText }) };
 
-const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
+export const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
 const NO_SUBACCOUNT = notFound("there is no such subaccount", "open it first, or name its owner and number");
 const NO_MARKET = notFound("there is no such market", "see /v1/markets");
 export const NO_HISTORY = notFound(
@@ -146,12 +146,6 @@ export function addMarketRoutes(app: Hono, core: NodeCore): void {
   });
 
   addAccountRoutes(app, { respond, withHistory });
-
-  app.get("/v1/markets/events/:place", (context) => {
-    const asked = readParameters(context, marketEventParameters, "for example /v1/markets/events/1200.3");
-    if (asked instanceof Response) return asked;
-    return respond(context, (markets) => withHistory(markets, (history) => provenEvent(placeOf(asked.place), { markets, history })));
-  });
 }
 
 /** Of whom the account is. */
@@ -208,19 +202,4 @@ function bestOf(reader: MarketsCore["reader"], market: number): { readonly bid: 
 export function placeOf(text: string): EventPlace {
   const [height, index] = text.split(".").map(Number);
   return { height: Height.of(height as number), index: index as number };
-}
-
-/** The event, with what leads from it to a state root that the validators certified. */
-function provenEvent(place: EventPlace, { markets, history }: { readonly markets: MarketsCore; readonly history: MarketHistory }): Answer {
-  const told = history.eventsAt(place.height)?.[place.index];
-  if (told === undefined) return failureResponse(notFound("this node knows no such event", `it knows heights from ${history.first} on`));
-  const { certified } = markets;
-  if (certified === undefined || certified.frozen.height < place.height)
-    return failureResponse(busy("no certified header names a state that has this event yet"));
-  const { historySiblings: stateSiblings, height } = certified.frozen;
-  const proof = history.prove(place, height + 1);
-  if (proof === undefined) return failureResponse(NO_HISTORY);
-  const { header, certificate } = certified;
-  const event = { type: told.event.type, ...eventJson(told) };
-  return { event, proof: toHex(marketEventProofCodec.encode({ ...proof, stateSiblings })), header, certificate };
 }

@@ -4,11 +4,12 @@ import type { Hono } from "hono";
 import { z } from "zod";
 import { seatOf } from "../../replica/epochs/choose_set.ts";
 import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
-import type { OwnKeys } from "../../replica/epochs/epochs.ts";
+import { isOwnSeat, type OwnKeys } from "../../replica/epochs/epochs.ts";
 import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../../types/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch } from "../../types/ids.ts";
-import type { Member } from "../../types/members.ts";
+import type { Conviction } from "../../types/member_table.ts";
+import type { Member, Standing } from "../../types/members.ts";
 import type { Validator } from "../../types/validator_set.ts";
 import type { NodeCore } from "./core.ts";
 import { failureResponse, notFound } from "./errors.ts";
@@ -18,6 +19,7 @@ export interface MembersCore {
   readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
   /** After the last executed block. */
   readonly members: readonly Member[];
+  readonly convictions: readonly Conviction[];
   /** Undefined: this node follows the chain and never signs. */
   readonly own: Pick<OwnKeys, "ed25519PublicKey" | "store"> | undefined;
   boundary(epoch: Epoch): BoundaryProof | undefined;
@@ -49,9 +51,9 @@ export function addMemberRoutes(app: Hono, core: NodeCore): void {
   });
 }
 
-export function membersJson({ machine: { state, next, validators }, members, own }: MembersCore) {
+export function membersJson({ machine: { state, next, validators }, members, convictions, own }: MembersCore) {
   const seats = state.set.validators.map(seatJson);
-  const seat = own === undefined ? -1 : seats.findIndex(({ key }) => key === own.ed25519PublicKey);
+  const seat = state.set.validators.findIndex((validator) => isOwnSeat(own, validator));
   return {
     epoch: state.set.epoch,
     validatorSetHash: validators.hash,
@@ -59,11 +61,15 @@ export function membersJson({ machine: { state, next, validators }, members, own
     startTimeMs: state.startMs,
     seats,
     next: next === undefined ? null : { seats: next.set.validators.map(seatJson), readyHeight: state.cut?.readyHeight ?? null },
-    members: members.map(({ id, owner, address, keys, store, requestedMs, leavingMs, isSeated, admitting, expelling }) => ({
+    members: members.map(({ id, owner, address, keys, store, requestedMs, leavingMs, isSeated, admitting, expelling, ...standing }) => ({
       ...{ member: id, owner, address, key: keys.ed25519PublicKey, store, isSeated, requestedMs },
       leavingMs: leavingMs === 0 ? null : leavingMs,
       admitting: admitting.map(({ member }) => member),
       expelling: expelling.map(({ member }) => member),
+      ...standingJson(standing),
+    })),
+    convictions: convictions.map(({ member, ed25519PublicKey: key, epoch, view, height, fine }) => ({
+      ...{ member, key, epoch, view, height, fine: fine.toString() },
     })),
     own: own === undefined ? null : { key: own.ed25519PublicKey, store: own.store, seat: seat < 0 ? null : seat },
   };
@@ -71,5 +77,13 @@ export function membersJson({ machine: { state, next, validators }, members, own
 
 function seatJson(validator: Validator) {
   const { member, store } = seatOf(validator);
-  return { member, key: validator.ed25519PublicKey, store };
+  return { member, key: validator.ed25519PublicKey, store, weight: validator.weight };
+}
+
+function standingJson({ bond, unbonding, payableMs, convictedMs, lostTurns, absentMs }: Standing) {
+  const when = (timeMs: number): number | null => (timeMs === 0 ? null : timeMs);
+  return {
+    ...{ bond: bond.toString(), unbonding: unbonding.toString(), payableMs: when(payableMs) },
+    ...{ convictedMs: when(convictedMs), lostTurns, absentMs: when(absentMs) },
+  };
 }

@@ -1,9 +1,10 @@
 /** What a node measures, as Prometheus reads it. Everything is read when it is asked for; between two scrapes nothing is kept up.
  *  Names and units: METRICS.md. */
 
-import { collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
+import { Counter, collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
 import type { NodeCore } from "./core.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
+import { seatSentence } from "./seat_sentence.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Reading = number | undefined | readonly (readonly [labels: Labels, value: number])[];
@@ -28,6 +29,19 @@ export function createRegistry(core: NodeCore): Registry {
   gauge("info", "What runs here; always 1.", () => [[info, 1]], Object.keys(info));
   for (const [name, help, read] of readingsOf(core)) gauge(name, help, read);
   gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
+  gauge("round_trip_seconds", "To each linked validator and back.", () => roundTripsOf(core), ["validator"]);
+  gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => marketsOf(core), [
+    "parameters",
+  ]);
+  for (const [name, help, read] of totalsOf(core)) {
+    new Counter({
+      ...{ name: `sealstone_${name}_total`, help, registers: [register] },
+      collect() {
+        this.reset();
+        this.inc(read() ?? 0);
+      },
+    });
+  }
   const histogram = (name: string, help: string, read: () => HistogramSnapshot): void =>
     register.registerMetric(histogramOf({ name: `sealstone_${name}_seconds`, help, read }));
   histogram("finality", "From arrival here to a certain order, of open transactions.", () => core.finality);
@@ -41,6 +55,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const { replica } = core;
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);
+  const isRefused = (): boolean => core.members !== undefined && seatSentence(core.members, now()) !== undefined;
   const readings = [
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
@@ -49,7 +64,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
     ["lost_views", "Views in a row without a block.", () => now().consecutiveTimeouts],
     ["view_timeout_seconds", "How long a view may take now.", () => now().deltaMs / 1_000],
     ["catching_up", "1 while the node fetches final blocks that it missed.", () => flag(now().isCatchingUp)],
-    ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning)],
+    ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning || isRefused())],
     ["diverged", "1 when this node's state differs from a certified one.", () => flag(now().hasDiverged)],
     ["unreachable_peers", "Configured peers without a connection.", () => core.unreachable.length],
     ["send_queue_bytes", "Waiting to be sent, to all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],
@@ -60,8 +75,36 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   return [
     ...readings,
     ["sealed_pool_transactions", "Sealed transactions that wait to be ordered.", () => now().sealing?.waiting],
+    [
+      "unopened_transactions",
+      "Sealed transactions in final blocks that wait to be opened.",
+      () => now().sealing?.openings.reduce((sum, { isFinal, positionCount }) => sum + (isFinal ? positionCount : 0), 0),
+    ],
     ["unopened_blocks", "Held blocks whose sealed transactions are not all open.", () => now().sealing?.openings.length],
   ];
+}
+
+/** Since the start of the process. */
+function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
+  const executed = ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount] as const;
+  if (core.builtBlocks === undefined) return [executed];
+  return [
+    executed,
+    ["blocks_by_builders", "Final blocks that a builder built.", () => core.builtBlocks?.byBuilders],
+    ["blocks_by_proposers", "Final blocks that their proposer built.", () => core.builtBlocks?.bySelf],
+    ["bids", "Bids that came from builders.", () => core.builtBlocks?.bidsReceived],
+    ["builders_paid", "Paid for blocks, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
+  ];
+}
+
+const marketsOf = ({ marketsPlan: plan }: NodeCore): Reading => plan && [[{ parameters: plan.parametersHash }, plan.fromHeight]];
+
+function roundTripsOf({ peers }: NodeCore): Reading {
+  return peers.flatMap(({ validator, isLinked, roundTripMs }) =>
+    validator === undefined || roundTripMs === undefined || !isLinked
+      ? []
+      : [[{ validator: String(validator) }, roundTripMs / 1_000] as const],
+  );
 }
 
 function peersByRole({ peers }: NodeCore): Reading {

@@ -17,6 +17,7 @@ import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
+import type { RecentSummaries } from "./block_summaries.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
 import { createLanePlaces } from "./lane_places.ts";
 import type { MembersCore } from "./members.ts";
@@ -38,6 +39,7 @@ interface NodeParts {
   readonly views: ViewLog;
   readonly markets: NodeMarkets | undefined;
   readonly epochs: NodeEpochs | undefined;
+  readonly summaries: RecentSummaries;
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
@@ -71,11 +73,12 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get closed() {
       return parts.door.refusal;
     },
-    transaction,
+    ...{ transaction, sealedTimesOf: sealed.timesOf, marketsPlan: application.marketsPlan },
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
     ...{ views: parts.views, viewsOf: (height) => parts.views.viewsOf(height), joining: parts.joining },
     blockAt: (height) => blockAt(store, height),
+    recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),
     account: (query) => application.account({ ...query, waitingNonces: replica.waitingNoncesOf(query.account) }),
     get markets() {
@@ -121,6 +124,7 @@ const membersCoreOf = (
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
 ): MembersCore => ({
   ...{ machine, own, members: application.application.members?.all ?? [] },
+  convictions: application.application.members?.convictions ?? [],
   boundary: (epoch) => store.boundary(epoch),
 });
 

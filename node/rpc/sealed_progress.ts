@@ -14,7 +14,19 @@ export interface OrderedLocation {
   readonly index: number;
 }
 
+/** On the monotonic clock; undefined: not here, or forgotten. */
+export interface SealedTimes {
+  readonly listedMs: number | undefined;
+  readonly openedMs: number | undefined;
+}
+
+const TIMES_MAX = 4_096;
+
 export interface SealedProgress {
+  /** This node names them in an inclusion list to a leader. */
+  noteListed(entries: readonly { readonly id: TransactionHash }[], nowMs: number): void;
+  /** Of the latest sealed transactions. */
+  timesOf(hash: TransactionHash, blockHash: BlockHash): SealedTimes;
   noteOrdered(blocks: readonly OrderedBlock[], nowMs: number): void;
   noteOpened(blockHash: BlockHash, nowMs: number): void;
   noteFinal(blocks: readonly FinalizedBlock[]): void;
@@ -33,9 +45,16 @@ export function createSealedProgress(limits: { readonly blocksMax: number }): Se
   const waiting = createBoundedMap<BlockHash, Waiting>(limits.blocksMax);
   /** Opened blocks that are not executed yet; some of them not even final. */
   const openedAt = createBoundedMap<BlockHash, number>(limits.blocksMax);
+  const listedAt = createBoundedMap<TransactionHash, number>(TIMES_MAX);
+  /** Of executed blocks. */
+  const wasOpenedAt = createBoundedMap<BlockHash, number>(TIMES_MAX);
   const histogram = createHistogram();
 
   return {
+    noteListed(entries, nowMs) {
+      for (const { id } of entries) if (!listedAt.has(id)) listedAt.set(id, nowMs);
+    },
+    timesOf: (hash, blockHash) => ({ listedMs: listedAt.peek(hash), openedMs: wasOpenedAt.peek(blockHash) }),
     noteOrdered(blocks, nowMs) {
       for (const block of blocks) waiting.set(block.blockHash, { block, orderedAtMs: nowMs });
     },
@@ -48,6 +67,7 @@ export function createSealedProgress(limits: { readonly blocksMax: number }): Se
         const opened = openedAt.get(blockHash);
         waiting.delete(blockHash);
         openedAt.delete(blockHash);
+        if (opened !== undefined) wasOpenedAt.set(blockHash, opened);
         // What catch-up brought was opened by others, at a time that nobody knows.
         if (ordered === undefined || opened === undefined) continue;
         for (let count = 0; count < header.sealedCount; count++) histogram.record(Math.max(0, opened - ordered.orderedAtMs));

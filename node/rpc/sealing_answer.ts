@@ -1,8 +1,9 @@
 /** What a node tells about sealing: the live key with what proves it to a client, or how far its generation is, in words.
  *
- *  The proof is a final header that names the key and a commit certificate over that very header. It is looked for once and kept. */
+ *  The proof is a final header that names the key and a commit certificate over that very header. It is looked for once in each epoch and kept. */
 
 import type { Replica } from "../../replica/interface.ts";
+import { NO_KEY } from "../../replica/sealing/sealing.ts";
 import type { KeygenStatus } from "../../sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { BlockHeader } from "../../types/block.ts";
@@ -47,7 +48,8 @@ export function createSealingAnswer(parts: {
       const finality = store.finality(Height.of(height));
       if (finality === undefined || finality.certificate.ballot.blockHash !== finality.blockHash) continue;
       const header = store.blockAt(Height.of(height))?.header;
-      // Older headers name no key either.
+      // E3: around the end of an epoch headers name no key, and older ones do.
+      if (header?.keyId === NO_KEY) continue;
       if (header?.keyId !== key.keyId) return undefined;
       return { key, header, certificate: finality.certificate };
     }
@@ -60,10 +62,13 @@ export function createSealingAnswer(parts: {
     const { keygen } = sealing;
     const live = replica.sealingKey;
     if (live === undefined) return { type: "generating", detail: describeKeygen(keygen), keygen };
-    if (proof?.key.keyId !== live.key.keyId) proof = findProof(live.key);
+    // E17: clients are shown the parts that the id was made of.
+    const { activationHeight, handed } = live;
+    const key = handed?.origin ?? live.key;
+    if (proof?.key.keyId !== key.keyId) proof = findProof(key);
+    else if (handed !== undefined && proof.header.epoch < handed.epoch) proof = findProof(key) ?? proof;
     if (proof === undefined)
       return { type: "generating", detail: "the key is made; the first final block that names it is awaited", keygen };
-    const { key, activationHeight } = live;
     return { type: "live", key, suite, activationHeight, header: proof.header, certificate: proof.certificate };
   };
 }
@@ -79,7 +84,9 @@ export function describeKeygen({
   missing,
   revealed,
   ownShare,
+  handover,
 }: KeygenStatus): string {
+  if (phase === "live" && handover !== undefined) return describeHandover(handover);
   const attempt = round === 0 ? "" : ` (round ${round + 1})`;
   const whom = missing.length === 0 ? "" : `; waiting for ${missing.map((index) => `v${index}`).join(", ")}`;
   switch (phase) {
@@ -96,4 +103,15 @@ export function describeKeygen({
         ? "the sealing key is live; this validator has no share of it and opens nothing"
         : "the sealing key is live";
   }
+}
+
+/** E17. */
+function describeHandover({ phase, deals, dealsNeeded, missing }: KeygenStatus): string {
+  const progress = {
+    dealing: `${deals} deals are final, ${dealsNeeded} are needed`,
+    answering: `${missing.length} of them have not checked their shares yet`,
+    revealing: "dealers show what they dealt to those who did not answer in time",
+    live: "they have their shares, and sealed transactions wait until their epoch begins",
+  }[phase];
+  return `the sealing key is live and is being handed to the next validators: ${progress}`;
 }

@@ -56,6 +56,7 @@ export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
     finality: core.finality,
     sealing: sealingStatusJson(core),
     builders: buildersJson(core),
+    markets: core.marketsPlan ?? null,
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),
     uptimeMs: Math.round(performance.now() - identity.startedAtMs),

@@ -2,12 +2,12 @@
 
 import type { Hono } from "hono";
 import { z } from "zod";
-import type { Height, TransactionHash } from "../../types/ids.ts";
-import type { NodeCore } from "./core.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import type { NodeCore, TransactionStatus } from "./core.ts";
 import { failureResponse, notFound } from "./errors.ts";
 import { transactionJson } from "./history.ts";
 import { hashText, readParameters } from "./parameters.ts";
-import { quorumMs } from "./why_height.ts";
+import { quorumMs, votersOf } from "./why_height.ts";
 
 export const detailsParameters = { path: z.object({ hash: hashText<TransactionHash>("the hash is not 64 lower-case hex digits") }) };
 
@@ -20,21 +20,24 @@ export function addDetailsRoute(app: Hono, core: NodeCore): void {
     const details = status.status === "final" ? transactionJson(core, { place: status, account: undefined }) : undefined;
     if (status.status !== "final" || details === undefined)
       return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
-    return context.json({ ...details, times: timesOf(core, { hash, height: status.height }) });
+    return context.json({ ...details, times: timesOf(core, hash, status) });
   });
 }
 
 /** In milliseconds since 1970; null where this node was not there, or has forgotten it. */
-function timesOf(core: NodeCore, { hash, height }: { readonly hash: TransactionHash; readonly height: Height }) {
+function timesOf(core: NodeCore, hash: TransactionHash, { height, blockHash, place }: Extract<TransactionStatus, { status: "final" }>) {
   const record = core.viewsOf(height)?.find(({ executed }) => executed !== undefined);
   const wallMs = (atMs: number | undefined): number | null =>
     atMs === undefined ? null : Math.round(10 * (Date.now() - performance.now() + atMs)) / 10;
-  const { validators } = core.genesis;
+  const validators = votersOf(core);
+  const sealed = place.lane === "open" ? undefined : core.sealedTimesOf(hash, blockHash);
   return {
     accepted: wallMs(core.acceptedAtMs(hash)),
+    listed: wallMs(sealed?.listedMs),
     proposed: wallMs(record?.proposal?.atMs),
     certified: wallMs(record && quorumMs(record, "vote", validators)),
     final: wallMs(record && (quorumMs(record, "commit", validators) ?? record.executed?.atMs)),
+    opened: wallMs(sealed?.openedMs),
     executed: wallMs(record?.executed?.atMs),
   };
 }

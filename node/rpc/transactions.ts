@@ -45,6 +45,7 @@ export function addTransactionRoutes(app: Hono, core: NodeCore): void {
     if (closed !== undefined) return closed;
     const body = await bodyOf(context, BATCH_BYTES_MAX);
     if (body instanceof Response) return body;
+    // Y3: what waits of it does not keep the body.
     const decoded = transactionBatchCodec.decode(body);
     if (!decoded.ok) {
       const advice = "send application/octet-stream: the TransactionBatch encoding, at least one transaction";

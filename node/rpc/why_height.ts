@@ -41,13 +41,13 @@ export function addViewsRoute(app: Hono, core: NodeCore): void {
       const advice = "ask a node that has run since then; only the latest views are remembered";
       return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
     }
-    return context.json({ height, ...explainViews(views, core.genesis.validators) });
+    return context.json({ height, ...explainViews(views, votersOf(core)) });
   });
 }
 
 function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
-  const { replica, genesis, views } = core;
-  const { validators } = genesis;
+  const { replica, views } = core;
+  const validators = votersOf(core);
   return {
     timeMs: Date.now(),
     finalHeight: replica.executedHeight,
@@ -63,6 +63,9 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
 }
 
 type Validators = readonly { readonly weight: number }[];
+
+/** Those of the present epoch. Views from before it are told by these, too. */
+export const votersOf = ({ members, genesis }: NodeCore): Validators => members?.machine.state.set.validators ?? genesis.validators;
 
 export function explainViews(views: readonly ViewRecord[], validators: Validators) {
   const startMs = views[0]?.startMs ?? 0;

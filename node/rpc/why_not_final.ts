@@ -1,11 +1,13 @@
 /** Why nothing becomes final right now, in one plain sentence that names whose move it is; null when all is well. */
 
 import type { PeerInfo } from "../../p2p/interface.ts";
+import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../replica/interface.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import { isQuorum } from "../../types/validator_set.ts";
 import { type ClockView, clockSentence, describeSpan } from "./clock_sentence.ts";
 import type { NodeCore } from "./core.ts";
+import { seatSentence } from "./seat_sentence.ts";
 import { stopSentence } from "./stop_sentence.ts";
 
 export interface FinalityView extends ClockView {
@@ -22,12 +24,14 @@ type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "memb
 /** Our seat in the present epoch. */
 export function seatIn({ identity, members }: Pick<NodeCore, "identity" | "members">): number | undefined {
   if (members === undefined) return identity.validator;
-  const seat = members.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === members.own?.ed25519PublicKey);
+  const seat = members.machine.state.set.validators.findIndex((validator) => isOwnSeat(members.own, validator));
   return seat < 0 ? undefined : seat;
 }
 
 export const whyNotFinalOf = (core: Asked) => {
   const { replica, genesis, peers, members } = core;
+  const refusal = members === undefined || replica.hasDiverged ? undefined : seatSentence(members, replica);
+  if (refusal !== undefined) return refusal;
   return whyNotFinalAt({ replica, self: seatIn(core), validators: members?.machine.state.set.validators ?? genesis.validators, peers });
 };
 
@@ -46,10 +50,10 @@ export function whyNotFinalAt(state: {
   return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
 }
 
-/** X8: the likely cause, and the only one that is mended in place. */
+/** X8, E38: the likely cause, and the only one that is mended in place. */
 const DIVERGED =
-  "this node's state differs from a certified one: it has stopped signing; compare \"markets\" in its configuration with the other nodes': " +
-  "if it differs, correct it and start the node again; if not, restore the node from a healthy one";
+  'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
+  "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
 
 export function whyNotFinal(view: FinalityView): string | null {
   const { replica, self } = view;

@@ -10,13 +10,15 @@ import { type Bid, hasBundle } from "../../types/bid.ts";
 import { type BlockHeader, openingCountOf } from "../../types/block.ts";
 import type { BuiltBlock } from "../../types/builder.ts";
 import { entryOf } from "../../types/envelope.ts";
-import type { AccountId, StateRoot } from "../../types/ids.ts";
+import type { StateRoot } from "../../types/ids.ts";
 import type { InclusionList } from "../../types/inclusion_list.ts";
 import type { SignedKeygenMessage } from "../../types/keygen.ts";
 import type { Opening, OpenResult } from "../../types/sealing.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
+import { isBeforeMembers } from "../epochs/before_members.ts";
+import { seatOf } from "../epochs/choose_set.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
@@ -76,10 +78,11 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   }
   // With a closing block the next set begins, and the seats of this one are still of the old.
   const validators = parts.epochs?.validators.set ?? parts.validators;
+  const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
   const turned = applyToEpochs(parts, block);
   const bundle = bundleOf(parts, block);
   const groups = bundle?.groups.flatMap((group) => (group.transactions === undefined ? [] : [group.transactions]));
-  const built = builtOf(validators, block, bundle);
+  const built = builtOf({ application, validators }, block, bundle);
   const order = laneOrderOf(validators, block);
   const result = application.execute({
     height,
@@ -96,11 +99,11 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   });
   const receipts = [...result.receipts];
   for (const [turn, position] of order.entries()) receipts[position] = result.receipts[turn] as TransactionReceipt;
-  const verdicts = turned?.verdicts ?? keygen?.apply({ height, timeMs, rules, messages }) ?? [];
+  const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
   const told = bundle === undefined ? undefined : tellGroups(bundle, result.bundle ?? []);
   return {
     stateRoot: result.stateRoot,
-    receipts: verdicts.length === 0 ? receipts : mergeReceipts(transactions, receipts, verdicts),
+    receipts: ledgerTransactions.length === transactions.length ? receipts : mergeReceipts(transactions, receipts, verdicts),
     bundleReceipts: told === undefined ? [] : told.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
     bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
     built: built && { ...built, value: result.paid ?? built.value },
@@ -114,12 +117,18 @@ function applyToEpochs(
   { epochs, application }: ExecutionParts,
   { header, transactions }: ApplicableBlock,
 ): { readonly verdicts: readonly string[]; readonly news: EpochNews } | undefined {
-  if (epochs === undefined) return undefined;
+  if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
+  const before = epochs.validators;
+  const { view, parentView, proposer } = header;
   const { verdicts, seated } = epochs.apply({ header, answers, members: application.members?.all ?? [] });
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
-    news: { digest: epochs.digest, ...(seated === undefined ? {} : { seated }) },
+    news: {
+      digest: epochs.digest,
+      seats: { view, parentView, proposer, before, after: epochs.validators, next: epochs.next },
+      ...(seated === undefined ? {} : { seated }),
+    },
   };
 }
 
@@ -140,12 +149,19 @@ function bundleOf(parts: ExecutionParts, { header, bid, opened }: ApplicableBloc
   return readBundle(opened[header.sealedCount] as OpenResult, { ...parts, height: header.height, rules: header.rules });
 }
 
-function builtOf(validators: ValidatorSet, { header, bid }: ApplicableBlock, bundle: OpenedBundle | undefined): BuiltBlock | undefined {
+function builtOf(
+  { application, validators }: Pick<ExecutionParts, "application" | "validators">,
+  { header, bid }: ApplicableBlock,
+  bundle: OpenedBundle | undefined,
+): BuiltBlock | undefined {
   if (bid === undefined) return undefined;
   const proposer = validators.validators[header.proposer];
   assert(proposer !== undefined, "a final block's proposer is in the set");
   const { builder, value, share } = bid;
-  return { builder, value, share, proposer: proposer.ed25519PublicKey as string as AccountId, failed: bundle?.hasFailed === true };
+  // L19: keys are rotated and lost, so the owner is paid.
+  const { member } = seatOf(proposer);
+  const payee = application.members?.all.find(({ id }) => id === member)?.owner ?? member;
+  return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
 }
 
 /** The results of the groups that ran, among those that could not. */
@@ -160,13 +176,13 @@ function tellGroups({ groups }: OpenedBundle, results: readonly GroupResult[]): 
 function mergeReceipts(
   transactions: readonly ParsedTransaction[],
   receipts: readonly TransactionReceipt[],
-  verdicts: readonly string[],
+  verdicts: { readonly keygen: string[]; readonly epochs: string[] },
 ): readonly TransactionReceipt[] {
   let nextReceipt = 0;
-  let nextVerdict = 0;
   return transactions.map((transaction): TransactionReceipt => {
     if (!isMessage(transaction)) return receipts[nextReceipt++] as TransactionReceipt;
-    const code = verdicts[nextVerdict++] === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored;
+    const verdict = (transaction.keygen === undefined ? verdicts.epochs : verdicts.keygen).shift();
+    const code = verdict === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored;
     return { hash: transaction.hash, code, operationCodes: [] };
   });
 }

@@ -7,6 +7,7 @@ import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { Block, Proposal } from "../../types/block.ts";
 import type { BlockHash, TransactionHash } from "../../types/ids.ts";
+import { BLOCK_REPORTS_MAX } from "../../types/member_report.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
 import type { Sender } from "../../types/sender.ts";
 
@@ -195,7 +196,9 @@ function judge(body: Body): "valid" | "invalid" {
 export function areMessagesFew(transactions: readonly ParsedTransaction[]): boolean {
   let keygenCount = 0;
   let memberCount = 0;
-  for (const { keygen, member, seatAnswer } of transactions) {
+  let reportCount = 0;
+  for (const { keygen, member, seatAnswer, report } of transactions) {
+    if (report !== undefined && ++reportCount > BLOCK_REPORTS_MAX) return false;
     if (keygen !== undefined) keygenCount++;
     if (member !== undefined || seatAnswer !== undefined) memberCount++;
   }

@@ -10,6 +10,7 @@ import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import { judgeBid, tellBuildable } from "../builders/bid_flow.ts";
 import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_flow.ts";
 import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
 import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
@@ -92,6 +93,7 @@ function settle(context: Context, body: Body): void {
     if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
     return;
   }
+  if (isAnyTooEarly(context.application, body.transactions, body.proposal.header.height)) body.state = "invalid";
   const verdict = body.state === "invalid" ? "invalid" : judgeRoot(context, body);
   if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
     context.blocks.awaitingEarlier.add(body);

@@ -59,7 +59,7 @@ export interface ExecutableFinalBlock {
 /** What the replica itself derives from the chain, for snapshots. */
 function derivedPartOf({ keygen, epochs, application }: ExecutionParts): Uint8Array {
   const { members } = application;
-  if (epochs !== undefined && members !== undefined) return encodeEpochPart(epochs, members);
+  if (epochs !== undefined && members?.epochDigest !== undefined) return encodeEpochPart(epochs, members);
   return keygen?.encode() ?? NO_KEYGEN;
 }
 

@@ -12,7 +12,7 @@ import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context
 import { tendAnswers } from "../epochs/answer_flow.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_flow.ts";
 import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
-import { dropLateMessages, dropReplacedKey, submitDueMessage } from "../sealing/keygen_flow.ts";
+import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 import { forgetOpened, judgeServedOpenings, openAhead, openFinalBlock } from "../sealing/opening_flow.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
@@ -183,6 +183,7 @@ function afterSealedExecution(context: Context, executed: readonly FinalizedBloc
   dropReplacedKey(context);
   dropLateMessages(context);
   submitDueMessage(context);
+  poolEarlyMessages(context);
 }
 
 function differsFromOurs(context: Context, header: BlockHeader): boolean {

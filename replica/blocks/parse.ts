@@ -2,9 +2,10 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
-import { type Application, type ParseResult, type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
-import { Height } from "../../types/ids.ts";
-import { signedKeygenMessageCodec } from "../../types/keygen.ts";
+import { type Application, type ParseResult, type Refusal, type SignatureCheck, TRANSACTION_KINDS } from "../../types/application.ts";
+import { fromHex } from "../../types/bytes.ts";
+import { type ChainId, Height } from "../../types/ids.ts";
+import { type HandoverMessage, handoverMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { parseSeatAnswer } from "../epochs/answer_flow.ts";
 
 export type ParseTransaction = (bytes: Uint8Array) => ParseResult;
@@ -21,21 +22,32 @@ export function createParser(options: {
   readonly keygen: Pick<Keygen, "signatureCheckOf"> | undefined;
 }): ParseTransaction {
   const { application, keygen } = options;
-  if (application.members !== undefined) {
-    const { chainId } = application;
-    return (bytes) => (bytes[0] === TRANSACTION_KINDS.seatAnswer ? parseSeatAnswer(bytes, chainId) : application.parse(bytes));
-  }
-  if (keygen === undefined) return (bytes) => application.parse(bytes);
-  return (bytes) => (bytes[0] === TRANSACTION_KINDS.keygen ? parseKeygenMessage(bytes, keygen) : application.parse(bytes));
+  const { chainId } = application;
+  const hasMembers = application.members !== undefined;
+  return (bytes) => {
+    const kind = bytes[0];
+    if (hasMembers && kind === TRANSACTION_KINDS.seatAnswer) return parseSeatAnswer(bytes, chainId);
+    const isKeygen = kind === TRANSACTION_KINDS.keygen || (hasMembers && kind === TRANSACTION_KINDS.handover);
+    return isKeygen && keygen !== undefined ? parseKeygenMessage(bytes, keygen, chainId) : application.parse(bytes);
+  };
 }
 
-function parseKeygenMessage(bytes: Uint8Array, keygen: Pick<Keygen, "signatureCheckOf">): ParseResult {
-  const decoded = signedKeygenMessageCodec.decode(bytes);
+/** E17: whether this key has a say is judged when the block is executed. */
+function signatureOfHandover({ message, signature, author }: HandoverMessage, chainId: ChainId): SignatureCheck | undefined {
+  if (message.chainId !== chainId) return undefined;
+  const domain = { chainId, epoch: message.epoch, validatorSetHash: author.session };
+  return { publicKey: fromHex(author.key), message: keygenSigningBytes(domain, message), signature };
+}
+
+function parseKeygenMessage(bytes: Uint8Array, keygen: Pick<Keygen, "signatureCheckOf">, chainId: ChainId): ParseResult {
+  const decoded = (bytes[0] === TRANSACTION_KINDS.handover ? handoverMessageCodec : signedKeygenMessageCodec).decode(bytes);
   if (!decoded.ok) {
     const advice = `The bytes are no key generation message (${decoded.reason}).`;
     return { ok: false, refusal: { code: decoded.reason, canRetry: false, advice } };
   }
-  const signature = keygen.signatureCheckOf(decoded.value);
+  const { author } = decoded.value;
+  const signature =
+    author === undefined ? keygen.signatureCheckOf(decoded.value) : signatureOfHandover({ ...decoded.value, author }, chainId);
   if (signature === undefined) return { ok: false, refusal: FOREIGN_MESSAGE };
   const transaction = {
     hash: hashTransaction(bytes),

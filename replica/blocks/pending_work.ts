@@ -63,20 +63,25 @@ export function createPendingWork(sources: {
   }
 
   function carriedBy(from: BlockHash | undefined, head: BlockHash): ReadonlySet<TransactionHash> {
-    return new Set([...bodiesDown(from, ({ blockHash }) => blockHash === head)].flatMap((body) => [...body.hashes.keys()]));
+    const carried = new Set<TransactionHash>();
+    for (const { hashes } of bodiesDown(from, ({ blockHash }) => blockHash === head)) for (const hash of hashes.keys()) carried.add(hash);
+    return carried;
   }
 
   function count(): UnderWay {
     const carried = { open: 0, sealed: 0 };
     let contentView: View | undefined;
+    const above: Body["hashes"][] = [];
     const seen = new Set<TransactionHash>();
     for (const { hashes, proposal } of bodiesDown(tip, (body) => body.proposal.header.height <= heads.executedHeight)) {
       const { height, view, bundleCount } = proposal.header;
       // Nobody can name the transactions of a bundle yet, but it is content as well.
       if (height > heads.finalHeight && (hashes.size > 0 || bundleCount > 0)) contentView = view;
+      // Mostly one block is under way, and nothing has to be remembered.
+      for (const hash of above.pop()?.keys() ?? []) seen.add(hash);
+      above.push(hashes);
       for (const hash of hashes.keys()) {
         if (seen.has(hash)) continue;
-        seen.add(hash);
         if (isPooled(hash, "open")) carried.open++;
         else if (isPooled(hash, "sealed")) carried.sealed++;
       }

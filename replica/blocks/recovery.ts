@@ -89,6 +89,8 @@ export function recoverReplica(options: {
   readonly genesisTimeMs: TimestampMs;
   readonly genesisRules: ProtocolRules;
   readonly commonHeightsApart: number;
+  /** For tests whose stores keep fewer blocks than E33 says. */
+  readonly recalledBlocks?: number | undefined;
 }): RecoveryResult {
   const { source, application } = options;
   assert(application.height === 0, "recovery starts from an application at genesis");
@@ -121,7 +123,7 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
 }
 
 function restoreDerived({ application, sealing, epochs }: RecoveryOptions, { keygen }: ReplicaSnapshot): boolean {
-  if (epochs !== undefined && application.members !== undefined) return restoreEpochPart(keygen, epochs, application.members);
+  if (epochs !== undefined && application.members?.epochDigest !== undefined) return restoreEpochPart(keygen, epochs, application.members);
   return sealing === undefined || sealing.keygen.restore(keygen);
 }
 
@@ -220,9 +222,15 @@ export function proposalOf(block: Block): Proposal {
   };
 }
 
-function recentLanesOf(source: RecoverySource, finalHeight: number): readonly LaneBlock[] {
+/** The first of the last `count` final heights. */
+function firstRecalled({ source, recalledBlocks }: RecoveryOptions, count: number): number {
+  return Math.max(1, (source.finalHead?.height ?? 0) - Math.min(count, recalledBlocks ?? count) + 1);
+}
+
+function recentLanesOf(options: RecoveryOptions, finalHeight: number): readonly LaneBlock[] {
+  const { source } = options;
   const lanes: LaneBlock[] = [];
-  for (let height = Math.max(1, finalHeight - LANE_MEMORY_BLOCKS + 1); height <= finalHeight; height++) {
+  for (let height = firstRecalled(options, LANE_MEMORY_BLOCKS); height <= finalHeight; height++) {
     const block = source.blockAt(Height.of(height));
     assert(block !== undefined, "a final block is in the store");
     lanes.push(laneBlockOf(hashHeader(block.header), block));
@@ -252,7 +260,7 @@ function layOut(
   const { source } = options;
   const recentFinalHeaders: BlockHeader[] = [];
   const finalHeight = source.finalHead?.height ?? 0;
-  for (let height = Math.max(1, finalHeight - SCHEDULE_WINDOW_BLOCKS + 1); height <= finalHeight; height++) {
+  for (let height = firstRecalled(options, SCHEDULE_WINDOW_BLOCKS); height <= finalHeight; height++) {
     const block = source.blockAt(Height.of(height));
     assert(block !== undefined, "a final block is in the store");
     recentFinalHeaders.push(block.header);
@@ -283,7 +291,7 @@ function layOut(
     roots,
     pendingBlocks: source.pendingBlocks,
     shares: source.shares,
-    recentLanes: options.sealing === undefined ? [] : recentLanesOf(source, finalHeight),
+    recentLanes: options.sealing === undefined ? [] : recentLanesOf(options, finalHeight),
     recentOpenings: recentOpeningsOf(source, finalHeight),
     recentlyExecuted,
   };

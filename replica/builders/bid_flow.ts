@@ -20,9 +20,10 @@ import { areMessagesFew, type Body } from "../blocks/bodies.ts";
 import { findHeld } from "../blocks/held.ts";
 import { type Context, penalizePeer } from "../context.ts";
 import { answersFor } from "../epochs/answer_flow.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
-import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
+import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import type { Builders } from "./builders.ts";
 
 /** Views ahead of ours whose leader we may turn out to be: bids for blocks of later ones come too early. */
@@ -181,6 +182,7 @@ function tailOf(
     if (transaction === undefined || transaction.expiryHeight < block.height) return undefined;
     tail.push(transaction);
   }
+  if (isAnyTooEarly(context.application, tail, block.height)) return undefined;
   return areMessagesFew(tail) && faultOfTail(bid, tail) === undefined ? tail : undefined;
 }
 
@@ -253,7 +255,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   if (builder === undefined || promised === undefined) return undefined;
   const covered = builder.isActiveAt(height) ? builder.bond - promised : 0n;
   const keyId = keyIdAt(sealing, executedHeight);
-  const isOpenSoon = height - executedHeight <= UNOPENED_BLOCKS_MAX && keyId !== NO_KEY;
+  const isOpenSoon = height - executedHeight <= UNOPENED_BLOCKS_MAX && keyId !== NO_KEY && !isLanePaused(sealing, executedHeight);
   const carried = context.blocks.work.carriedBy(parentHash, final.blockHash);
   return {
     executedHeight,

@@ -5,7 +5,7 @@
 
 import { groupChecksOf } from "../../crypto/group.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import type { ParsedTransaction, SignatureCheck } from "../../types/application.ts";
+import { type ParsedTransaction, type SignatureCheck, TRANSACTION_KINDS } from "../../types/application.ts";
 import { decodeBundle } from "../../types/bid.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
@@ -64,4 +64,4 @@ function areSigned(checks: readonly SignatureCheck[], { verifyEd25519, rules }: 
   return checks.every((check, index) => isValid(inGroup[index] as SignatureCheck) || isValid(check));
 }
 
-const isOpen = ({ sealed, keygen }: ParsedTransaction): boolean => sealed === undefined && keygen === undefined;
+const isOpen = ({ bytes }: ParsedTransaction): boolean => bytes[0] === TRANSACTION_KINDS.open;

@@ -9,6 +9,7 @@ import { seatAnswerSigningBytes, signedSeatAnswerCodec } from "../../types/membe
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isOwnSeat } from "./epochs.ts";
+import { reportsFor, tendReports } from "./report_flow.ts";
 
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 
@@ -50,12 +51,13 @@ export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction)
   return undefined;
 }
 
-/** What a block of ours may carry of them. */
-export function answersFor({ epochs }: Context, carried: ReadonlySet<TransactionHash>): readonly ParsedTransaction[] {
+/** What a block of ours may carry of them, and of reports. */
+export function answersFor(context: Context, carried: ReadonlySet<TransactionHash>): readonly ParsedTransaction[] {
+  const { epochs } = context;
   const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, seatAnswer }) => {
     return !carried.has(hash) && seatAnswer !== undefined && epochs?.machine.isAwaited(seatAnswer) === true;
   });
-  return awaited.slice(0, MEMBER_BLOCK_TRANSACTIONS_MAX);
+  return [...awaited, ...reportsFor(context, carried)].slice(0, MEMBER_BLOCK_TRANSACTIONS_MAX);
 }
 
 /** After each executed block. */
@@ -63,11 +65,13 @@ export function tendAnswers(context: Context): void {
   const { epochs, outbox, republisher, nowMs, config } = context;
   if (epochs === undefined) return;
   const { machine, own, answers } = epochs;
-  for (const [hash, { seatAnswer }] of answers) if (seatAnswer === undefined || !machine.isAwaited(seatAnswer)) answers.delete(hash);
-  if (own === undefined || machine.next === undefined || isOutOfStep(context)) return;
+  for (const [hash, { seatAnswer }] of answers) if (seatAnswer !== undefined && !machine.isAwaited(seatAnswer)) answers.delete(hash);
+  tendReports(context, { isInStep: !isOutOfStep(context) });
+  const cutMs = machine.state.cut?.timeMs;
+  if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
   const { set, hash: nextSetHash } = machine.next;
   if (!set.validators.some((validator) => isOwnSeat(own, validator))) return;
-  const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, key: own.ed25519PublicKey };
+  const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
   const bytes = signedSeatAnswerCodec.encode({ answer, signature: own.sign(seatAnswerSigningBytes(answer)) });
@@ -81,5 +85,5 @@ export function tendAnswers(context: Context): void {
 const NOTHING = new Uint8Array(0);
 
 function isOutOfStep({ blocks: { syncPeers, execution, finalQueue } }: Context): boolean {
-  return finalQueue.length > 0 || syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX));
+  return finalQueue.length > LAG_MAX || syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX));
 }

@@ -45,6 +45,10 @@ export function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEf
       const to = linkOfSeat(context, effect.to);
       return to === undefined ? undefined : { ...effect, to };
     }
+    case "buildable": {
+      const leader = linkOfSeat(context, effect.opportunity.leader);
+      return leader === undefined ? undefined : { ...effect, opportunity: { ...effect.opportunity, leader } };
+    }
     case "penalize": {
       const { sender } = effect;
       if (sender.type !== "validator") return effect;

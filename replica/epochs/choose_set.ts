@@ -4,8 +4,10 @@
  *  are new that it works without all of them, if so few have gone that the old one did, and if it does not shrink below four. */
 
 import type { AccountId } from "../../types/ids.ts";
-import type { Member, MembersParameters, Voice } from "../../types/members.ts";
-import type { Seat, Validator } from "../../types/validator_set.ts";
+import { isBarred, type Member, type MembersParameters, type Voice } from "../../types/members.ts";
+import { seatOf, type Validator } from "../../types/validator_set.ts";
+
+export { seatOf };
 
 /** E16. */
 export const SEATS_MIN = 4;
@@ -23,10 +25,6 @@ export interface Choice {
 /** Of n seats so many may be lost. */
 export const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
 
-/** Whose seat it is: in the set of genesis, that of the account of its key. */
-export const seatOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
-  seat ?? { member: ed25519PublicKey as string as AccountId, store: "0".repeat(32) as Seat["store"] };
-
 /** E15: seats of `next` whose key or store `present` lacks, as places in `next`. */
 export function newcomersOf(next: readonly Validator[], present: readonly Validator[]): readonly number[] {
   const known = new Set(present.map(nameOf));
@@ -36,68 +34,101 @@ export function newcomersOf(next: readonly Validator[], present: readonly Valida
 /** Undefined: the present set stays. */
 export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
   const { present } = choice;
+  const worth = new Map(choice.members.map(({ id, weight }) => [id, weight]));
   let seats = present;
-  let waiting = changesOf(choice);
-  for (let isMoving = true; isMoving; ) {
-    isMoving = false;
-    const left: Change[] = [];
-    for (const change of waiting) {
-      const next = change.apply(seats);
-      const isTaken = isFit(next, choice);
-      if (isTaken) seats = next;
-      else left.push(change);
-      isMoving ||= isTaken;
-    }
-    waiting = left;
+  const waiting = new Set(changesOf(choice));
+  function take(...changes: readonly Change[]): boolean {
+    const next = changes.reduce((before, change) => change.apply(before), seats);
+    const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);
+    if (isWeaker || !isFit(next, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
+    seats = next;
+    for (const change of changes) waiting.delete(change);
+    return true;
   }
-  return seats === present ? undefined : seats.map((validator) => ({ ...validator, seat: seatOf(validator) }));
+  for (let count = Number.POSITIVE_INFINITY; waiting.size < count; ) {
+    count = waiting.size;
+    for (const change of waiting) take(change);
+    // A set that may neither grow nor shrink takes the successor in the same step.
+    const successor = [...waiting].find(({ type }) => type === "joining");
+    if (successor !== undefined)
+      [...waiting].some((change) => (change.type === "going" || change.type === "absence") && take(change, successor));
+  }
+  const next = weighed(seats, worth);
+  return seats === present && next.every(({ weight }, place) => weight === present[place]?.weight) ? undefined : next;
+}
+
+/** E1: a conviction does not wait until the epoch is old enough. Undefined: no seat of a convicted member can go now. */
+export function chooseSeatsEarly(choice: Choice): readonly Validator[] | undefined {
+  const convicted = choice.members.filter((member) => member.isSeated && isBarred(member));
+  const seats = convicted.length === 0 ? undefined : chooseSeats(choice);
+  return convicted.some(({ id }) => seats?.every((validator) => seatOf(validator).member !== id)) ? seats : undefined;
 }
 
 interface Change {
+  readonly type: "going" | "absence" | "rotation" | "joining";
+  /** Lower ones are tried first: the convicted, others who go, and then who comes. */
+  readonly rank: number;
   readonly atMs: number;
   readonly member: AccountId;
   readonly apply: (seats: readonly Validator[]) => readonly Validator[];
 }
 
-function changesOf(choice: Choice): readonly Change[] {
-  const { present, members, nowMs, absent, parameters } = choice;
+function changesOf({ present, members, nowMs, absent, parameters }: Choice): readonly Change[] {
   const byMember = new Map(present.map((validator) => [seatOf(validator).member, validator]));
   const quorum = (voices: readonly Voice[]): number | undefined => {
     const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
     // E14: more than two thirds, as of the last voice that was needed.
-    const needed = Math.floor((2 * present.length) / 3) + 1;
-    return counted.length < needed
-      ? undefined
-      : (counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[needed - 1] as number);
+    return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];
   };
-  const going: Change[] = [];
-  const coming: Change[] = [];
-  for (const member of members) {
-    const { id, leavingMs, requestedMs } = member;
+  function changeOf(member: Member): Omit<Change, "member"> | undefined {
+    const { id, leavingMs, requestedMs, convictedMs, absentMs, weight } = member;
     const seated = byMember.get(id);
-    const expelledMs = quorum(member.expelling);
-    const isAbsent = (absent.get(id) ?? 0) > nowMs;
     const seat = seatFor(member);
-    if (seated !== undefined && (leavingMs > 0 || expelledMs !== undefined)) {
-      const atMs = leavingMs > 0 ? leavingMs : (expelledMs as number);
-      going.push({ atMs, member: id, apply: (seats) => seats.filter((validator) => seatOf(validator).member !== id) });
-    } else if (seated !== undefined && !isAbsent && nameOf(seat) !== nameOf(seated)) {
-      const replace = (validator: Validator): Validator => (seatOf(validator).member === id ? seat : validator);
-      coming.push({ atMs: requestedMs, member: id, apply: (seats) => seats.map(replace) });
-    } else if (seated === undefined && leavingMs === 0 && !isAbsent && quorum(member.admitting) !== undefined) {
-      coming.push({ atMs: requestedMs, member: id, apply: (seats) => [...seats, seat] });
+    const expelledMs = quorum(member.expelling);
+    const isGoing = leavingMs > 0 || expelledMs !== undefined || weight === 0;
+    const mayCome = !isGoing && !isBarred(member) && (absent.get(id) ?? 0) <= nowMs;
+    const coming = { rank: 2, atMs: requestedMs };
+    if (seated === undefined) {
+      const isAdmitted = parameters.bondMin !== undefined || member.isAdmitted || quorum(member.admitting) !== undefined;
+      return mayCome && isAdmitted && absentMs === 0 ? { type: "joining", ...coming, apply: (seats) => [...seats, seat] } : undefined;
     }
+    if (mayCome && nameOf(seat) !== nameOf(seated)) {
+      return { type: "rotation", ...coming, apply: (seats) => seats.map((validator) => (validator === seated ? seat : validator)) };
+    }
+    const apply: Change["apply"] = (seats) => seats.filter((validator) => validator !== seated);
+    if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, apply };
+    if (isGoing) return { type: "going", rank: 1, atMs: leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs), apply };
+    return absentMs > 0 ? { type: "absence", rank: 1, atMs: absentMs, apply } : undefined;
   }
-  const byTime = (left: Change, right: Change): number => left.atMs - right.atMs || (left.member < right.member ? -1 : 1);
-  return [...going.sort(byTime), ...coming.sort(byTime)];
+  const changes = members.flatMap((member) => {
+    const change = changeOf(member);
+    return change === undefined ? [] : [{ ...change, member: member.id }];
+  });
+  return changes.sort((left, right) => left.rank - right.rank || left.atMs - right.atMs || (left.member < right.member ? -1 : 1));
+}
+
+/** E14: what their bonds are worth, cut so that nobody has a third. Who only waits for a successor has 1. */
+function weighed(seats: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
+  const weights = seats.map((validator) => Math.max(1, worth.get(seatOf(validator).member) ?? 0));
+  const totalUnder = (most: number): number => weights.reduce((sum, weight) => sum + Math.min(weight, most), 0);
+  let cap = Math.max(...weights);
+  while (cap > 1 && 3 * cap >= totalUnder(cap)) cap--;
+  return seats.map((validator, place) => ({ ...validator, weight: Math.min(weights[place] as number, cap), seat: seatOf(validator) }));
+}
+
+/** Each set can do without the weight that the other one lacks. */
+function isFitByWeight(next: readonly Validator[], present: readonly Validator[]): boolean {
+  const weightOf = (seats: readonly (Validator | undefined)[]): number => seats.reduce((sum, seat) => sum + (seat?.weight ?? 0), 0);
+  const canSpare = (set: readonly Validator[], other: readonly Validator[]): boolean =>
+    weightOf(newcomersOf(set, other).map((place) => set[place])) <= faultsOf(weightOf(set));
+  return canSpare(next, present) && canSpare(present, next);
 }
 
 function isFit(next: readonly Validator[], { present, parameters }: Choice): boolean {
   const countMin = Math.min(SEATS_MIN, present.length);
   if (next.length < countMin || next.length > Math.max(parameters.seatsMax, present.length)) return false;
   const keys = new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey));
-  if (keys.size !== next.length) return false;
-  return newcomersOf(next, present).length <= faultsOf(next.length) && newcomersOf(present, next).length <= faultsOf(present.length);
+  return keys.size === next.length;
 }
 
 const seatFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 1, seat: { member: id, store } });

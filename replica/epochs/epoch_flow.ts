@@ -17,6 +17,7 @@ import { createCatchUp } from "../blocks/catch_up_state.ts";
 import { adoptClimb } from "../blocks/header_flow.ts";
 import { type Context, finalHeadOf, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
+import { reseatSealing } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
 import { seatingOf } from "./epochs.ts";
 
@@ -51,8 +52,14 @@ export function noteClosed(
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
+  const hadStopped = context.consensus.status.hasStoppedSigning;
   context.place = epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place);
+  if (hadStopped && !context.consensus.status.hasStoppedSigning) {
+    outbox.durable.stop = { type: "resumed" };
+    outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
+  }
   const { validators, self } = context.place;
+  if (context.sealing !== undefined) reseatSealing(context.sealing, context.place);
   const blockHash = hashHeader(proof.closing);
   blocks.tipView = proof.closing.view;
   blocks.certifiedTip = undefined;
@@ -93,6 +100,8 @@ function epochOf({ epochs }: Context, input: ReplicaInput): Epoch | undefined {
       return input.vote.ballot.epoch;
     case "certificate":
       return input.certificate.ballot.epoch;
+    case "sealing":
+      return input.message.type === "list" ? input.message.list.epoch : undefined;
     case "signatures":
       return input.held?.epoch ?? epochs?.machine.firstEpoch;
     default:

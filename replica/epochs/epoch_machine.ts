@@ -3,16 +3,19 @@
  *
  *    present set … cut: N is fixed … all newcomers have answered: R … closing block: N is the present set
  *
- *  Who does not answer in time is passed over for a while, and the cut is void. */
+ *  Who does not answer in time is passed over for a while, and the cut is void. With sealing, N gets its shares of the key after the answers (E17, E18), and R comes
+ *  when all that the present shares have to open is executed (E3). */
 
 import { sha256, validatorSetContext } from "../../crypto/hashes.ts";
+import type { Custody } from "../../sealing/keygen/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { type BlockHeader, isClosing } from "../../types/block.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../types/ids.ts";
+import { UNOPENED_BLOCKS_MAX } from "../../types/limits.ts";
 import type { SignedSeatAnswer } from "../../types/member_request.ts";
 import type { Member, MembersParameters } from "../../types/members.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../types/validator_set.ts";
-import { chooseSeats, newcomersOf, seatOf } from "./choose_set.ts";
+import { chooseSeats, chooseSeatsEarly, newcomersOf, seatOf } from "./choose_set.ts";
 import { epochStateCodec } from "./epoch_state.ts";
 
 /** N, from the cut on. */
@@ -21,7 +24,7 @@ export interface Cut {
   readonly nextSet: ValidatorSet;
   /** Keys of newcomers that have answered. */
   readonly answered: readonly string[];
-  /** E3: R; undefined while answers are missing. */
+  /** E3: R; undefined while answers or shares are missing. */
   readonly readyHeight: Height | undefined;
 }
 
@@ -36,6 +39,10 @@ export interface EpochState {
   readonly cut: Cut | undefined;
   /** Ascending by member. */
   readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
+  /** E19: after a handover that failed there is no cut before this time. */
+  readonly retryMs: TimestampMs;
+  /** Where the sealing key stands, encoded; empty without sealing. */
+  readonly custody: Uint8Array;
 }
 
 export interface EpochBlock {
@@ -70,17 +77,11 @@ export function createEpochMachine(options: {
   readonly genesis: ValidatorSet;
   readonly timeMs: TimestampMs;
   readonly parameters: MembersParameters;
+  /** Of a chain with sealed transactions. Its key generation takes each block before this machine does. */
+  readonly custody?: Custody | undefined;
 }): EpochMachine {
-  const { parameters } = options;
-  let state: EpochState = {
-    set: options.genesis,
-    startHeight: Height.ZERO,
-    startView: 0,
-    startMs: options.timeMs,
-    newcomers: [],
-    cut: undefined,
-    absent: [],
-  };
+  const { parameters, custody } = options;
+  let state = firstStateOf(options);
   let validators = validatorSetContext(state.set);
   let next: ValidatorSetContext | undefined;
   let digest: Uint8Array | undefined;
@@ -102,28 +103,50 @@ export function createEpochMachine(options: {
 
   function isAwaited({ answer }: SignedSeatAnswer): boolean {
     const isOfCut = answer.epoch === state.cut?.nextSet.epoch && answer.nextSetHash === next?.hash;
-    return isOfCut && awaitedKeys().includes(answer.key);
+    return isOfCut && answer.cutMs === state.cut?.timeMs && awaitedKeys().includes(answer.key);
   }
 
-  function count(answers: readonly SignedSeatAnswer[], height: Height): readonly boolean[] {
-    const verdicts = answers.map((answer) => {
+  function count(answers: readonly SignedSeatAnswer[]): readonly boolean[] {
+    return answers.map((answer) => {
       const { cut } = state;
       if (cut === undefined || !isAwaited(answer)) return false;
       enter({ ...state, cut: { ...cut, answered: [...cut.answered, answer.answer.key].sort() } });
       return true;
     });
-    const { cut } = state;
-    if (cut !== undefined && cut.readyHeight === undefined && awaitedKeys().length === 0) {
-      enter({ ...state, cut: { ...cut, readyHeight: height } });
-    }
-    return verdicts;
+  }
+
+  /** E3: once all newcomers have answered. */
+  function getReady({ height, timeMs }: BlockHeader): void {
+    const { cut, set } = state;
+    if (cut === undefined || next === undefined || awaitedKeys().length > 0) return custody?.abandon();
+    if (cut.readyHeight !== undefined) return;
+    if (custody === undefined) return enter({ ...state, cut: { ...cut, readyHeight: height } });
+    const { validators: seats } = cut.nextSet;
+    const newcomers = newcomersOf(seats, set.validators).map(ValidatorIndex.of);
+    const outcome = custody.handOver({ next, newcomers, height, timeMs, patienceMs: parameters.answerMs });
+    if (outcome.type === "settled") enter({ ...state, cut: { ...cut, readyHeight: Height.plus(height, UNOPENED_BLOCKS_MAX) } });
+    if (outcome.type !== "failed") return;
+    const silent = outcome.absent.flatMap((index) => seats[index]?.ed25519PublicKey ?? []);
+    if (silent.length > 0) passOver(cut, new Set(silent), timeMs);
+    else enter({ ...state, cut: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
+  }
+
+  /** E27: the digest covers the sealing key. */
+  function noteCustody(): void {
+    if (custody !== undefined && custody.encoded !== state.custody) enter({ ...state, custody: custody.encoded });
   }
 
   /** E2: time is over. */
   function giveUp(nowMs: number): void {
-    const { cut, absent } = state;
+    const { cut } = state;
     if (cut === undefined || cut.readyHeight !== undefined || nowMs < cut.timeMs + parameters.answerMs) return;
     const silent = new Set(awaitedKeys());
+    if (silent.size > 0) passOver(cut, silent, nowMs);
+  }
+
+  /** The cut is void for the newcomers that have these keys. */
+  function passOver(cut: Cut, silent: ReadonlySet<string>, nowMs: number): void {
+    const { absent } = state;
     const untilMs = TimestampMs.of(nowMs + parameters.absentMs);
     const passed = cut.nextSet.validators.filter(({ ed25519PublicKey }) => silent.has(ed25519PublicKey)).map((each) => seatOf(each).member);
     const others = absent.filter((entry) => entry.untilMs > nowMs && !passed.includes(entry.member));
@@ -132,15 +155,15 @@ export function createEpochMachine(options: {
   }
 
   /** E1: is another set asked for, and is it time? */
-  function cutIfDue({ timeMs, height }: BlockHeader, members: readonly Member[]): void {
-    if (state.cut !== undefined || timeMs < state.startMs + parameters.epochMsMin) return;
+  function cutIfDue({ timeMs }: BlockHeader, members: readonly Member[]): void {
+    if (state.cut !== undefined || timeMs < state.retryMs) return;
+    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseSeatsEarly : chooseSeats;
     const { set, absent } = state;
     const absentUntil = new Map(absent.map(({ member, untilMs }) => [member, untilMs]));
-    const seats = chooseSeats({ present: set.validators, members, nowMs: timeMs, absent: absentUntil, parameters });
+    const seats = choose({ present: set.validators, members, nowMs: timeMs, absent: absentUntil, parameters });
     if (seats === undefined) return;
     const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: seats };
-    const readyHeight = newcomersOf(seats, set.validators).length === 0 ? height : undefined;
-    enter({ ...state, cut: { timeMs, nextSet, answered: [], readyHeight } });
+    enter({ ...state, cut: { timeMs, nextSet, answered: [], readyHeight: undefined } });
   }
 
   /** E4: the closing block. */
@@ -150,6 +173,8 @@ export function createEpochMachine(options: {
     const { nextSet } = cut;
     const newcomers = newcomersOf(nextSet.validators, set.validators).map(ValidatorIndex.of);
     enter({ ...state, set: nextSet, startHeight: height, startView: view, startMs: timeMs, newcomers, cut: undefined });
+    custody?.takeOver(height);
+    noteCustody();
     return nextSet.validators.map((validator) => seatOf(validator).member);
   }
 
@@ -170,10 +195,12 @@ export function createEpochMachine(options: {
     },
     isAwaited,
     apply({ header, answers, members }) {
-      const verdicts = count(answers, header.height);
+      const verdicts = count(answers);
       if (isClosing(header)) return { verdicts, seated: close(header) };
       giveUp(header.timeMs);
       cutIfDue(header, members);
+      getReady(header);
+      noteCustody();
       return { verdicts, seated: undefined };
     },
     get digest() {
@@ -183,9 +210,23 @@ export function createEpochMachine(options: {
     encode: () => epochStateCodec.encode(state),
     restore(bytes) {
       const decoded = epochStateCodec.decode(bytes);
-      if (!decoded.ok) return false;
+      if (!decoded.ok || custody?.restore(decoded.value.custody) === false) return false;
       enter(decoded.value);
       return true;
     },
+  };
+}
+
+function firstStateOf({ genesis, timeMs, custody }: Parameters<typeof createEpochMachine>[0]): EpochState {
+  return {
+    set: genesis,
+    startHeight: Height.ZERO,
+    startView: 0,
+    startMs: timeMs,
+    newcomers: [],
+    cut: undefined,
+    absent: [],
+    retryMs: TimestampMs.of(0),
+    custody: custody?.encoded ?? new Uint8Array(0),
   };
 }

@@ -2,10 +2,12 @@
 
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../../types/codec.ts";
 import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
-import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { MEMBERS_MAX } from "../../types/members.ts";
 import { validatorSetCodec } from "../../types/validator_set.ts";
 import type { Cut, EpochState } from "./epoch_machine.ts";
+
+const CUSTODY_BYTES_MAX = KEYGEN_STATE_BYTES_MAX / 2;
 
 const setType = ssz.byteList(validatorSetCodec.bytesMax);
 
@@ -15,6 +17,8 @@ const stateType = ssz.container(
     startHeight: ssz.uint64,
     startView: ssz.uint64,
     startMs: ssz.uint64,
+    retryMs: ssz.uint64,
+    custody: ssz.byteList(CUSTODY_BYTES_MAX),
     newcomers: ssz.numbers(ssz.uint16, VALIDATORS_MAX),
     cuts: ssz.list(
       ssz.container(
@@ -58,7 +62,7 @@ export const epochStateCodec: Codec<EpochState> = defineCodec({
   name: "EpochState",
   version: 1,
   type: stateType,
-  bytesMax: 2 * validatorSetCodec.bytesMax + 64 * 1024,
+  bytesMax: CUSTODY_BYTES_MAX + 2 * validatorSetCodec.bytesMax + 64 * 1024,
   toSsz: ({ set, cut, absent, newcomers, ...state }: EpochState) => ({
     ...state,
     set: validatorSetCodec.encode(set),
@@ -76,6 +80,8 @@ export const epochStateCodec: Codec<EpochState> = defineCodec({
       startHeight: Height.of(value.startHeight),
       startView: value.startView,
       startMs: TimestampMs.of(value.startMs),
+      retryMs: TimestampMs.of(value.retryMs),
+      custody: value.custody,
       newcomers: value.newcomers.map(ValidatorIndex.of),
       cut,
       absent: value.absent.map(({ member, untilMs }) => ({ member: hashFromBytes<AccountId>(member), untilMs: TimestampMs.of(untilMs) })),

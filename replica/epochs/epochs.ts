@@ -6,6 +6,7 @@ import type { ParsedTransaction } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import { type ChainId, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
+import type { Accusation } from "../../types/member_report.ts";
 import { ANY_STORE } from "../../types/members.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { domainOf } from "../../types/signing.ts";
@@ -13,6 +14,7 @@ import type { Validator } from "../../types/validator_set.ts";
 import type { Place, Seating } from "../place.ts";
 import { seatOf } from "./choose_set.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
+import type { Reports } from "./report_flow.ts";
 
 export interface LinkNumbers {
   /** Ed25519 public key, hex, of the validator that the driver knows by this number. */
@@ -35,12 +37,15 @@ export interface EpochOptions {
   readonly links: LinkNumbers;
   /** Undefined: the node has no validator's keys. */
   readonly own: OwnKeys | undefined;
+  /** E21: the evidence in our store. */
+  readonly accusations?: readonly Accusation[] | undefined;
 }
 
 export interface Epochs extends EpochOptions {
   /** The present epoch's core was made with it. */
   readonly placeOf: (seating: Seating, before: Place) => Place;
-  /** Answers of newcomers that wait to be ordered. */
+  readonly reports: Reports;
+  /** Answers of newcomers, and reports, that wait to be ordered. */
   readonly answers: Map<TransactionHash, ParsedTransaction>;
   /** The epoch has ended in this step: its successor begins when the step has done everything else. */
   ended: BoundaryProof | undefined;
@@ -51,10 +56,11 @@ export interface Epochs extends EpochOptions {
 
 const PEERS_MAX = 256;
 
-export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"]): Epochs {
+export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], reports: Reports): Epochs {
   return {
     ...options,
     placeOf,
+    reports,
     answers: new Map(),
     ended: undefined,
     askedMs: createBoundedMap(PEERS_MAX),
@@ -63,7 +69,7 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"]):
 }
 
 /** E24: is it the seat of this key, and may this store sign for it? */
-export function isOwnSeat(own: OwnKeys | undefined, validator: Validator): boolean {
+export function isOwnSeat(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
   const { store } = seatOf(validator);
   return validator.ed25519PublicKey === own?.ed25519PublicKey && (store === ANY_STORE || store === own.store);
 }
@@ -80,4 +86,10 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
     self: self < 0 ? undefined : ValidatorIndex.of(self),
     start,
   };
+}
+
+/** E24: does this epoch give the seat to our store by name, which the one before did not? Then nothing that our key has signed so far counts in it. */
+export function isNewlyNamed({ self, validators, start }: Seating): boolean {
+  if (self === undefined || start?.newcomers.includes(self) !== true) return false;
+  return seatOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
 }

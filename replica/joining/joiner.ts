@@ -25,6 +25,7 @@ export interface JoinerOptions extends Omit<OfferRules, "isCertificateValid">, S
 }
 
 const PEERS_ASKED_MAX = 8;
+/** E29: so many may wait for their turn there. */
 const REQUESTS_PER_PEER = 2;
 /** Who had nothing is asked again after this. */
 const PAUSE_MS = 1_000;
@@ -119,6 +120,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
     const followed = sets.follow(response.proofs);
     if (typeof followed === "object") {
       obstacle = followed;
+      loading = undefined;
       return;
     }
     if (followed === "wrong") return question(peer, nowMs);
@@ -156,6 +158,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
   }
 
   function acceptOffer(response: SyncResponse, peer: PeerKey, nowMs: number): void {
+    if (typeof obstacle === "object") return;
     if (response.type !== "snapshot" || response.headers.length === 0) return pause(peer, nowMs);
     const epoch = response.certificate?.ballot.epoch ?? sets.newest;
     if (epoch > sets.newest) return ask(peer, { type: "boundaries", fromEpoch: sets.newest }, nowMs);

@@ -3,6 +3,7 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
+import type { KeygenVerdict } from "../../sealing/keygen/interface.ts";
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import type { TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import type { SignedKeygenMessage } from "../../types/keygen.ts";
@@ -45,7 +46,8 @@ export function flawOfKeygen({ sealing }: Context, message: SignedKeygenMessage)
   const verdict = sealing.keygen.check(message);
   if (verdict === "counted") return undefined;
   // Answers come after the deals, so one that comes too early may count yet; what comes too late never will.
-  const isEarly = verdict === "wrongPhase" && sealing.keygen.live === undefined && message.message.body.kind !== "deal";
+  const isEarly =
+    verdict === "wrongPhase" && message.author === undefined && sealing.keygen.live === undefined && message.message.body.kind !== "deal";
   return isEarly ? undefined : refusalFor(verdict);
 }
 
@@ -54,9 +56,37 @@ export function refusalOfKeygen(context: Context, transaction: ParsedTransaction
   return flawOfKeygen(context, message) ?? noteWaiting(context, transaction, message);
 }
 
+/** E17: is this of a handover, and of a try or phase that its author may have reached before us? Only who has a seat or is about to get one is believed. */
+export function mayCountLater({ sealing, epochs }: Context, signed: SignedKeygenMessage): boolean {
+  const { author, message } = signed;
+  if (author === undefined || sealing === undefined || epochs === undefined) return false;
+  const { validators: present, next } = epochs.machine;
+  if (message.epoch !== present.set.epoch + 1 || !EARLY_VERDICTS.has(sealing.keygen.check(signed))) return false;
+  return [...present.set.validators, ...(next?.set.validators ?? [])].some(({ ed25519PublicKey }) => ed25519PublicKey === author.key);
+}
+
+const EARLY_VERDICTS: ReadonlySet<KeygenVerdict> = new Set(["wrongSession", "wrongRound", "wrongPhase"]);
+
+/** It waits beside the pool, where it would look like work. */
+export function keepIfEarly(context: Context, transaction: ParsedTransaction): void {
+  const { keygen } = transaction;
+  if (keygen?.author !== undefined && mayCountLater(context, keygen)) context.sealing?.earlyMessages.set(keygen.author.key, transaction);
+}
+
+/** After every executed block. */
+export function poolEarlyMessages(context: Context): void {
+  const early = context.sealing?.earlyMessages;
+  for (const [key, transaction] of early ?? []) {
+    const message = transaction.keygen as SignedKeygenMessage;
+    if (mayCountLater(context, message)) continue;
+    early?.delete(key);
+    if (refusalOfKeygen(context, transaction, message) === undefined) context.pool.add(transaction);
+  }
+}
+
 /** What waits here and would count in the next block. */
 export function countingMessages({ sealing, pool }: Context): readonly TransactionHash[] {
-  if (sealing === undefined || sealing.keygen.live !== undefined) return [];
+  if (sealing === undefined) return [];
   const waiting = [...sealing.keygenWaiting.values()].flatMap((hashes) => [...hashes]);
   return waiting.filter((hash) => {
     const message = pool.get(hash)?.keygen;

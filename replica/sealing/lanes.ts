@@ -39,6 +39,8 @@ export interface Lanes {
    *  children's lanes, and its own, may have to be judged. */
   execute(blockHash: BlockHash): void;
   forget(blockHash: BlockHash): void;
+  /** f + 1 of the set whose lists count from here on. */
+  setThreshold(threshold: number): void;
   readonly count: number;
 }
 
@@ -58,7 +60,7 @@ export function createLanes(options: {
   readonly executed: readonly LaneBlock[];
   readonly head: BlockHash;
 }): Lanes {
-  const { threshold } = options;
+  let { threshold } = options;
   /** Nothing is known below. */
   const base = options.executed[0]?.header.parentHash ?? options.head;
   const nodes = new Map<BlockHash, LaneNode>();
@@ -150,6 +152,9 @@ export function createLanes(options: {
     forget(blockHash) {
       waiting.delete(blockHash);
       if (!executedHashes.includes(blockHash)) nodes.delete(blockHash);
+    },
+    setThreshold(next) {
+      threshold = next;
     },
     get count() {
       return nodes.size;

@@ -132,7 +132,7 @@ function sendList(context: Context, view: View): void {
   if (keyIdAt(sealing, context.blocks.execution.final.height) === NO_KEY) return;
   const leader: ValidatorIndex = context.consensus.leaderOf(view);
   const { domain, self, pool, sign } = sealing;
-  const carried = context.blocks.work.carriedByTip(context.blocks.execution.final.blockHash);
+  const carried = pool.count === 0 ? new Set() : context.blocks.work.carriedByTip(context.blocks.execution.final.blockHash);
   const entries = pool.listFor({
     height: context.blocks.execution.final.height,
     countMax: listEntriesMax(sealing.validatorCount),

@@ -27,13 +27,13 @@ export function holdBlock(context: Context, body: Body): void {
   assert(live !== undefined && live.key.keyId === header.keyId, "SL1, B3: a block that has something to open names the live key");
   const { blockHash } = body;
   const { height, view } = header;
-  const items = itemsToOpen({ header, bid: body.proposal.bid, transactions: heldTransactions(body) }, sealing.domain.chainId);
+  const items = itemsToOpen({ header, bid: body.proposal.bid, transactions: heldTransactions(body) }, sealing);
   const { isHeld, effects } = sealing.openings.hold({ blockHash, height, view, key: live.key, items });
   if (isHeld) sealing.unheld.delete(blockHash);
   else sealing.unheld.add(blockHash);
   carryOut(context, sealing, { blockHash, height }, effects);
   const stored = sealing.storedShares.get(blockHash);
-  if (stored === undefined || !isHeld) return;
+  if (stored === undefined || !isHeld || sealing.self === undefined) return;
   sealing.storedShares.delete(blockHash);
   const { secretShare } = sealing.keygen;
   carryOut(context, sealing, { blockHash, height }, sealing.openings.restoreShares({ blockHash, bytes: stored, secretShare }));
@@ -56,12 +56,12 @@ export function itemsOf({ header, bid, transactions }: OpenableBlock, chainId: C
   return items;
 }
 
-/** With our shares that came ready. One under another key is passed over: a resharing changes shares and key id, not the public key. */
-function itemsToOpen(block: OpenableBlock, chainId: ChainId): readonly SealedItem[] {
+/** With our shares that came ready. E17: one under another key, or of another epoch, is passed over. */
+function itemsToOpen(block: OpenableBlock, { domain: { chainId }, keygen }: Sealing): readonly SealedItem[] {
   const { keyId, sealedCount } = block.header;
   return itemsOf(block, chainId).map((item, position) => {
     const ownShare = position < sealedCount ? block.transactions[position]?.ownShare : undefined;
-    return ownShare?.keyId === keyId ? { ...item, share: ownShare.share } : item;
+    return ownShare?.keyId === keyId && ownShare.epoch === keygen.live?.handed?.epoch ? { ...item, share: ownShare.share } : item;
   });
 }
 
@@ -77,7 +77,8 @@ export function openFinalBlock(
   const block = { blockHash: body.blockHash, height: header.height };
   const { blockHash } = block;
   holdBlock(context, body);
-  const { secretShare } = sealing.keygen;
+  // E24: our keys give the share also where another store has the seat.
+  const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
   carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
   carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs }));
   const opened = sealing.openings.resultsOf(blockHash);

@@ -13,6 +13,7 @@ import { createInclusionKeeper, type InclusionKeeper, judgeLists } from "../../s
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { OpeningConfig, Openings } from "../../sealing/opening/interface.ts";
 import { createOpenings } from "../../sealing/opening/openings.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import { fromHex } from "../../types/bytes.ts";
@@ -53,6 +54,7 @@ export interface AskedEntries {
 }
 
 export interface Sealing extends SealingOptions {
+  readonly verifyEd25519: VerifyEd25519;
   readonly domain: SigningDomain;
   readonly self: ValidatorIndex | undefined;
   readonly validatorCount: number;
@@ -93,6 +95,8 @@ export interface Sealing extends SealingOptions {
   isEntryNews: boolean;
   /** Key generation messages that wait in the open pool, by validator. */
   readonly keygenWaiting: Map<ValidatorIndex, Set<TransactionHash>>;
+  /** Messages of a handover from validators that have executed more than we have: the last of each, by its key. */
+  readonly earlyMessages: Map<string, ParsedTransaction>;
 }
 
 export function createSealing(
@@ -108,36 +112,15 @@ export function createSealing(
     readonly head: BlockHash;
   },
 ): Sealing {
-  const { suite, keygen, sign, config, domain, validators, self, verifyEd25519 } = options;
-  const { validators: members, epoch } = validators.set;
-  const validatorCount = members.length;
-  const quorumCount = listQuorumOf(validatorCount);
-  const createRoom = (limits: OpenPoolLimits): SealedPool => createSealedPool({ limits, chainId: domain.chainId, suite: suite.suite });
+  const { suite, keygen, sign, config, domain, verifyEd25519 } = options;
+  const seated = seatedPartOf(options, options);
   return {
-    suite,
-    keygen,
-    sign,
-    config,
-    domain,
-    self,
-    validatorCount,
-    quorumCount,
-    pool: createRoom(config.pool),
-    inclusion: createInclusionKeeper({ epoch, validatorCount, self, view: View.ZERO }),
-    listed: createListedStore({ validatorCount, createRoom }),
-    asked: new Map(),
-    lanes: createLanes({ ...options, threshold: validatorCount - quorumCount + 1 }),
-    openings: createOpenings({ suite, self, validatorCount, config: config.opening }),
-    links: new Map(),
-    verifyList: (list) => {
-      const key = members[list.validator]?.ed25519PublicKey;
-      return key !== undefined && verifyEd25519(fromHex(key), listSigningBytes(domain, list), list.signature);
-    },
+    ...{ suite, keygen, sign, config, verifyEd25519 },
+    ...seated,
+    pool: createSealedPool({ limits: config.pool, chainId: domain.chainId, suite: suite.suite }),
+    lanes: createLanes({ ...options, threshold: laneThresholdOf(seated) }),
     pooledKeyId: keygen.live?.key.keyId,
     listSequence: 0,
-    sentList: undefined,
-    proposedView: View.ZERO,
-    waitingBuild: undefined,
     triedAt: 0,
     unheld: new Set(),
     storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
@@ -145,10 +128,51 @@ export function createSealing(
     isOpeningNews: false,
     isEntryNews: false,
     keygenWaiting: new Map(),
+    earlyMessages: new Map(),
   };
 }
 
-/** n − f by count: sealing asks for equal weights. */
+/** E17: the next epoch begins. What waits in the pool stays, and so does the memory of lanes; nothing is left to open (E3). */
+export function reseatSealing(sealing: Sealing, seats: Seats): void {
+  Object.assign(sealing, seatedPartOf(sealing, seats));
+  sealing.lanes.setThreshold(laneThresholdOf(sealing));
+}
+
+type Seats = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
+
+/** E12: all that knows validators by their seats, or is kept by view. */
+function seatedPartOf(
+  { suite, config, verifyEd25519 }: Pick<Sealing, "suite" | "config" | "verifyEd25519">,
+  { domain, validators, self }: Seats,
+) {
+  const { validators: members, epoch } = validators.set;
+  const validatorCount = members.length;
+  const createRoom = (limits: OpenPoolLimits): SealedPool => createSealedPool({ limits, chainId: domain.chainId, suite: suite.suite });
+  return {
+    domain,
+    self,
+    validatorCount,
+    quorumCount: listQuorumOf(validatorCount),
+    inclusion: createInclusionKeeper({ epoch, validatorCount, self, view: View.ZERO }),
+    listed: createListedStore({ validatorCount, createRoom }),
+    asked: new Map<ValidatorIndex, AskedEntries>(),
+    openings: createOpenings({ suite, self, validatorCount, config: config.opening }),
+    links: new Map<ValidatorIndex, PeerKey>(),
+    verifyList: (list: InclusionList) => {
+      const key = members[list.validator]?.ed25519PublicKey;
+      return key !== undefined && verifyEd25519(fromHex(key), listSigningBytes(domain, list), list.signature);
+    },
+    sentList: undefined,
+    proposedView: View.ZERO,
+    waitingBuild: undefined,
+  } satisfies Partial<Sealing>;
+}
+
+/** f + 1. */
+const laneThresholdOf = ({ validatorCount, quorumCount }: Pick<Sealing, "validatorCount" | "quorumCount">): number =>
+  validatorCount - quorumCount + 1;
+
+/** n − f by count: sealing asks for equal weights (E20). */
 export function listQuorumOf(validatorCount: number): number {
   return validatorCount - Math.floor((validatorCount - 1) / 3);
 }
@@ -159,8 +183,14 @@ export function keyIdAt(sealing: Sealing | undefined, executedHeight: Height): K
   return live !== undefined && live.activationHeight <= executedHeight + 1 ? live.key.keyId : NO_KEY;
 }
 
+/** E3: the key is about to change hands. Sealed transactions are taken and listed as ever, and wait. */
+export function isLanePaused(sealing: Sealing | undefined, executedHeight: Height): boolean {
+  return sealing?.keygen.custody?.isPausedAt(executedHeight) === true;
+}
+
 /** SL1: what a header names. A key that may lack somebody's share opens what was sealed to it before rules 2, and nothing after. */
 export function keyIdFor(sealing: Sealing | undefined, { executedHeight, rules }: Pick<BlockHeader, "executedHeight" | "rules">): KeyId {
+  if (isLanePaused(sealing, executedHeight)) return NO_KEY;
   return rules === 1 || sealing?.keygen.live?.isWhole === true ? keyIdAt(sealing, executedHeight) : NO_KEY;
 }
 

@@ -4,6 +4,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import type { MarketsSummary } from "../../testnet/summary.ts";
 import type { Figure } from "./report.ts";
 
 /** The fields of a testnet summary that are read here. */
@@ -30,6 +31,8 @@ export interface TestnetSummary {
     readonly bidToProposalMs: { readonly p50: number | null };
     readonly killed?: { readonly viewsLostAfter: number };
   };
+  /** With --markets only. */
+  readonly markets?: MarketsSummary;
   readonly catchUp?: { readonly blocks: number; readonly blocksPerSecond: number };
 }
 
@@ -130,6 +133,31 @@ const PLANS: readonly RunPlan[] = [
       { name: "ordered payloads", value: summary.txPerSecond, unit: "tx/s", relativeTo: "hash64Us", target: undefined },
       ...finalityFigures("ordering", summary, undefined),
     ],
+  },
+  {
+    name: "quotes",
+    about: "24,000 two-sided quotes per second offered, 192 under one signature, beside two takers",
+    args: ["--markets", "12", "--makers", "32", "--takers", "2", "--quotes", "24000"],
+    secondsMin: 10,
+    read: ({ markets }) => [
+      { name: "quote updates", value: markets?.quotesPerSecond ?? null, unit: "op/s", relativeTo: "hash64Us", target: "≥ 20000" },
+      { name: "from quote to receipt, p50", value: markets?.medianMs.quote ?? null, unit: "ms", relativeTo: undefined, target: undefined },
+    ],
+  },
+  {
+    name: "fills",
+    about: "4 makers and 20 takers: the wait for a sealed order's trade, against that for an open transfer in the same run",
+    args: ["--markets", "2", "--makers", "4", "--takers", "20"],
+    secondsMin: 10,
+    read({ markets }) {
+      const { fill = null, transfer = null } = markets?.medianMs ?? {};
+      const ratio = fill === null || transfer === null ? null : fill / transfer;
+      return [
+        { name: "from order to final fill, p50", value: fill, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
+        { name: "from transfer to receipt, p50", value: transfer, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
+        { name: "fill over transfer", value: ratio, unit: "×", relativeTo: undefined, target: "≤ 1.3" },
+      ];
+    },
   },
   {
     name: "catch-up",

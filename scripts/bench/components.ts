@@ -26,9 +26,21 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "snapshots",
-    about: `a state of ${SNAPSHOT_ACCOUNTS} accounts: served, checked, kept and restored on one core; opening a store of few and of many heights`,
+    about: `a state of ${SNAPSHOT_ACCOUNTS} accounts: served, checked, kept and restored on one core`,
     relativeTo: "hash64Us",
     run: async () => (await import("./snapshots_bench.ts")).benchSnapshots({ accounts: SNAPSHOT_ACCOUNTS }),
+  },
+  {
+    name: "joining",
+    about: `a newcomer loads ${SNAPSHOT_ACCOUNTS} accounts from one validator over loopback, until it is in step`,
+    relativeTo: "hash64Us",
+    run: async () => (await import("./joining_bench.ts")).benchJoining({ accounts: SNAPSHOT_ACCOUNTS }),
+  },
+  {
+    name: "history",
+    about: "opening a store of ten thousand and of a million heights; its room while an hour of full load is pruned",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./history_bench.ts")).benchHistory({ heights: 1_000_000, loadSeconds: 3_600 }),
   },
   {
     name: "network",
@@ -77,6 +89,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     about: "a commit certificate of four validators, verified in Chromium; what a page loads",
     relativeTo: "blsVerifyUs",
     run: async () => (await import("./browser_bench.ts")).benchBrowser(),
+  },
+  {
+    name: "dashboard",
+    about: "size of the page, its first answer and its frames; finality with eight open pages over that with none",
+    relativeTo: "finalityPathUs",
+    run: async () => (await import("./dashboard_bench.ts")).benchDashboard(),
   },
 ];
 

@@ -1,7 +1,9 @@
 /** What the markets cost, with events, checks and root, and without signatures and parsing: per operation with a thousand and with a million resting orders, and what an order that rests
- *  takes in memory. Run: node --expose-gc scripts/bench/markets_bench.ts [orders] */
+ *  takes in memory. Run: node scripts/bench/markets_bench.ts [orders] */
 
 import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transaction_bytes.ts";
@@ -34,6 +36,10 @@ export interface MarketsFigures {
 export interface MarketsBenchReport {
   readonly withThousandOrders: MarketsFigures;
   readonly withMillionOrders: MarketsFigures;
+  /** How many times as long the mixture takes with a million orders. */
+  readonly millionOverThousand: number;
+  /** Of old orders all over a book of a million, which share few nodes of the tree. */
+  readonly scatteredCancelUs: number;
   readonly bytesForRestingOrder: number;
   /** SHA-256 of 64 bytes in the same run, in CPU time as well; and a million orders' times as multiples of it, which survive a move to another machine. */
   readonly hash64Us: number;
@@ -256,8 +262,21 @@ function measure(world: MarketsWorld): MarketsFigures {
   };
 }
 
+function measureScattered(world: MarketsWorld, { firstMaker, makers }: { readonly firstMaker: number; readonly makers: number }): number {
+  const times = Array.from({ length: ROUNDS }, (_, round) => {
+    const cancels = Array.from({ length: LAYERS }, (_, index) => ({
+      kind: KINDS.cancel,
+      last: round + (index * ORDERS_OF_MAKER) / LAYERS,
+    }));
+    return world.run(Array.from({ length: makers }, (_, maker) => world.transaction(firstMaker + maker, cancels))).us / (makers * LAYERS);
+  });
+  return median(times);
+}
+
 function memoryBytes(): number {
-  (globalThis as { readonly gc?: () => void }).gc?.();
+  setFlagsFromString("--expose-gc");
+  // Buffers are freed behind the collection that finds them.
+  runInNewContext("globalThis.gc?.(); globalThis.gc?.()");
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return heapUsed + arrayBuffers;
 }
@@ -272,10 +291,12 @@ export async function benchMarkets({ orders }: { readonly orders: number }): Pro
   fillBook(world, { orders: orders - 1_000, firstMaker: MAKERS + 2 });
   const bytesForRestingOrder = (memoryBytes() - before) / (orders - 1_000);
   const withMillionOrders = measure(world);
+  const millionOverThousand = withThousandOrders.operationsPerSecond / withMillionOrders.operationsPerSecond;
+  const scatteredCancelUs = measureScattered(world, { firstMaker: MAKERS + 2, makers: Math.floor((orders - 1_000) / ORDERS_OF_MAKER) });
   const hash64Us = medianUs(9, 20_000, () => sha256(new Uint8Array(64)));
   const { placeUs, cancelUs, quoteUs, fillUs } = withMillionOrders;
   const perHash64 = { place: placeUs / hash64Us, cancel: cancelUs / hash64Us, quote: quoteUs / hash64Us, fill: fillUs / hash64Us };
-  return { withThousandOrders, withMillionOrders, bytesForRestingOrder, hash64Us, perHash64 };
+  return { withThousandOrders, withMillionOrders, millionOverThousand, scatteredCancelUs, bytesForRestingOrder, hash64Us, perHash64 };
 }
 
 if (import.meta.main) {

@@ -63,29 +63,55 @@ async function benchFollowers(): Promise<Readonly<Record<string, number>>> {
   await pause(PHASE_MS / 2);
   const counts = { alone: [] as number[], followed: [] as number[] };
   let bytes = 0;
+  const behind: number[] = [];
   for (let phase = 0; phase < 2 * PHASES; phase++) {
     const isFollowed = phase % 2 === 1;
     const sockets = isFollowed ? await follow(testnet.urls[0] ?? "", (length) => (bytes += length)) : [];
+    let toldMs = 0;
+    if (isFollowed) sockets.push(watchBlockTimes(testnet.urls[0] ?? "", (timeMs) => (toldMs = timeMs)));
     const before = await finalityOf(testnet);
     await pause(PHASE_MS);
     const after = await finalityOf(testnet);
     for (const socket of sockets) socket.destroy();
+    if (isFollowed) behind.push(Date.now() - toldMs);
     const sums = counts[isFollowed ? "followed" : "alone"];
     for (const [bucket, count] of after.entries()) sums[bucket] = (sums[bucket] ?? 0) + count - (before[bucket] ?? 0);
   }
   const [aloneMs = 0, followedMs = 0] = [quantileMs(counts.alone, 0.5), quantileMs(counts.followed, 0.5)];
-  return { finalityAloneMs: aloneMs, finalityFollowedMs: followedMs, ratio: followedMs / aloneMs, megabytesTold: bytes / 1e6 };
+  return {
+    finalityAloneMs: aloneMs,
+    finalityFollowedMs: followedMs,
+    ratio: followedMs / aloneMs,
+    megabytesTold: bytes / 1e6,
+    newestBlockAgeMs: Math.max(...behind),
+  };
+}
+
+/** One more follower, which shows how late they all are served. */
+function watchBlockTimes(url: string, onBlock: (timeMs: number) => void): Socket {
+  const { hostname, port } = new URL(url);
+  const socket = connect(Number(port), hostname).setEncoding("utf8");
+  socket.write(`GET /v1/events HTTP/1.1\r\nhost: ${hostname}\r\n\r\n`);
+  socket.on("data", (text: string) => {
+    for (const [, timeMs] of text.matchAll(/"timeMs":(\d+),/g)) onBlock(Number(timeMs));
+  });
+  return socket.on("error", () => undefined);
 }
 
 /** As cheap as a follower can be: it reads and forgets. */
-async function follow(url: string, onBytes: (length: number) => void): Promise<readonly Socket[]> {
+async function follow(url: string, onBytes: (length: number) => void): Promise<Socket[]> {
   const { hostname, port } = new URL(url);
   const sockets: Socket[] = [];
+  const callback = (length: number): boolean => {
+    onBytes(length);
+    return true;
+  };
+  const onread = { buffer: new Uint8Array(128 * 1024), callback };
   for (let count = 0; count < FOLLOWERS; count++) {
-    const socket = connect(Number(port), hostname);
+    const socket = connect({ port: Number(port), host: hostname, onread });
     await new Promise<void>((resolve, reject) => socket.once("connect", resolve).once("error", reject));
     socket.write(`GET /v1/events HTTP/1.1\r\nhost: ${hostname}\r\n\r\n`);
-    socket.on("data", ({ length }) => onBytes(length)).on("error", () => undefined);
+    socket.on("error", () => undefined);
     sockets.push(socket);
   }
   return sockets;
@@ -96,7 +122,7 @@ interface Status {
   readonly finality: { readonly histogram: { readonly counts: readonly number[] } };
 }
 
-async function finalityOf({ urls }: Testnet): Promise<readonly number[]> {
+export async function finalityOf({ urls }: Testnet): Promise<readonly number[]> {
   const all = await Promise.all(urls.map(async (url) => ((await jsonAt(`${url}/v1/status`)) as Status).finality.histogram.counts));
   return (all[0] ?? []).map((_, bucket) => all.reduce((sum, counts) => sum + (counts[bucket] ?? 0), 0));
 }

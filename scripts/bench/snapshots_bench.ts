@@ -1,4 +1,4 @@
-/** What beginning with a snapshot costs without the network between (E30), and whether a store opens as fast with many heights as with few.
+/** What beginning with a snapshot costs without the network between (E30).
  *  Run: node scripts/bench/snapshots_bench.ts [accounts] */
 
 import fs from "node:fs";
@@ -13,20 +13,16 @@ import type { ChunkName } from "../../types/application.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
-import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
+import { hashOf } from "./storage_bench.ts";
 
 export interface SnapshotFigures {
   readonly stateMB: number;
   /** Read by the one who serves, judged by its root, and written by the newcomer. */
   readonly loadedMBPerSecond: number;
   readonly restoreMs: number;
-  readonly openMs: { readonly fewHeights: number; readonly manyHeights: number };
 }
 
 const PARTS_ASKED = 16;
-const FEW = 200;
-const MANY = 20_000;
-const HEIGHTS_PER_SAVE = 200;
 
 /** Works in a fresh directory below the system's temporary one and removes it. */
 export async function benchSnapshots(options: { readonly accounts: number }): Promise<SnapshotFigures> {
@@ -34,14 +30,13 @@ export async function benchSnapshots(options: { readonly accounts: number }): Pr
   const open = (name: string): Promise<Store> =>
     openFileStore({ directory: path.join(directory, name), identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" } });
   try {
-    const loading = await benchLoading(options.accounts, open);
-    return { ...loading, openMs: { fewHeights: await benchOpening(FEW, open), manyHeights: await benchOpening(MANY, open) } };
+    return await benchLoading(options.accounts, open);
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }
 }
 
-async function benchLoading(accounts: number, open: (name: string) => Promise<Store>): Promise<Omit<SnapshotFigures, "openMs">> {
+async function benchLoading(accounts: number, open: (name: string) => Promise<Store>): Promise<SnapshotFigures> {
   const hasher = await loadHasher();
   const { ledger, genesis, chainId } = createWorld(accounts, hasher);
   const snapshot = ledger.snapshot();
@@ -70,27 +65,6 @@ async function benchLoading(accounts: number, open: (name: string) => Promise<St
   const restoreMs = performance.now() - restoreStartMs;
   await Promise.all([server.close(), newcomer.close()]);
   return { stateMB: bytes / 1e6, loadedMBPerSecond: bytes / 1e3 / loadedMs, restoreMs };
-}
-
-async function benchOpening(heights: number, open: (name: string) => Promise<Store>): Promise<number> {
-  const name = `heights-${heights}`;
-  const store = await open(name);
-  for (let first = 1; first <= heights; first += HEIGHTS_PER_SAVE) {
-    const saved = Array.from({ length: HEIGHTS_PER_SAVE }, (_, index) => first + index);
-    const final = saved.map((height) => finalitySave(height, 1));
-    await store.save({
-      ...EMPTY,
-      blocks: saved.flatMap((height) => blockSave(height, 1).blocks),
-      finality: final.flatMap(({ finality }) => finality),
-      operations: final.flatMap(({ operations }) => operations),
-    });
-  }
-  await store.close();
-  const startMs = performance.now();
-  const opened = await open(name);
-  const openMs = performance.now() - startMs;
-  await opened.close();
-  return openMs;
 }
 
 if (import.meta.main) {

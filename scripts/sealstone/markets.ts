@@ -9,6 +9,7 @@ import {
   type BookAnswer,
   cancelAllOrders,
   cancelOrder,
+  createLightClient,
   createTrader,
   deposit,
   type Fill,
@@ -19,7 +20,6 @@ import {
   placeOrder,
   type Rpc,
   type TradeResult,
-  validatorsOf,
   verifyFill,
   withdraw,
 } from "../../client/index.ts";
@@ -139,7 +139,7 @@ async function send(
   const account = await readAccount(options.seedFile);
   const rpc = rpcOf(options);
   const { chainId } = answered(await rpc.genesis(), options);
-  const result = await createTrader({ rpc, chainId, account }).send(operations, how);
+  const result = await createTrader({ rpc, chainId, account, checkpoint: "genesis" }).send(operations, how);
   if (result.type !== "executed") throw new CommandFailure("liveness", whyUnfinished(result, options.node));
   const { height, code, codeName, operationCodeNames } = result.status;
   if (code !== 0) ending.exitCode = EXIT_CODES.usage;
@@ -211,13 +211,18 @@ async function fills(
 
 /** "proven", or why not. */
 async function proveAll(rpc: Rpc, options: NodeChoice, trades: readonly Fill[]): Promise<readonly string[]> {
-  const { chainId, genesis } = answered(await rpc.genesis(), options);
-  const trust = { chainId, validators: validatorsOf(genesis) };
+  const { chainId } = answered(await rpc.genesis(), options);
+  const light = createLightClient({ rpc, chainId, checkpoint: "genesis" });
   const results: string[] = [];
   for (const trade of trades) {
     const shown = await found(() => rpc.marketEvent(trade));
-    const proven = shown.ok ? verifyFill(trade, shown.value, trust) : undefined;
-    results.push(proven === undefined ? "not certified yet" : proven.ok ? "proven" : proven.reason);
+    if (!shown.ok) {
+      results.push("not certified yet");
+      continue;
+    }
+    const known = await light.trustOf(shown.value);
+    const proven = known.ok ? verifyFill(trade, shown.value, known.trust) : known;
+    results.push(proven.ok ? "proven" : proven.reason);
   }
   return results;
 }

@@ -1,4 +1,4 @@
-/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address` and `status`: a seat among the validators, on a chain whose set can change (E13). They
+/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `bond`, `unbond` and `status`: a seat among the validators, on a chain whose set can change (E13). They
  *  take the configuration of the validator that they are about, since it names the keys, and ask the node that runs with it. */
 
 import process from "node:process";
@@ -8,6 +8,7 @@ import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
+import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/result_codes.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
@@ -17,7 +18,7 @@ import { type Passphrase, readPassphrase } from "../../node/operator/passphrase.
 import { readTextFile } from "../../node/operator/text_file.ts";
 import type { membersJson } from "../../node/rpc/members.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
+import { type AccountId, type ChainId, parseHash, type StoreId } from "../../types/ids.ts";
 import {
   type KeyChange,
   keyProofBytes,
@@ -25,6 +26,7 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../types/member_request.ts";
+import { ADDRESS_BYTES_MAX } from "../../types/members.ts";
 import { readAccount } from "./keys.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";
 import { answered, baseUrlOf } from "./node_option.ts";
@@ -48,11 +50,13 @@ const OPTIONS = {
 } as const satisfies OptionTable;
 
 const HELP = helpOf(OPTIONS, {
-  usage: "sealstone validator status|register|rotate|leave|approve|address --config FILE [options]",
+  usage: "sealstone validator status|register|rotate|leave|approve|address|owner|bond|unbond --config FILE [options]",
   about: "A seat among the validators. docs/operate/members.md shows how to add a member, replace a machine and change a key.",
   examples: [
     "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # ask for a seat, with the address where others reach it",
     "sealstone validator approve 3f…c2 --config v0/config.json                      # as the owner of a seat: let that member in",
+    "sealstone validator rotate --config v2/config.json                             # after a lost disk: this node's store signs from the next epoch",
+    "sealstone validator bond 5000 --config v4/config.json                          # where seats go by bonds; in the smallest unit of the fee asset",
   ],
 });
 
@@ -80,8 +84,15 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
   const rpc = createRpc({ baseUrl: node, deadlineMs: REQUEST_DEADLINE_MS });
   const { chainId, genesis } = answered(await rpc.genesis(), { node });
   const operation = await operationOf(command, { words, members, keys, owner, chainId, isExpulsion: values.expel === true });
+  if (operation.type === "owner") {
+    // A mistyped owner would take seat and bond along for good.
+    const heir = answered(await rpc.account({ account: operation.owner, asset: genesis.parameters.feeAsset }), { node });
+    if (heir.nonces === undefined)
+      throw new CommandFailure("usage", `${operation.owner} has no account in the fee asset; pay it something first`);
+  }
+  const member = members.members.find((each) => each.owner === owner.id)?.member ?? owner.id;
   const fee = feeFor(genesis.parameters, { gasLimit: 1 });
-  return await send({ rpc, node, owner, chainId, feeAsset: genesis.parameters.feeAsset, fee: BigInt(fee) }, operation);
+  return await send({ rpc, node, owner, member, chainId, feeAsset: genesis.parameters.feeAsset, fee: BigInt(fee) }, operation);
 }
 
 const warn = (message: string): void => void process.stderr.write(`${message}\n`);
@@ -126,14 +137,38 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
     case "leave":
       return { type: "leave" };
     case "address":
-      return { type: "address", address: required(word, "an ADDRESS") };
+      return { type: "address", address: addressNamed(required(word, "an ADDRESS")) };
+    case "owner":
+      return { type: "owner", owner: accountNamed(required(word, "an ACCOUNT")) };
+    case "bond":
+    case "unbond":
+      return { type: command, amount: amountNamed(required(word, "an AMOUNT")) };
     case "approve":
       return { type: "approve", member: memberNamed(required(word, "a MEMBER"), request.members), isExpulsion: request.isExpulsion };
     case "register":
-      return { type: "register", address: word ?? "", ...(await changeOf(request)) };
+      return { type: "register", address: addressNamed(word ?? ""), ...(await changeOf(request)) };
     case "rotate":
       return { type: "rotate", ...(await changeOf(request)) };
   }
+}
+
+function accountNamed(word: string): AccountId {
+  const account = parseHash<AccountId>(word.toLowerCase());
+  if (account === undefined) throw new CommandFailure("usage", `an ACCOUNT has 64 hex digits, not "${word}"`);
+  return account;
+}
+
+function amountNamed(word: string): bigint {
+  if (/^[1-9]\d{0,37}$/.test(word)) return BigInt(word);
+  throw new CommandFailure("usage", `an AMOUNT is a whole number above 0, in the smallest unit of the fee asset, not "${word}"`);
+}
+
+function addressNamed(word: string): string {
+  if (word.length <= ADDRESS_BYTES_MAX && /^(\/[!-~]+)?$/.test(word)) return word;
+  throw new CommandFailure(
+    "usage",
+    `an ADDRESS is like /ip4/10.0.0.5/tcp/4001, with at most ${ADDRESS_BYTES_MAX} characters, not "${word}"`,
+  );
 }
 
 /** By its whole name, or by how only it begins. */
@@ -176,11 +211,12 @@ interface Sender {
   readonly node: string;
   readonly owner: Account;
   readonly chainId: ChainId;
+  readonly member: AccountId;
   readonly feeAsset: number;
   readonly fee: bigint;
 }
 
-async function send({ rpc, node, owner, chainId, feeAsset, fee }: Sender, operation: MemberOperation): Promise<number> {
+async function send({ rpc, node, owner, member, chainId, feeAsset, fee }: Sender, operation: MemberOperation): Promise<number> {
   const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: owner.id, asset: feeAsset })]);
   const { finalHeight } = answered(status, { node });
   const { base, used } = answered(own, { node }).nonces ?? { base: 0, used: [] };
@@ -201,6 +237,9 @@ async function send({ rpc, node, owner, chainId, feeAsset, fee }: Sender, operat
           : "no answer in time";
     throw new CommandFailure("liveness", `not executed: ${why}`);
   }
-  printResult({ ...result.status, member: owner.id });
+  printResult({ ...result.status, member });
+  for (const [name, { meaning, advice }] of Object.entries(OPERATION_CODE_DESCRIPTIONS)) {
+    if (name !== "ok" && result.status.operationCodeNames.includes(name)) warn(`${name}: ${meaning} ${advice}`);
+  }
   return result.status.code === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
 }

@@ -1,7 +1,15 @@
 /** Which node a command asks, and how its answers fail. */
 
 import { Option } from "commander";
-import { type Answer, createRpc, type Rpc, type RpcFailure } from "../../client/index.ts";
+import {
+  type Answer,
+  type ChainId,
+  createLightClient,
+  createRpc,
+  type LightClient,
+  type Rpc,
+  type RpcFailure,
+} from "../../client/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 
 export interface NodeChoice {
@@ -18,6 +26,9 @@ export const nodeOption = (): Option =>
 export function rpcOf({ node }: NodeChoice): Rpc {
   return createRpc({ baseUrl: baseUrlOf(node), deadlineMs: REQUEST_DEADLINE_MS });
 }
+
+/** Follows the validator sets of the chain that the node has named. Its word was taken for the chain id, so no checkpoint would add anything. */
+export const lightClientOf = (rpc: Rpc, chainId: ChainId): LightClient => createLightClient({ rpc, chainId, checkpoint: "genesis" });
 
 /** People leave out the protocol, or paste an address with its path. */
 export function baseUrlOf(text: string): string {

@@ -3,6 +3,9 @@
 import type { Command } from "commander";
 import {
   type AccountId,
+  type ChainId,
+  type Checkpoint,
+  createLightClient,
   type FollowResult,
   feeFor,
   Height,
@@ -12,7 +15,6 @@ import {
   signOpen,
   submitAndFollow,
   transfer,
-  validatorsOf,
   verifyKeyProof,
 } from "../../client/index.ts";
 import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
@@ -28,6 +30,7 @@ interface PayOptions extends NodeChoice {
   readonly seedFile?: string;
   readonly chain?: string;
   readonly sealed?: true;
+  readonly checkpoint?: string;
 }
 
 const EXPIRES_AFTER = 300;
@@ -44,6 +47,7 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--seed-file <file>", "the paying account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
     .option("--chain <id>", "refuse to pay on any other chain")
     .option("--sealed", "nobody can read the payment before its place in the order is final")
+    .option("--checkpoint <epoch:hash>", 'with --sealed, where validators changed long ago: a set that you trust, or "genesis"')
     .addOption(nodeOption())
     .action(async (options: PayOptions) => {
       const result = await pay(options);
@@ -79,20 +83,35 @@ async function pay(options: PayOptions): Promise<FollowResult> {
     operations: [transfer({ to: to as AccountId, asset, amount: BigInt(options.amount) })],
   };
   const fee = feeFor(parameters, { gasLimit: 1 });
-  const trust = { chainId, validators: validatorsOf(genesis) };
   const made =
     options.sealed === true
-      ? sealTransaction({ ...common, gasLimit: 1, fee, key: await sealingKey(rpc, trust, options) })
+      ? sealTransaction({ ...common, gasLimit: 1, fee, key: await sealingKey(rpc, chainId, options) })
       : signOpen({ ...common, feeMax: BigInt(fee) });
   if (!made.ok) throw new CommandFailure("usage", `the payment cannot be made: ${made.reason}`);
   return follow(rpc, made.transaction);
 }
 
-async function sealingKey(rpc: Rpc, trust: Parameters<typeof verifyKeyProof>[1], choice: NodeChoice) {
+/** E25. Who names no chain believes the node's genesis, and loses nothing by believing all sets since. */
+function checkpointOf({ chain, checkpoint = chain === undefined ? "genesis" : undefined }: PayOptions): Checkpoint | "genesis" | undefined {
+  if (checkpoint === undefined || checkpoint === "genesis") return checkpoint;
+  const [, epoch, validatorSetHash] = /^(\d{1,15}):([0-9a-f]{64})$/.exec(checkpoint) ?? [];
+  if (validatorSetHash === undefined)
+    throw new CommandFailure("usage", `--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
+  return { epoch: Number(epoch), validatorSetHash };
+}
+
+const CHECKPOINT = 'EPOCH:HASH, as `validator status` shows epoch and validatorSetHash at a node that you trust, or "genesis"';
+
+async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
+  const light = createLightClient({ rpc, chainId, checkpoint: checkpointOf(choice) });
   const answer = answered(await rpc.sealing(), choice);
   if (answer.type === "generating") throw new CommandFailure("environment", `nothing can be sealed yet: ${answer.detail}`);
-  const proven = verifyKeyProof(answer.proof, trust);
+  const known = await light.trustOf(answer.proof);
+  const proven = known.ok ? verifyKeyProof(answer.proof, known.trust) : known;
   if (proven.ok) return proven.key;
+  if (proven.reason === "unanswered") throw new CommandFailure("environment", describeFailure(proven.failure, choice.node));
+  if (proven.reason === "checkpointNeeded")
+    throw new CommandFailure("usage", `the validators changed long ago; give --checkpoint ${CHECKPOINT}`);
   throw new CommandFailure("safety", `${choice.node} shows a key that the validators have not certified (${proven.reason})`);
 }
 

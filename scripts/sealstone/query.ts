@@ -1,10 +1,10 @@
 /** `sealstone query`: what a node knows, as JSON. A balance is checked here against what the validators certified. */
 
 import { Argument, type Command } from "commander";
-import { type AccountId, validatorsOf, verifyAccount } from "../../client/index.ts";
+import { type AccountId, verifyAccount } from "../../client/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { integerOf, printResult } from "../../command/options.ts";
-import { answered, baseUrlOf, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { answered, baseUrlOf, lightClientOf, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
 
 /** What each kind of question is asked about, and where the node answers. */
 const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; readonly path: (name: string) => string }>> = {
@@ -63,7 +63,9 @@ async function provenAccount(name: string | undefined, options: QueryOptions) {
   const { chainId, genesis } = answered(await rpc.genesis(), options);
   const asset = integerOf(options.asset, { name: "--asset", min: 1, max: 0xffff_ffff, fallback: genesis.parameters.feeAsset });
   const shown = answered(await rpc.account({ account, asset }), options);
-  const proven = verifyAccount(shown, { chainId, validators: validatorsOf(genesis) });
+  const signers = await lightClientOf(rpc, chainId).trustOf(shown.certified);
+  if (!signers.ok && signers.reason === "unanswered") answered(signers, options);
+  const proven = signers.ok ? verifyAccount(shown, signers.trust) : signers;
   if (!proven.ok && proven.reason !== "notCertified") {
     throw new CommandFailure("safety", `${options.node} shows a balance that the validators have not certified (${proven.reason})`);
   }

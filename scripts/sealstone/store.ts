@@ -8,6 +8,9 @@ import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 
+const AFTER_RESTORE =
+  "start the node with --resume-signing once no other process has its key; on a chain with members, start it as it is and run `sealstone validator rotate`";
+
 export function addStore(program: Command): void {
   const store = program.command("store").description("look into a node's data directory, check it, copy it, and bring a copy back");
   store
@@ -30,12 +33,12 @@ export function addStore(program: Command): void {
     );
   store
     .command("restore <backup> <to>")
-    .description("make a store of a copy; its validator follows the chain and does not sign until it starts with --resume-signing")
+    .description("make a store of a copy; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
     .action((backup: string, to: string) =>
       tellingWhy(backup, async () => {
         await restoreStore(backup, to);
-        const { finalHeight } = inspectStore(to, { checksAll: false });
-        printResult({ dataDirectory: to, finalHeight, next: "start the node with --resume-signing once no other process has its key" });
+        const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
+        printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE });
       }),
     );
 }

@@ -2,12 +2,13 @@
  *  (and every observer) has the same state. Created by `createKeygen` (keygen.ts). It knows no clock and draws nothing. */
 
 import type { SignatureCheck } from "../../types/application.ts";
-import type { Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
+import type { Epoch, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 import type { SignedKeygenMessage } from "../../types/keygen.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { SealingKey, SealingSuite } from "../../types/sealing.ts";
+import type { KeyId, SealingKey, SealingSuite } from "../../types/sealing.ts";
 import type { SigningDomain } from "../../types/signing.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
+import type { ValidatorSetContext } from "../../types/validator_set.ts";
 
 /** Messages of one block that are looked at; the rest of the block is passed over. A voter should refuse a proposal with more, so
  *  that no final block has more and a message that was ordered in time counts. */
@@ -49,6 +50,8 @@ export interface KeygenOptions {
   readonly windowMs: number;
   /** undefined: a fresh key. */
   readonly resharing: KeygenResharing | undefined;
+  /** The key goes to a later set (E17): messages name their authors, and answering does not end without these validators (E18). */
+  readonly handover?: { readonly newcomers: readonly ValidatorIndex[] };
   readonly self: KeygenSelf | undefined;
 }
 
@@ -87,6 +90,8 @@ export interface LiveSealingKey {
   readonly isWhole: boolean;
   /** The first height at which it is live: the one after the block that completed it. */
   readonly activationHeight: Height;
+  /** E17: the set of this epoch has taken it over. `origin`: the key as it was first made, whose parts hash to its id. */
+  readonly handed?: { readonly epoch: Epoch; readonly origin: SealingKey };
 }
 
 /** For people and metrics. */
@@ -108,6 +113,8 @@ export interface KeygenStatus {
   readonly isWhole: boolean;
   /** `lost`: the key was made under rules 1, and a dealer that counts gave us no share while we were away. */
   readonly ownShare: "none" | "held" | "lost";
+  /** E17: how far the next set is with its shares. */
+  readonly handover?: KeygenStatus;
 }
 
 export interface Keygen {
@@ -128,4 +135,38 @@ export interface Keygen {
   /** Replaces the state. False, and nothing changed, when the bytes are no state of this session. Asks for whoever gave them to be
    *  trusted or checked: a made-up state that is consistent in itself is taken. */
   restore(bytes: Uint8Array): boolean;
+  /** Of what `createCustody` makes: the key can go from set to set. */
+  readonly custody?: Custody;
+}
+
+export interface HandoverRequest {
+  readonly next: ValidatorSetContext;
+  readonly newcomers: readonly ValidatorIndex[];
+  /** Of the block that was applied last. */
+  readonly height: Height;
+  readonly timeMs: TimestampMs;
+  /** How long a phase may last beyond its window, in ms of block time. */
+  readonly patienceMs: number;
+}
+
+/** `absent`: the newcomers that it failed for, by their places in the next set; none if it failed for others. */
+export type HandoverOutcome =
+  | { readonly type: "working" }
+  | { readonly type: "settled" }
+  | { readonly type: "failed"; readonly absent: readonly ValidatorIndex[] };
+
+/** What the change of epochs asks of the sealing key (E17 to E19). */
+export interface Custody extends Pick<Keygen, "restore"> {
+  /** After each block, until it is settled or has failed: begins to deal to this set, or goes on. */
+  handOver(request: HandoverRequest): HandoverOutcome;
+  /** No set waits for shares any more. */
+  abandon(): void;
+  /** The closing block: the settled shares are the present ones. */
+  takeOver(closingHeight: Height): void;
+  /** E3: does a header that names this executed height name no key? So it is from q up to the closing block. */
+  isPausedAt(executedHeight: Height): boolean;
+  /** Y of a key that a fresh one has replaced. */
+  retiredKey(keyId: KeyId): Uint8Array | undefined;
+  /** As `encode`, but the same object while nothing happens. Not to be written to. */
+  readonly encoded: Uint8Array;
 }

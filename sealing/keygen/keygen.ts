@@ -18,7 +18,7 @@
 
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
 import { assert } from "../../types/assert.ts";
-import { compareBytes } from "../../types/bytes.ts";
+import { compareBytes, toHex } from "../../types/bytes.ts";
 import { Height, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import { complaintsOf, type KeyComplaint, keygenSigningBytes, type RevealedShare, type SignedKeygenMessage } from "../../types/keygen.ts";
 import type { KeyDeal } from "../../types/sealing.ts";
@@ -126,14 +126,16 @@ class ChainKeygen implements Keygen {
   }
 
   /** KG1, cheap part. */
-  check({ message }: SignedKeygenMessage): KeygenVerdict {
+  check({ message, author }: SignedKeygenMessage): KeygenVerdict {
     const { phase, round, deals, barred, answered } = this.#state;
     const { validator, body } = message;
-    if (!this.#isOfSession(message)) return "wrongSession";
+    const { handover, domain } = this.#session.options;
+    if (!this.#isOfSession(message) || author?.session !== (handover && domain.validatorSetHash)) return "wrongSession";
     if (phase === "live") return "wrongPhase";
     if (message.round !== round) return "wrongRound";
     if (phase !== PHASE_OF[body.kind]) return "wrongPhase";
-    if (this.#keyOf(message) === undefined) return "unknownValidator";
+    const key = this.#keyOf(message);
+    if (key === undefined || (author !== undefined && author.key !== toHex(key))) return "unknownValidator";
     if (phase === "answering") return answered.includes(validator) ? "duplicate" : "counted";
     if (barred.includes(validator)) return "barred";
     const dealt = deals.find(({ dealer }) => dealer === validator);
@@ -247,6 +249,8 @@ class ChainKeygen implements Keygen {
         return;
       }
       case "answering": {
+        // E18: no newcomer is among the silent.
+        if (options.handover?.newcomers.some((index) => !state.answered.includes(index)) === true) return;
         const count = state.answered.length;
         const isComplete = count === validatorKeys.length;
         if (isComplete || (count >= options.threshold && hasWindowPassed)) this.#closeAnswers(block);

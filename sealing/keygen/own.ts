@@ -2,9 +2,10 @@
  *  derived from our secret keys and the state, so that a restart says the same bytes again; nothing has to be stored. */
 
 import { assert } from "../../types/assert.ts";
-import { compareBytes } from "../../types/bytes.ts";
+import { compareBytes, toHex } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import {
+  handoverMessageCodec,
   type KeygenBody,
   type KeygenMessage,
   keygenSigningBytes,
@@ -76,7 +77,10 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
     const { chainId, epoch } = domain;
     const message: KeygenMessage = { chainId, epoch, previousKeyId: session.previousKeyId, round, validator, body };
     const signedMessage = { message, signature: self.sign(keygenSigningBytes(domain, message)) };
-    return { message: signedMessage, bytes: signedKeygenMessageCodec.encode(signedMessage) };
+    if (session.options.handover === undefined) return { message: signedMessage, bytes: signedKeygenMessageCodec.encode(signedMessage) };
+    const keys = body.kind === "deal" || body.kind === "reveal" ? session.dealerKeys : session.validatorKeys;
+    const named = { ...signedMessage, author: { key: toHex(keys[validator] as Uint8Array), session: domain.validatorSetHash } };
+    return { message: named, bytes: handoverMessageCodec.encode(named) };
   }
 
   /** Who we are in the message that the state waits for. */

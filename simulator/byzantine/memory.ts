@@ -1,5 +1,6 @@
 /** Bounded memories of strategies: a Byzantine validator must not make the simulator grow. The oldest entry goes first. */
 
+import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** Keys with their values in order of first insertion. */
@@ -13,21 +14,21 @@ export interface Shelf<Key, Value> {
   ensure(key: Key, make: () => Value): Value;
 }
 
-export function createShelf<Key, Value>(countMax: number): Shelf<Key, Value> {
-  const held = new Map<Key, Value>();
+export function createShelf<Key extends string | number, Value>(countMax: number): Shelf<Key, Value> {
+  // Values are replaced inside their entry and read by `peek`, so that a key keeps its age.
+  const held = createBoundedMap<Key, { value: Value }>(countMax);
   const put = (key: Key, value: Value): void => {
-    held.set(key, value);
-    if (held.size <= countMax) return;
-    const [oldest] = held.keys();
-    held.delete(oldest as Key);
+    const entry = held.peek(key);
+    if (entry === undefined) held.set(key, { value });
+    else entry.value = value;
   };
   return {
-    get: (key) => held.get(key),
+    get: (key) => held.peek(key)?.value,
     has: (key) => held.has(key),
     put,
-    values: () => [...held.values()],
+    values: () => [...held.values()].reverse().map(({ value }) => value),
     ensure(key, make) {
-      const known = held.get(key);
+      const known = held.peek(key)?.value;
       if (known !== undefined) return known;
       const made = make();
       put(key, made);

@@ -2,6 +2,7 @@
 
 import { replayStore } from "../../node/machine/recovery_start.ts";
 import type { ReplicaConfig } from "../../replica/context.ts";
+import { storedAccusations } from "../../replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../replica/interface.ts";
 import { createReplica } from "../../replica/replica.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
@@ -55,7 +56,7 @@ export function assemble(parts: {
     keygen === undefined || world.sealing === undefined
       ? undefined
       : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
-  const epochs = world.createEpochs(parts.node, disk.storeId);
+  const epochs = world.createEpochs(parts.node, disk.storeId, keygen?.custody);
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   const { result, derived } = replayStore({
     store,
@@ -86,7 +87,7 @@ export function assemble(parts: {
     verifyEd25519: world.ed25519.verify,
     application,
     sealing,
-    epochs,
+    epochs: epochs && { ...epochs, accusations: storedAccusations(store, world.validators.set) },
     config,
     recovered: result.recovered,
     ...(parts.resumesSigning === undefined ? {} : { resumesSigning: parts.resumesSigning }),

@@ -158,7 +158,8 @@ export function createEffects(parts: EffectsParts): Effects {
     const { sealed: envelope } = transaction;
     const secretShare = envelope === undefined || validator % 2 === 1 ? undefined : parts.secretShare();
     if (envelope === undefined || secretShare === undefined) return transaction;
-    return { ...transaction, ownShare: { keyId: envelope.keyId, share: host.world.suite.shareOf(secretShare, envelope.sealed) } };
+    const share = host.world.suite.shareOf(secretShare, envelope.sealed);
+    return { ...transaction, ownShare: { keyId: envelope.keyId, epoch: replica.sealingKey?.handed?.epoch, share } };
   }
 
   function sealRefusal(parsed: Extract<ParseResult, { ok: true }>): Refusal | undefined {

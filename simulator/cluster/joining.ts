@@ -23,7 +23,8 @@ export interface SimulatedJoining {
 
 const TICK_US = 500_000;
 const DEADLINE_MS = 500;
-const FIRST_REQUEST_ID = 2 ** 40;
+/** Requests of joiners have numbers from here on. */
+export const FIRST_REQUEST_ID = 2 ** 40;
 
 /** One for each validator of a scenario that has common heights. Their machines get no blocks while these hold them back. */
 export function startAllJoining(parts: {

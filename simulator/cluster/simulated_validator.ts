@@ -22,7 +22,8 @@ export interface SimulatedValidator {
   readonly application: Application | undefined;
   /** Its machine's part in making the sealing key; undefined where the chain seals nothing. */
   readonly keygen: Keygen | undefined;
-  readonly disk: SimulatedDisk;
+  /** May be exchanged while it is down. */
+  disk: SimulatedDisk;
   readonly clock: LocalClock;
   start(): void;
   stop(options: { readonly why: "crash" | "upgrade" | "diskFull" | "wipe" | "end"; readonly unsynced: "kept" | "lost" | "torn" }): void;

@@ -10,8 +10,9 @@ import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { createEpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../replica/epochs/epochs.ts";
-import { listQuorumOf, type SealingConfig } from "../../replica/sealing/sealing.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { SealingConfig } from "../../replica/sealing/sealing.ts";
+import { createCustody } from "../../sealing/keygen/custody.ts";
+import type { Custody, Keygen } from "../../sealing/keygen/interface.ts";
 import { createKeygen } from "../../sealing/keygen/keygen.ts";
 import type { Application } from "../../types/application.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
@@ -68,7 +69,7 @@ export interface World {
   createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
   createApplication(): Application;
   /** Of a node whose store has this name; the machine stands at genesis. Undefined on a chain with one validator set for good. */
-  createEpochs(node: number, store: StoreId): EpochOptions | undefined;
+  createEpochs(node: number, store: StoreId, custody?: Custody): EpochOptions | undefined;
 }
 
 /** Its WebAssembly is compiled while this module loads, about 10 ms, since a run never waits. */
@@ -145,40 +146,36 @@ export function createWorld(
     liar: tier === "fast" ? createLyingSealer(fastGroup) : createLyingSealer(nobleGroup),
     sealingSecretKeys,
     sealing: scenario.sealing === undefined ? undefined : sealingConfigOf(scenario.sealing),
-    createKeygen: (self, cheat) => {
-      const keygen = createKeygen({
+    createKeygen: (self, cheat) =>
+      createCustody({
         suite: cheat?.suite ?? suite,
         verify: ed25519.verify,
         domain,
-        validators: members,
-        threshold: listQuorumOf(members.length),
+        validators: seated,
         windowMs: genesis.parameters.keygenWindowMs,
-        resharing: undefined,
-        self:
+        own:
           self === undefined
             ? undefined
             : {
-                index: self,
+                ed25519PublicKey: (members[self] as Validator).ed25519PublicKey,
                 sealingSecretKey: sealingSecretKeys[self] as Uint8Array,
                 sign: (message) => ed25519.sign(ed25519SecretKeys[self] as Uint8Array, message),
-                holder: undefined,
               },
-      });
-      return cheat === undefined ? keygen : withSilence(keygen, cheat);
-    },
+        createKeygen: (options) => (cheat === undefined ? createKeygen(options) : withSilence(createKeygen(options), cheat)),
+      }),
     createApplication: () =>
       scenario.application === "null"
         ? createNullApplication({ chainId })
         : createLedger({
             ...{ genesis, chainId, hasher: wasmPairHasher, indexSeed: INDEX_SEED },
-            members: scenario.members && { parameters: scenario.members.parameters, bls, verifyEd25519: ed25519.verify },
+            members: scenario.members && { ...scenario.members, bls, verifyEd25519: ed25519.verify },
           }),
-    createEpochs(node, store) {
+    createEpochs(node, store, custody) {
       if (scenario.members === undefined) return undefined;
       const keys = members.map(({ ed25519PublicKey }) => ed25519PublicKey);
       const { parameters } = scenario.members;
       return {
-        machine: createEpochMachine({ genesis: validators.set, timeMs: TimestampMs.of(GENESIS_TIME_MS), parameters }),
+        machine: createEpochMachine({ genesis: validators.set, timeMs: TimestampMs.of(GENESIS_TIME_MS), parameters, custody }),
         links: {
           keyOf: (link) => keys[link],
           numberOf: (key) => (keys.includes(key) ? ValidatorIndex.of(keys.indexOf(key)) : undefined),

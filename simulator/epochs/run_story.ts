@@ -4,7 +4,7 @@
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type StoreId } from "../../types/ids.ts";
 import { keyProofBytes, type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import type { MembersParameters } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members.ts";
 import { buildTransaction, OPERATION_KINDS } from "../../types/transaction.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
@@ -13,7 +13,9 @@ import { DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } f
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createEpochChecks } from "./checks.ts";
+import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";
 import type { EpochStory, Stage } from "./story.ts";
+import { createWatch, isLiarBlamed, type Watch } from "./watch.ts";
 
 export interface StoryResult {
   readonly violation: Violation | undefined;
@@ -22,7 +24,14 @@ export interface StoryResult {
   readonly height: number;
 }
 
-const PARAMETERS: MembersParameters = { epochMsMin: 1_000, answerMs: 2_000, absentMs: 5_000, voiceMs: 600_000, seatsMax: 32 };
+const PARAMETERS: MembersParameters = {
+  ...DEFAULT_MEMBERS_PARAMETERS,
+  epochMsMin: 1_000,
+  answerMs: 2_000,
+  absentMs: 5_000,
+  voiceMs: 600_000,
+  seatsMax: 32,
+};
 const FEE_ASSET = 1;
 const TRANSFER_MS = 40;
 /** In the last epoch the chain has to go on for so many heights. */
@@ -30,7 +39,7 @@ const HEIGHTS_AFTER = 5;
 const POLL_US = 20_000;
 
 export function playStory(story: EpochStory, observers: readonly ((fact: Fact) => void)[] = []): StoryResult {
-  const world = createWorld(scenarioOf(story), "fast", (genesis, accounts) => withOwners(genesis, accounts));
+  const world = worldOf(story);
   let violation: Violation | undefined;
   const check = createEpochChecks(
     (found) => {
@@ -41,22 +50,26 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
   const heights = new Array<number>(story.nodes).fill(0);
   /** Nodes that have begun with a state that they had not executed. */
   const joined = new Set<number>();
+  const watch = createWatch();
   const cluster: SimulatedCluster = createSimulatedCluster({
     world,
     isShuffled: false,
     onActs: () => undefined,
+    onBuildable: (_, opportunity) => sealed?.onBuildable(opportunity),
     observers: [
       ...observers,
-      check,
+      (fact) => (isLiarBlamed(story, fact) ? undefined : check(fact)),
+      watch.observe,
       (fact) => {
         if (fact.type === "finalized") heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
         if (fact.type === "started" && (fact.restoredHeight ?? 0) > (heights[fact.validator] as number)) joined.add(fact.validator);
       },
     ],
   });
-  const stage = createStage(cluster, story);
+  const stage = createStage(cluster, story, watch);
   for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
-  sendTransfers(stage, world);
+  sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
+  const sealed = startSealedPlay(stage, story);
   story.play(stage);
   const { scheduler } = cluster;
   const endUs = (story.withinMs ?? 40_000) * 1_000;
@@ -68,20 +81,27 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
       running.length >= story.nodes - (story.lost ?? 0) && running.every(({ index }) => (stage.epochOf(index) ?? 0) >= story.epochs);
     if (isThere) firstHeight ??= Math.max(...heights);
     const goal = (firstHeight ?? Number.POSITIVE_INFINITY) + HEIGHTS_AFTER;
-    isDone = isThere && running.every(({ index }) => (heights[index] as number) >= goal);
+    isDone = isThere && sealed?.owed() === undefined && running.every(({ index }) => (heights[index] as number) >= goal);
     if (!isDone) scheduler.after(POLL_US, poll);
   };
   poll();
   scheduler.run(endUs, () => isDone || violation !== undefined);
-  if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs);
+  if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
   const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
   if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
+  violation ??= watch.unmet(scheduler.nowUs);
   return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
 }
 
-function stuck(story: EpochStory, stage: Stage, heights: readonly number[], atUs: number): Violation {
+function worldOf(story: EpochStory): World {
+  const scenario = { ...scenarioOf(story), ...sealedPlanOf(story) };
+  const world = createWorld(scenario, "fast", (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]));
+  return withCheats(world, story);
+}
+
+function stuck(story: EpochStory, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
   const places = heights.map((height, node) => `${node}: epoch ${stage.epochOf(node) ?? "-"}, height ${height}`);
-  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}.`;
+  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}. ${owed}`.trim();
   return { invariant: "progress", kind: "liveness", atUs, validators: [], detail };
 }
 
@@ -90,14 +110,23 @@ function beganWithGenesis(validators: readonly number[], atUs: number): Violatio
   return { invariant: "progress", kind: "liveness", atUs, validators, detail };
 }
 
-function scenarioOf({ name, seed = 1, seats, nodes, parameters, snapshotBlocks = 64, joiningLead }: EpochStory): Scenario {
+function scenarioOf({
+  name,
+  seed = 1,
+  seats,
+  nodes,
+  parameters,
+  snapshotBlocks = 64,
+  joiningLead,
+  membersFromHeight,
+}: EpochStory): Scenario {
   const joining = joiningLead === undefined ? {} : { joiningLead, commonHeightsApart: snapshotBlocks };
   return {
     ...{ version: 1, name, seed, weights: new Array<number>(nodes).fill(1) },
     topology: DEFAULT_TOPOLOGY,
     protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...joining },
     application: "ledger",
-    members: { seats, parameters: { ...PARAMETERS, ...parameters } },
+    members: { seats, fromHeight: membersFromHeight, parameters: { ...PARAMETERS, ...parameters } },
     workload: DEFAULT_WORKLOAD,
     ...{ faults: [], byzantine: [], phases: defaultPhases(nodes), ties: "fifo", expect: "pass" },
   };
@@ -114,7 +143,7 @@ function withOwners(genesis: Genesis, accounts: readonly AccountId[]): Genesis {
 
 const ISSUER = "01".repeat(32) as AccountId;
 
-function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
+function createStage(cluster: SimulatedCluster, { nodes }: EpochStory, { onFact, expect }: Watch): Stage {
   const { world, scheduler } = cluster;
   const nonces = new Array<number>(nodes).fill(0);
   const saveListeners: Parameters<Stage["onSave"]>[0][] = [];
@@ -130,7 +159,7 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
   const stage: Stage = {
     cluster,
     hooks: cluster.hooks,
-    accountOf,
+    ...{ accountOf, onFact, expect },
     join(node) {
       stage.ask(node, { ...changeOf(world, node, accountOf(node)), type: "register", address: "" });
       scheduler.after(300_000, () => {
@@ -150,7 +179,8 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
       nonces[node] = nonce + 1;
       return nonce;
     },
-    ask(node, operation) {
+    ask: (node, operation) => submit(stage.requestOf(node, operation)),
+    requestOf(node, operation) {
       const nonce = stage.nextNonce(node);
       const request = {
         chainId: world.chainId,
@@ -161,7 +191,7 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory): Stage {
         operation,
       };
       const signature = world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));
-      submit(signedMemberRequestCodec.encode({ request, signature }));
+      return signedMemberRequestCodec.encode({ request, signature });
     },
     epochOf: (node) => cluster.nodes[node]?.replica?.status.epoch,
     crash: (node, unsynced = "lost") => cluster.stopValidator(node, { why: "crash", unsynced }),
@@ -195,11 +225,11 @@ export function changeOf(world: World, node: number, owner: AccountId): Extract<
 }
 
 /** Some traffic, so that blocks have content: the last node's account pays the first one's. */
-function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World): void {
-  const payer = cluster.nodes.length - 1;
+function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World, transferMs: number): void {
+  const payer = ed25519SecretKeys.length - 1;
   let turn = 0;
   const send = (): void => {
-    cluster.scheduler.after(TRANSFER_MS * 1_000, send);
+    cluster.scheduler.after(transferMs * 1_000, send);
     const bytes = buildTransaction({
       payload: {
         ...{ chainId, sender: accountOf(payer), nonce: nextNonce(payer), expiryHeight: Height.of(1_000_000), feeMax: 100n },

@@ -5,7 +5,12 @@ import type { BlockHeader } from "../../types/block.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import type { Passing } from "../cluster/hooks.ts";
+import { BOUNDARY_STORIES } from "./boundary_stories.ts";
+import { CONDUCT_STORIES } from "./conduct_stories.ts";
+import { SEALED_STORIES } from "./sealed_stories.ts";
+import { replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";
+import { SWITCH_STORIES } from "./switch_stories.ts";
 
 /** Drops what `isLost` names for so long after the first closing block was proposed. */
 function aroundClosing(
@@ -106,12 +111,6 @@ function speakUpFirst({ cluster, hooks, after, epochOf }: Stage, newcomer: numbe
     hooks.filter = isOpen;
     speakUp();
   });
-}
-
-/** The fifth member takes the place of the first. */
-function replaceFirst({ after, join, leave }: Stage): void {
-  after(300, () => join(4));
-  after(400, () => leave(0));
 }
 
 export const EPOCH_STORIES: readonly EpochStory[] = [
@@ -360,4 +359,8 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
       after(1_500, () => join(4));
     },
   },
+  ...CONDUCT_STORIES,
+  ...BOUNDARY_STORIES,
+  ...SWITCH_STORIES,
+  ...SEALED_STORIES,
 ];

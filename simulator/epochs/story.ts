@@ -6,6 +6,8 @@ import type { MemberOperation } from "../../types/member_request.ts";
 import type { MembersParameters } from "../../types/members.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Hooks } from "../cluster/hooks.ts";
+import type { Fact } from "../trace/facts.ts";
+import type { StorySealing } from "./sealed_play.ts";
 
 /** What stories may do beside letting time pass. Members are named by the number of the node whose keys they have. */
 export interface Stage {
@@ -18,6 +20,11 @@ export interface Stage {
   expel(node: number): void;
   /** A request of this member's owner, sent to every node that runs. */
   ask(node: number, operation: MemberOperation): void;
+  /** The same, signed and sent nowhere. */
+  requestOf(node: number, operation: MemberOperation): Uint8Array;
+  onFact(listener: (fact: Fact) => void): void;
+  /** What has to be true at the end, in a sentence. */
+  expect(what: string, isTrue: () => boolean): void;
   accountOf(node: number): AccountId;
   /** Of its account. */
   nextNonce(node: number): number;
@@ -39,12 +46,20 @@ export interface EpochStory {
   /** With those that may get a seat. */
   readonly nodes: number;
   readonly parameters?: Partial<MembersParameters>;
+  /** E38. Left out: the chain begins with members. */
+  readonly membersFromHeight?: number;
+  /** Others may blame these. */
+  readonly liars?: readonly number[];
+  /** Between two transfers. */
+  readonly transferMs?: number;
   /** Snapshots are taken every so many heights. */
   readonly snapshotBlocks?: number;
   /** Whoever is so many heights behind begins with a snapshot of others. Left out: nobody does. */
   readonly joiningLead?: number;
   /** These have to. */
   readonly joiners?: readonly number[];
+  /** Left out: the chain takes no sealed transactions. */
+  readonly sealing?: StorySealing;
   readonly play: (stage: Stage) => void;
   /** So many nodes never come back. */
   readonly lost?: number;

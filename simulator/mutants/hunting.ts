@@ -10,6 +10,7 @@ import { CommandFailure } from "../../command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import type { Mutant } from "./mutant.ts";
 import { type CaseName, type CaseSource, type Finding, type HuntEvent, type HuntOrder, parseHuntEvent } from "./protocol.ts";
+import { huntByTest, PRELOAD } from "./test_hunt.ts";
 
 export interface HuntResult {
   readonly mutant: Mutant;
@@ -67,6 +68,7 @@ export function createHunter(): Hunter {
   }
 
   async function hunt(mutant: Mutant, seconds: number): Promise<HuntResult> {
+    if (mutant.test !== undefined) return huntByTest(mutant, mutant.test, running);
     const unsound: string[] = [];
     let spent = 0;
     let cases = 0;
@@ -111,8 +113,6 @@ export async function huntMutant(mutant: Mutant, seconds: number): Promise<HuntR
     hunter.endAll();
   }
 }
-
-const PRELOAD = "./simulator/mutants/preload.ts";
 
 /** The command that runs a case with the bug, for people. */
 export function replayCommand(mutant: Mutant, found: CaseName): string {

@@ -49,6 +49,8 @@ export interface Mutant extends Edit {
   readonly needs?: string;
   /** The scenario of the corpus that was made for it, or the story ("epochs/…"): run first. */
   readonly scenario?: string;
+  /** For code that no simulated cluster runs, such as the store on disk: the test file that has to fail. Nothing else is run. */
+  readonly test?: string;
   readonly failure?: FailureNumber;
   readonly also?: readonly Edit[];
 }

@@ -2,9 +2,11 @@
  *  workload or faults, never a reason to weaken the bug. */
 
 import type { Mutant } from "./mutant.ts";
+import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
 import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
 import { CERTIFICATE_MUTANTS } from "./table_certificates.ts";
+import { CONDUCT_MUTANTS } from "./table_conduct.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
 import { HEARING_MUTANTS } from "./table_hearing.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
@@ -12,6 +14,7 @@ import { MARKET_MUTANTS } from "./table_markets.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
 import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
 import { REPLICA_MUTANTS } from "./table_replica.ts";
+import { RESHARING_MUTANTS } from "./table_resharing.ts";
 import { SEALED_LANE_MUTANTS } from "./table_sealed_lane.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
@@ -28,12 +31,15 @@ export const MUTANTS: readonly Mutant[] = [
   ...REPLICA_MUTANTS,
   ...CATCH_UP_MUTANTS,
   ...SNAPSHOT_MUTANTS,
+  ...BOUNDARY_MUTANTS,
   ...LEDGER_MUTANTS,
   ...SEALED_LANE_MUTANTS,
   ...OPENING_MUTANTS,
   ...BUILDER_MUTANTS,
   ...MARKET_MUTANTS,
+  ...CONDUCT_MUTANTS,
   ...EPOCH_MUTANTS,
+  ...RESHARING_MUTANTS,
 ];
 
 export function findMutant(name: string): Mutant | undefined {

@@ -89,6 +89,8 @@ export interface Protocol {
 }
 
 export interface MembersPlan {
+  /** E38. Left out: the chain begins with members. */
+  readonly fromHeight?: number | undefined;
   readonly seats: number;
   readonly parameters: MembersParameters;
 }

@@ -14,7 +14,7 @@ import { freshAccount, TOO_MUCH } from "./valid_traffic.ts";
 type Recipe = (traffic: Traffic, client: Client, atUs: number) => void;
 
 /** Codes that only tables of millions of records bring about, or a chain that takes builders, or whose validators change. */
-export const UNREACHABLE_CODES: readonly OperationCodeName[] = [
+export const UNREACHABLE_CODES: readonly (OperationCodeName | "reportVoid")[] = [
   "assetTableFull",
   "accountTableFull",
   "pendingTableFull",
@@ -31,6 +31,9 @@ export const UNREACHABLE_CODES: readonly OperationCodeName[] = [
   "keyInUse",
   "notSeated",
   "memberTableFull",
+  "memberJailed",
+  "otherAdmission",
+  "reportVoid",
 ];
 
 const AMOUNT_MAX = 2n ** 128n - 1n;

@@ -32,7 +32,7 @@ import { transactionBatchCodec } from "../../types/message.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { OpenResult, SealingKey } from "../../types/sealing.ts";
 import { ballotSigningBytes } from "../../types/signing.ts";
-import { Signers, type Validator } from "../../types/validator_set.ts";
+import { Signers, type Validator, type ValidatorSetContext } from "../../types/validator_set.ts";
 import { type Ballot, type Certificate, certificateCodec } from "../../types/vote.ts";
 import { freshKey, noble, sharesOf } from "../crypto/sealing/support.ts";
 import { createFakeBuilder, type FakeBuilder } from "./fake_builder.ts";
@@ -110,12 +110,12 @@ export function header(overrides: Partial<BlockHeader> = {}): BlockHeader {
 export function certify(
   genesis: Genesis,
   of: BlockHeader,
-  given: { readonly signers: readonly number[]; readonly ballot?: Partial<Ballot> },
+  given: { readonly signers: readonly number[]; readonly ballot?: Partial<Ballot>; readonly set?: ValidatorSetContext },
 ): Certificate {
   const { height, view, epoch } = of;
   const ballot: Ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(of), ...given.ballot };
-  const set = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
-  const message = ballotSigningBytes({ chainId: chainIdOf(genesis), epoch: genesis.epoch, validatorSetHash: set.hash }, ballot);
+  const set = given.set ?? validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
+  const message = ballotSigningBytes({ chainId: chainIdOf(genesis), epoch: set.set.epoch, validatorSetHash: set.hash }, ballot);
   const signature = bls.aggregate(given.signers.map((index) => bls.sign(secretKeys[index] as Uint8Array, message)));
   if (signature === undefined) throw new Error("at least one signs");
   return { ballot, signers: Signers.of(given.signers.map((index) => ValidatorIndex.of(index))), signature };

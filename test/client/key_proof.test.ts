@@ -9,6 +9,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
 import { genesisToJson } from "../../node/operator/genesis_file.ts";
 import { type AccountId, type BidHash, type BlockHash, type ChainId, Epoch, Height, View } from "../../types/ids.ts";
+import { ANY_STORE } from "../../types/members.ts";
 import type { KeyId, SealingKey } from "../../types/sealing.ts";
 import { Signers } from "../../types/validator_set.ts";
 import { certificateCodec } from "../../types/vote.ts";
@@ -141,4 +142,16 @@ t.test("CL4: genesisOf: a missing field, a wrong type or a value out of range is
     rows.map((row) => genesisOf(row)),
     rows.map(() => undefined),
   );
+});
+
+t.test("E17: verifyKeyProof: a later set vouches for a key that a set of another size has made", async (t) => {
+  const { set } = trust.validators;
+  const seated = set.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as AccountId, store: ANY_STORE } }));
+  const later = { ...trust, validators: { ...trust.validators, set: { ...set, validators: seated } } };
+  const shareKeys = [...sealingKey.shareKeys, sealingKey.publicKey];
+  const ofFive = certified(keyWith({ shareKeys, threshold: 4 }));
+  t.match(verifyKeyProof(ofFive, later), { ok: true });
+  t.match(verifyKeyProof(ofFive, trust), { reason: "malformedKey" });
+  t.match(verifyKeyProof(certified(keyWith({ shareKeys })), later), { reason: "wrongThreshold" });
+  t.match(verifyKeyProof({ ...proof, key: ofFive.key }, later), { reason: "otherKeyInHeader" });
 });

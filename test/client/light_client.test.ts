@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { createLightClient, type LightClientOptions, type LightFlaw } from "../../client/light_client.ts";
-import { bodyRootOf, chainIdOf } from "../../crypto/hashes.ts";
+import { bodyRootOf, chainIdOf, hashHeader } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
 import { type AccountId, type ChainId, Height, TimestampMs, type TransactionHash } from "../../types/ids.ts";
@@ -100,4 +100,24 @@ t.test("createLightClient: a node that goes back behind what was proven before i
   t.match(await light.balance({ account: HOLDER, asset: FEE_ASSET }), { ok: true }, "accounts are proven a little below");
   lies.now = { height: 999 };
   t.match(await light.balance({ account: HOLDER, asset: FEE_ASSET }), { ok: false, reason: "stale" });
+});
+
+t.test("createLightClient: a block that became final under a later one's certificate is proven by the headers between them", async (t) => {
+  const first = blockAt(12);
+  const second = blockAt(13, { parentHash: hashHeader(first) });
+  const third = blockAt(14, { parentHash: hashHeader(second) });
+  const blockBy = (headers: readonly BlockHeader[], { over = third, signers = SIGNERS } = {}) => {
+    const certificate = certificateCodec.encode(certify(genesis, over, { signers }));
+    const ok = async <T>(value: T) => ({ ok: true, value }) as const;
+    const rpc = {
+      genesis: () => ok({ chainId, genesis }),
+      certificate: (height: Height) => ok({ header: blockHeaderCodec.encode(headers[height - 12] as BlockHeader), certificate }),
+      blockTransactions: () => ok(transactions),
+    } as unknown as LightClientOptions["rpc"];
+    return createLightClient({ rpc, chainId }).block(first.height);
+  };
+  t.match(await blockBy([first, second, third]), { ok: true, header: { height: 12 } });
+  t.match(await blockBy([{ ...first, bodyBytes: 1 }, second, third]), { reason: "otherBlock" });
+  t.match(await blockBy([first, second, third], { signers: [0, 1] }), { reason: "noQuorum" });
+  t.match(await blockBy([first], { over: blockAt(9_000) }), { reason: "notCertified" });
 });

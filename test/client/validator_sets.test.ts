@@ -3,7 +3,7 @@
 import t from "tap";
 import type { ChainTrust } from "../../client/certified_header.ts";
 import { type Checkpoint, createValidatorSets } from "../../client/validator_sets.ts";
-import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
+import { chainIdOf, hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
 import { boundaryCodec } from "../../types/boundary.ts";
 import { Epoch, Height, TimestampMs, ZERO_HASH } from "../../types/ids.ts";
 import { ANY_STORE } from "../../types/members.ts";
@@ -55,3 +55,31 @@ t.test("E25: an end of long ago needs a checkpoint above it, and that has to fit
   t.equal(await follow(old, { epoch: nextSet.epoch, validatorSetHash: next.hash }), next.hash);
   t.equal(await follow(old, "genesis"), next.hash);
 });
+
+t.test("E25: questions at the same time follow each end once", async (t) => {
+  const ask = async () => ({ ok: true, value: [proof([0, 1, 2])] }) as const;
+  const sets = createValidatorSets({ genesis: trust, checkpoint: undefined, ask, nowMs: () => NOW_MS });
+  t.match(await Promise.all([sets.at(nextSet.epoch), sets.at(nextSet.epoch)]), [{ ok: true }, { ok: true }]);
+});
+
+const CHECKPOINT = { epoch: nextSet.epoch, validatorSetHash: next.hash };
+const setsWith = (proofs: readonly Uint8Array[], checkpoint: Checkpoint | undefined) =>
+  createValidatorSets({ genesis: trust, checkpoint, ask: async () => ({ ok: true, value: proofs }), nowMs: () => NOW_MS });
+
+t.test("E25: old keys end their epoch with the time of today, or never: a checkpoint shows both", async (t) => {
+  t.equal(await follow(proof([0, 1, 2]), { ...CHECKPOINT, validatorSetHash: trust.validators.hash }), "otherCheckpoint");
+  t.match(await setsWith([], CHECKPOINT).at(genesis.epoch), { reason: "wrongEpoch" });
+});
+
+t.test(
+  "E6, E25: createValidatorSets: a set certifies nothing that is higher or later than the end of its epoch, and no tail block",
+  async (t) => {
+    const sets = setsWith([proof([0, 1, 2])], CHECKPOINT);
+    const before = header({ height: Height.of(11), timeMs: TimestampMs.of(NOW_MS - 2_000) });
+    t.match(await sets.of(before), { ok: true });
+    t.match(await sets.of({ ...before, height: Height.of(13) }), { reason: "wrongEpoch" });
+    t.match(await sets.of({ ...before, timeMs: TimestampMs.of(NOW_MS) }), { reason: "wrongEpoch" });
+    const tail = { ...before, end: { nextSetHash: next.hash, closingHash: hashHeader(before) } };
+    t.match(await setsWith([], undefined).of(tail), { reason: "wrongEpoch" });
+  },
+);

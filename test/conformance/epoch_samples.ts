@@ -16,7 +16,9 @@ import {
   type ValidatorSetHash,
   ZERO_HASH,
 } from "../../types/ids.ts";
+import type { Report } from "../../types/member_report.ts";
 import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from "../../types/member_request.ts";
+import type { MemberTable } from "../../types/member_table.ts";
 import type { Member } from "../../types/members.ts";
 import type { Message } from "../../types/message.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
@@ -66,6 +68,8 @@ const operations: readonly MemberOperation[] = [
   { type: "register", address: "", ...change },
   { type: "rotate", ...change },
   { type: "leave" },
+  { type: "bond", amount: 2n ** 100n },
+  { type: "unbond", amount: 7n },
   { type: "approve", member, isExpulsion: false },
   { type: "approve", member, isExpulsion: true },
   { type: "address", address: "/dns4/v5.example/tcp/4001" },
@@ -82,12 +86,14 @@ export const memberRequests: readonly MemberRequest[] = operations.map((operatio
 }));
 
 export const seatAnswer: SignedSeatAnswer = {
-  answer: { chainId: hex<ChainId>(10), epoch: Epoch.of(2), nextSetHash, key: hex<string>(5) },
+  answer: { chainId: hex<ChainId>(10), epoch: Epoch.of(2), nextSetHash, cutMs: 1_700_000_000_000, key: hex<string>(5) },
   signature: samples.counting(64, 13),
 };
 
 const voices = [{ member, timeMs: TimestampMs.of(1_700_000_000_000) }];
 const seated: Member = {
+  ...{ sinceMs: 3, isAdmitted: true, bond: 4n, weight: 5, unbonding: 6n, payableMs: 7 },
+  ...{ convictedMs: 8, lostTurns: 2, lostHeight: 10, absentMs: 11 },
   ...{ id: member, owner: hex<AccountId>(14), keys, store, address: "", isSeated: true },
   ...{ requestedMs: TimestampMs.of(1), leavingMs: TimestampMs.of(0), admitting: [], expelling: voices },
 };
@@ -101,6 +107,20 @@ export const members: readonly Member[] = [
     leavingMs: TimestampMs.of(2),
     admitting: voices,
   },
+];
+
+export const memberTable: MemberTable = {
+  members,
+  sets: [{ hash: nextSetHash, firstView: 1, endMs: 2 }],
+  convictions: [
+    { member, blsPublicKey: keys.blsPublicKey, ed25519PublicKey: keys.ed25519PublicKey, epoch: 3, view: 4, height: 5, fine: 6n },
+  ],
+};
+
+const reporter = { chainId: hex<ChainId>(10), key: hex<string>(5), signature: samples.counting(64, 13) };
+export const reports: readonly Report[] = [
+  { ...reporter, content: { type: "accusation", evidence: endingEvidence, set: seatedSet } },
+  { ...reporter, content: { type: "back", absentMs: 11 } },
 ];
 
 export const heldOfEpoch: HeldSignatures = { ...samples.heldSignatures, epoch: Epoch.of(1) };

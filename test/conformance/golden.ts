@@ -29,13 +29,22 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/inclusion_list.ts";
-import { type KeygenMessage, keygenMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
-import { marketEventProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import {
+  handoverMessageCodec,
+  type KeygenMessage,
+  keygenMessageCodec,
+  keygenSigningBytes,
+  signedKeygenMessageCodec,
+} from "../../types/keygen.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
+import { memberTableCodec } from "../../types/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
@@ -56,7 +65,7 @@ import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as building from "./bid_samples.ts";
 import * as epochs from "./epoch_samples.ts";
-import { keygenMessages } from "./keygen_samples.ts";
+import { handoverMessage, keygenMessages } from "./keygen_samples.ts";
 import * as opening from "./opening_samples.ts";
 import * as samples from "./samples.ts";
 import * as sealed from "./sealed_samples.ts";
@@ -89,11 +98,20 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(validatorSetCodec, [samples.validatorSet, epochs.seatedSet]),
   codecCases(firstGenesisCodec, [samples.genesis]),
   codecCases(laterGenesisCodec, [samples.laterGenesis]),
-  codecCases(membersGenesisCodec, [{ ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS }]),
+  codecCases(membersGenesisCodec, [
+    { ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS },
+    { ...samples.laterGenesis, members: { ...DEFAULT_MEMBERS_PARAMETERS, bondMin: 5n } },
+  ]),
+  codecCases(
+    successorGenesisCodec,
+    [samples.genesis, samples.marketsGenesis].map((genesis) => ({ ...genesis, origin: samples.origin })),
+  ),
   codecCases(marketsGenesisCodec, [samples.marketsGenesis, { ...samples.genesis, markets: samples.marketParameters }]),
   codecCases(marketParametersCodec, [samples.marketParameters]),
   codecCases(marketEventProofCodec, [samples.marketEventProof]),
   codecCases(subaccountProofCodec, [samples.subaccountProof]),
+  codecCases(receiptProofCodec, [samples.receiptProof]),
+  codecCases(orderProofCodec, [samples.orderProof]),
   codecCases(safetyRecordCodec, samples.safetyRecords),
   codecCases(transactionPayloadCodec, [samples.payload]),
   codecCases(signedTransactionCodec, [samples.signedTransaction]),
@@ -105,6 +123,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(sealedContentCodec, [sealed.content]),
   codecCases(inclusionListCodec, sealed.lists),
   codecCases(inclusionListsCodec, [[], sealed.lists]),
+  codecCases(handoverMessageCodec, [handoverMessage]),
   codecCases(keygenMessageCodec, keygenMessages),
   codecCases(
     signedKeygenMessageCodec,
@@ -119,6 +138,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(proofsMessageCodec, [opening.proofsMessage]),
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
   codecCases(boundaryCodec, epochs.boundaries),
+  codecCases(memberTableCodec, [epochs.memberTable]),
+  codecCases(reportCodec, epochs.reports),
   codecCases(membersCodec, [[], epochs.members]),
   codecCases(memberRequestCodec, epochs.memberRequests),
   codecCases(

@@ -2,7 +2,7 @@
 
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
-import type { KeygenMessage } from "../../types/keygen.ts";
+import type { HandoverMessage, KeygenMessage } from "../../types/keygen.ts";
 import type { KeyId } from "../../types/sealing.ts";
 import { CHAIN_ID, counting } from "./samples.ts";
 
@@ -48,3 +48,9 @@ export const keygenMessages: readonly KeygenMessage[] = [
     },
   },
 ];
+
+export const handoverMessage: HandoverMessage = {
+  message: keygenMessages[1] as KeygenMessage,
+  signature: counting(64, 0x80),
+  author: { key: "5a".repeat(32), session: "6b".repeat(32) as HandoverMessage["author"]["session"] },
+};

@@ -30,6 +30,10 @@ import {
   HISTORY_DEPTH,
   HOLDINGS_DEPTH,
   type MarketEventProof,
+  ORDERS_DEPTH,
+  type OrderProof,
+  RECEIPTS_DEPTH,
+  type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../types/market_proof.ts";
@@ -186,6 +190,7 @@ export const marketParameters: MarketParameters = {
   ...DEFAULT_MARKET_FIGURES,
 };
 
+export const origin = { chainId: CHAIN_ID, height: header.executedHeight, stateRoot: header.executedRoot };
 export const marketsGenesis: Genesis = { ...laterGenesis, markets: marketParameters };
 
 const siblings = (count: number, first: number): readonly Uint8Array[] =>
@@ -202,6 +207,18 @@ export const subaccountProof: SubaccountProof = {
   holdings: [{ slot: 9, record: counting(128, 7), siblings: siblings(HOLDINGS_DEPTH, 60) }],
   ...{ subaccountCount: 6, holdingCount: 10 },
   ...{ subaccountsSiblings: siblings(2 * CONTAINER_DEPTH, 110), holdingsSiblings: siblings(2 * CONTAINER_DEPTH, 120) },
+};
+
+export const receiptProof: ReceiptProof = {
+  ...{ height: Height.of(70_000), index: 2, code: 300, operationCodes: counting(3, 50), receiptCount: 3, eventsRoot: counting(32, 40) },
+  ...{ receiptSiblings: siblings(RECEIPTS_DEPTH, 10), historyCount: 70_001, historySiblings: siblings(HISTORY_DEPTH, 50) },
+  stateSiblings: siblings(CONTAINER_DEPTH, 100),
+};
+
+export const orderProof: OrderProof = {
+  ...{ subaccount: subaccountProof.subaccount, subaccountCount: 6, subaccountsSiblings: subaccountProof.subaccountsSiblings },
+  order: { slot: 9, record: counting(128, 7), siblings: siblings(ORDERS_DEPTH, 60) },
+  ...{ orderCount: 10, ordersSiblings: siblings(2 * CONTAINER_DEPTH, 120) },
 };
 
 export const safetyRecords: readonly SafetyRecord[] = [

@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { isCertificateValid } from "../../consensus/certificate_check.ts";
-import { judgeEvidence } from "../../consensus/evidence.ts";
 import { createVoteCollector } from "../../consensus/vote_collector.ts";
+import { judgeEvidence } from "../../crypto/evidence.ts";
 import type { Evidence } from "../../types/evidence.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";

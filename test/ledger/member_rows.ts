@@ -1,7 +1,10 @@
 /** How each result code of members comes about, for the test of codes and for that of members. */
 
+import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { OperationCodeName } from "../../ledger/result_codes.ts";
-import type { AccountId, StoreId } from "../../types/ids.ts";
+import type { SeatNews } from "../../types/application.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { type AccountId, Epoch, type StoreId, ValidatorIndex, View } from "../../types/ids.ts";
 import type { KeyChange, MemberOperation } from "../../types/member_request.ts";
 import { ALICE, BOB, CAROL, VALIDATOR_ACCOUNT } from "./ledger_world.ts";
 
@@ -26,6 +29,15 @@ export const register = (number: number, signature = RIGHT): MemberOperation => 
   ...changeOf(number, signature),
 });
 export const approve = (member: AccountId, isExpulsion = false): MemberOperation => ({ type: "approve", member, isExpulsion });
+
+/** Of a block of the first epoch that has lost no view; with `seated`, of its closing block. */
+export function seatNewsOf({ epoch, validators }: Genesis, seated?: readonly AccountId[]): SeatNews {
+  const before = validatorSetContext({ epoch, validators });
+  const { keys, store } = changeOf(3);
+  const seats = seated?.map((member) => ({ ...keys, weight: 1, seat: { member, store } }));
+  const after = seats === undefined ? before : validatorSetContext({ epoch: Epoch.next(epoch), validators: seats });
+  return { before, after, next: undefined, view: View.of(1), parentView: View.ZERO, proposer: ValidatorIndex.of(0) };
+}
 
 export interface MemberRow {
   readonly code: OperationCodeName;
@@ -89,5 +101,7 @@ export const MEMBER_ROWS: readonly MemberRow[] = [
       [ALICE, approve(BOB)],
     ],
   },
+  { code: "otherAdmission", when: "a member bonds where validators vote", asked: [[VALIDATOR_ACCOUNT, { type: "bond", amount: 5n }]] },
+  { code: "memberJailed", when: "it was just convicted, as in member_conduct.test.ts", asked: [] },
   { code: "memberTableFull", when: "all have a voice or a seat", asked: [] },
 ];

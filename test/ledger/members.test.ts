@@ -7,11 +7,18 @@ import { OPERATION_CODES } from "../../ledger/result_codes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../types/member_request.ts";
-import { MEMBERS_MAX, type MembersParameters } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, MEMBERS_MAX, type MembersParameters } from "../../types/members.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, GENESIS_TIME_MS, testGenesis, VALIDATOR_ACCOUNT } from "./ledger_world.ts";
-import { approve, changeOf, MEMBER_ROWS, register } from "./member_rows.ts";
+import { approve, changeOf, MEMBER_ROWS, register, seatNewsOf } from "./member_rows.ts";
 
-const PARAMETERS: MembersParameters = { epochMsMin: 1_000, answerMs: 1_000, absentMs: 1_000, voiceMs: 60_000, seatsMax: 32 };
+const PARAMETERS: MembersParameters = {
+  ...DEFAULT_MEMBERS_PARAMETERS,
+  epochMsMin: 1_000,
+  answerMs: 1_000,
+  absentMs: 1_000,
+  voiceMs: 60_000,
+  seatsMax: 32,
+};
 const STRANGERS = Array.from({ length: MEMBERS_MAX }, (_, index) => account(`stranger ${index}`));
 const isRight = (signature: Uint8Array): boolean => signature[0] === 1;
 
@@ -54,7 +61,11 @@ class MembersWorld {
     return this.ledger.execute({
       ...{ rules: this.genesis.parameters.rules, height: Height.next(this.ledger.height), timeMs: TimestampMs.of(this.#timeMs) },
       ...{ transactions, opened: [], built: undefined, bundle: undefined },
-      epoch: { digest: new Uint8Array(32).fill(9), ...(news.seated === undefined ? {} : { seated: news.seated }) },
+      epoch: {
+        digest: new Uint8Array(32).fill(9),
+        seats: seatNewsOf(this.genesis, news.seated),
+        ...(news.seated === undefined ? {} : { seated: news.seated }),
+      },
     }).receipts;
   }
 

@@ -193,6 +193,7 @@ const FLAWS: Readonly<Record<GenesisFlaw, Genesis>> = {
   duplicateBalance: testGenesis({ balances: [...base.balances, ...base.balances] }),
   depositTooHigh: testGenesis({ rules: 2, accountDeposit: 2n ** 64n }),
   marketsFee: { ...base, markets: { ...MARKETS, subaccountFee: 0n } },
+  marketsOrderMin: { ...base, markets: { ...MARKETS, orderUnitsMin: 0 } },
   marketsBand: { ...base, markets: { ...MARKETS, bandPpm: 1_000_000 } },
   marketsFeeLevels: { ...base, markets: { ...MARKETS, feeLevels: [{ fromUnits: 0, takerPpm: 5, makerPpm: -6 }] } },
   supplyOverflow: testGenesis({ balances: [...base.balances, { account: CAROL, asset: FEE_ASSET, amount: 2n ** 128n - 1n }] }),

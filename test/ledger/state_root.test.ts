@@ -64,6 +64,28 @@ t.test(
   },
 );
 
+t.test("L9 L12: RecordTable.root: pages of which much has changed, beside others, keep the SSZ root and what was frozen", async (t) => {
+  const table = newTable(12, wasmPairHasher);
+  while (table.count < 1_900) write(table, table.append(), table.count);
+  table.root();
+  const frozen = table.freeze();
+  const siblings = frozen.siblings(600);
+  for (const [from, count] of [
+    [500, 300],
+    [512, 255],
+    [512, 256],
+    [0, 1_900],
+    [700, 1],
+  ] as const) {
+    for (let slot = from; slot < from + count; slot++) write(table, slot, slot * count);
+    t.equal(toHex(table.root()), oracle(table), `${count} from ${from}`);
+  }
+  for (let slot = 1_024; slot < 1_500; slot++) write(table, slot, 1);
+  while (table.count > 1_535) table.removeNewest();
+  t.equal(toHex(table.root()), oracle(table), "a page that lacks its last record");
+  t.strictSame(frozen.siblings(600), siblings);
+});
+
 t.test("L9: createLedger, genesis and a block: the root equals @chainsafe/ssz over the model's records", async (t) => {
   const world = new LedgerWorld();
   t.equal(world.ledger.root, world.model.root(), "at genesis");

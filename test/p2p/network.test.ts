@@ -7,10 +7,13 @@ import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { type HandshakeContext, type HandshakeOutcome, shakeHandsAsDialer } from "../../p2p/handshake.ts";
 import { createHost, type Host } from "../../p2p/host.ts";
-import { corkSocketPerTurn, directPeersOf, frameCountOf } from "../../p2p/internals.ts";
+import { corkSocketPerTurn, cutFramesQuietly, directPeersOf, frameCountOf } from "../../p2p/internals.ts";
+import { isAfterthought } from "../../p2p/link_roles.ts";
 import { createTurnEnd } from "../../p2p/turn_end.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
-import { ValidatorIndex } from "../../types/ids.ts";
+import { type BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
+import type { Message } from "../../types/message.ts";
+import { certificateMessage, hasCertificate } from "./builder_support.ts";
 import {
   addressesOf,
   areLinked,
@@ -308,6 +311,27 @@ t.test("penalize: a validator far below the bound is throttled, not disconnected
   await until("the full node is gone", () => first.gone.includes(observer.network.self));
 });
 
+t.test("V3: a CC reaches a validator before the next frame, and also when none follows", async (t) => {
+  const nodes = await startCluster(2);
+  t.teardown(() => stopAll(nodes));
+  await until("linked", () => areLinked(nodes));
+  const [first, second] = nodes as [TestNode, TestNode];
+  const certify = (kind: "vote" | "commit", view: number): Message => {
+    const { certificate } = certificateMessage(view) as Extract<Message, { type: "certificate" }>;
+    const block = { height: Height.of(1), blockHash: "ab".repeat(32) as BlockHash };
+    return { type: "certificate", certificate: { ...certificate, ballot: { ...certificate.ballot, ...block, kind } } };
+  };
+  t.ok(isAfterthought("peerValidator", certify("commit", 1)));
+  t.notOk(isAfterthought("peerValidator", certify("vote", 1)));
+  t.notOk(isAfterthought("peerBuilder", certify("commit", 1)));
+  first.network.broadcast(certify("commit", 1));
+  first.network.broadcast(voteMessage(0, 2));
+  await until("the vote", () => hasVote(second, 0, 2));
+  t.ok(hasCertificate(second, 1));
+  first.network.broadcast(certify("commit", 2));
+  await until("the last CC", () => hasCertificate(second, 2));
+});
+
 t.test("internals: the pinned libp2p has every field that the optimisations touch", async (t) => {
   const left = await rawHost((stop) => t.teardown(stop), 1);
   const right = await rawHost((stop) => t.teardown(stop), 2);
@@ -317,6 +341,7 @@ t.test("internals: the pinned libp2p has every field that the optimisations touc
   const connection = await left.dial(right.getMultiaddrs());
   t.ok(corkSocketPerTurn(connection, createTurnEnd()), "the socket of a TCP connection can be corked");
   t.ok(directPeersOf(left.services.gossip) instanceof Set, "direct peers of gossipsub can be changed");
+  t.ok(cutFramesQuietly((connection as unknown as { muxer: { maConn: object } }).muxer.maConn), "frames of noise can be cut here");
   const stream = await connection.newStream("/test/echo");
   t.ok(Object.hasOwn(stream, "sendWindowUpdate"), "window updates are guarded");
   let received = 0;

@@ -82,6 +82,7 @@ async function checkMarkets(
   assert(signed.ok, "an operation on markets can be signed");
   const result = await submitAndFollow(rpc, signed.transaction, { deadlineMs: 30_000, pauseMsMin: 50, pauseMsMax: 1_000 });
   t.match(result, { type: "executed", status: { code: 0 } }, "a subaccount is opened");
+  t.match(await (await fetch(`${baseUrl}/v1/status`)).json(), { markets: { fromHeight, parametersHash: /^[0-9a-f]{64}$/ } });
 }
 
 /** Made from the release's blocks and from the new ones, sealed transactions and bundles included. */

@@ -7,7 +7,9 @@ import t, { type Test } from "tap";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
+import type { BoundaryProof } from "../../types/boundary.ts";
 import { Height } from "../../types/ids.ts";
+import { boundaries } from "../conformance/epoch_samples.ts";
 import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
 const HEIGHTS = 12;
@@ -59,6 +61,27 @@ t.test(
   },
 );
 
+t.test("E24, E32: restoreStore: each restored store has an id of its own for good, and knows how epochs ended", async (t) => {
+  const root = temporary(t);
+  const [proof] = boundaries as readonly [BoundaryProof];
+  const store = await openFileStore({ directory: path.join(root, "data"), identity: IDENTITY });
+  await copyStore(path.join(root, "data"), path.join(root, "unused"));
+  for (const [index, save] of SAVES.slice(0, 3).entries()) await store.save({ ...save, boundaries: index === 0 ? [proof] : [] });
+  await copyStore(path.join(root, "data"), path.join(root, "used"));
+  const ids = [store.id()];
+  await store.close();
+  for (const [index, copy] of ["unused", "used", "used"].entries()) {
+    const directory = path.join(root, `again ${index}`);
+    await restoreStore(path.join(root, copy), directory);
+    ids.push(inspectStore(directory, { checksAll: true }).store);
+    const restored = await openFileStore({ directory, identity: IDENTITY, acceptOldCopy: true });
+    t.equal(restored.id(), ids.at(-1));
+    t.same(restored.boundary(proof.closing.epoch), copy === "used" ? proof : undefined);
+    await restored.close();
+  }
+  t.equal(new Set(ids).size, 4);
+});
+
 t.test("inspectStore: tells what a store in use holds and changes none of its files", async (t) => {
   const directory = path.join(temporary(t), "data");
   const store = await openFileStore({ directory, identity: IDENTITY, limits: LIMITS });
@@ -75,6 +98,7 @@ t.test("inspectStore: tells what a store in use holds and changes none of its fi
     snapshotHeights: [Height.of(HEIGHTS)],
     stop: undefined,
     hasCounter: true,
+    store: store.id(),
     repairs: [],
   });
   t.ok(Object.values(bytes).every((size) => size > 0));

@@ -2,8 +2,10 @@
 
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
+import { hashTransaction } from "../../crypto/hashes.ts";
 import type { OperationEntry } from "../../replica/interface.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
+import { PageFilters } from "../../storage/page_filters.ts";
 import { PendingRun } from "../../storage/pending_run.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "../../storage/transaction_runs.ts";
 import type { BlockHash, StateRoot, TransactionHash } from "../../types/ids.ts";
@@ -136,4 +138,49 @@ t.test("I1: a process that ends in a merge leaves nothing that is missed or in t
     );
     t.same(entries.get(), { pages: 33 * 300, runs: 33 * 300 }, `${steps} steps`);
   }
+});
+
+/** Filters need all bits to be spread evenly. */
+const realHashOf = (number: number): TransactionHash => hashTransaction(new Uint8Array(Uint32Array.of(number).buffer));
+
+function writeHeight(runs: TransactionRuns, length: number): void {
+  const run = new PendingRun(runs.end);
+  const height = run.end.height + 1;
+  run.add(
+    entryOf(
+      height,
+      Array.from({ length }, (_, index) => realHashOf(height * 1_000 + index)),
+    ),
+  );
+  runs.write(run);
+}
+
+t.test("I5: with filters, through merges up to the level that has none, every transaction is found", async (t) => {
+  const { database, runs } = emptyRuns();
+  const filters = new PageFilters();
+  const missed: number[] = [];
+  for (let count = 1; count <= 1_030; count++) {
+    writeHeight(runs, 3);
+    while (runs.isMergeDue) runs.mergeSome();
+    for (const height of [1, Math.ceil(count / 3), Math.ceil(count / 2), count]) {
+      if (firstOf(runs.find(realHashOf(height * 1_000 + (count % 3)), filters))?.height !== height) missed.push(height);
+    }
+  }
+  t.strictSame(missed, []);
+  t.equal(database.prepare("SELECT max(level) AS level FROM runs").get()?.level, 5);
+});
+
+t.test("I5: of new transactions fewer than one in ten costs a page", async (t) => {
+  const { runs } = emptyRuns();
+  writeHeight(runs, 4_000);
+  let reads = 0;
+  const filters = new (class extends PageFilters {
+    override note(...read: Parameters<PageFilters["note"]>): void {
+      reads++;
+      super.note(...read);
+    }
+  })();
+  const found = Array.from({ length: 2_000 }, (_, index) => [...runs.find(realHashOf(1_000_000 + index), filters)]);
+  t.strictSame(found.flat(), []);
+  t.ok(reads > 0 && reads < 200, `${reads} pages were read`);
 });

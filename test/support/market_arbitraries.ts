@@ -9,7 +9,11 @@ import {
   HISTORY_DEPTH,
   HOLDINGS_DEPTH,
   type MarketEventProof,
+  ORDERS_DEPTH,
+  type OrderProof,
   type ProvenLeaf,
+  RECEIPTS_DEPTH,
+  type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../types/market_proof.ts";
@@ -42,4 +46,24 @@ export const subaccountProofs: fc.Arbitrary<SubaccountProof> = record({
   holdingCount: counts,
   subaccountsSiblings: siblings(2 * CONTAINER_DEPTH),
   holdingsSiblings: siblings(2 * CONTAINER_DEPTH),
+});
+
+export const receiptProofs: fc.Arbitrary<ReceiptProof> = fc
+  .tuple(marketEventProofs, fc.nat({ max: 0xffff }), fc.uint8Array({ maxLength: 8 }))
+  .map(([{ event: _, eventCount, eventSiblings, receiptsRoot, ...common }, code, operationCodes]) => ({
+    ...common,
+    code,
+    operationCodes,
+    receiptCount: eventCount,
+    receiptSiblings: eventSiblings.slice(0, RECEIPTS_DEPTH),
+    eventsRoot: receiptsRoot,
+  }));
+
+export const orderProofs: fc.Arbitrary<OrderProof> = record({
+  subaccount: leaf(SUBACCOUNTS_DEPTH),
+  subaccountCount: counts,
+  order: leaf(ORDERS_DEPTH),
+  orderCount: counts,
+  subaccountsSiblings: siblings(2 * CONTAINER_DEPTH),
+  ordersSiblings: siblings(2 * CONTAINER_DEPTH),
 });

@@ -14,13 +14,16 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_list.ts";
-import { keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
+import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
-import { marketEventProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
+import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
+import { memberTableCodec } from "../../types/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
@@ -39,6 +42,8 @@ import { signedTransactionCodec, transactionPayloadCodec } from "../../types/tra
 import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
+import { handoverMessage } from "../conformance/keygen_samples.ts";
+import { origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as markets from "./market_arbitraries.ts";
@@ -108,10 +113,16 @@ export const CODECS: readonly WireType[] = [
     membersGenesisCodec,
     arbitraries.laterGenesisFiles.map((genesis) => ({ ...genesis, members: DEFAULT_MEMBERS_PARAMETERS })),
   ),
+  wireType(
+    successorGenesisCodec,
+    arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, origin })),
+  ),
   wireType(marketsGenesisCodec, arbitraries.marketsGenesisFiles),
   wireType(marketParametersCodec, arbitraries.marketParameters),
   wireType(marketEventProofCodec, markets.marketEventProofs),
   wireType(subaccountProofCodec, markets.subaccountProofs),
+  wireType(receiptProofCodec, markets.receiptProofs),
+  wireType(orderProofCodec, markets.orderProofs),
   wireType(safetyRecordCodec, arbitraries.safetyRecords),
   wireType(transactionPayloadCodec, arbitraries.transactionPayloads),
   wireType(signedTransactionCodec, arbitraries.signedTransactions),
@@ -123,6 +134,10 @@ export const CODECS: readonly WireType[] = [
   wireType(sealedContentCodec, sealed.contents),
   wireType(inclusionListCodec, sealed.inclusionLists),
   wireType(inclusionListsCodec, sealed.listsOfOneView),
+  wireType(
+    handoverMessageCodec,
+    signedKeygenMessages.map((signed) => ({ ...signed, author: handoverMessage.author })),
+  ),
   wireType(keygenMessageCodec, keygenMessages),
   wireType(signedKeygenMessageCodec, signedKeygenMessages),
   wireType(sharesMessageCodec, opening.sharesMessages),
@@ -134,6 +149,8 @@ export const CODECS: readonly WireType[] = [
   wireType(proofsMessageCodec, opening.proofsMessages),
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),
   wireType(boundaryCodec, fc.constantFrom(...epochs.boundaries)),
+  wireType(memberTableCodec, fc.constant(epochs.memberTable)),
+  wireType(reportCodec, fc.constantFrom(...epochs.reports)),
   wireType(membersCodec, fc.constantFrom([], epochs.members)),
   wireType(memberRequestCodec, fc.constantFrom(...epochs.memberRequests)),
   wireType(

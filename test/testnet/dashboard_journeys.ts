@@ -42,11 +42,10 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
   await keepPictures(page, "transaction");
 
   await breakAndHeal(t, page);
-  await page.setViewportSize(PHONE);
   for (const part of ["", "blocks", "chaos"]) {
     await page.goto(`${new URL(address).origin}/#/${part}`);
     await page.locator("h1").first().waitFor();
-    t.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"), `#/${part} fits a phone`);
+    await checkLayout(t, page);
   }
   t.same([...hosts], [new URL(address).host], "it asks nobody else");
   await catchLiar(t, browser, { node: testnet.urls[0] ?? "", account });
@@ -54,7 +53,7 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
 }
 
 /** On a testnet with markets and traders. */
-export async function checkTrading(t: Test, address: string): Promise<void> {
+export async function checkTrading(t: Test, { address, seed }: { readonly address: string; readonly seed: string }): Promise<void> {
   await using browser = await openBrowser(executable ?? "");
   browser.setDefaultTimeout(WAIT_MS_MAX);
   const faults: string[] = [];
@@ -65,28 +64,95 @@ export async function checkTrading(t: Test, address: string): Promise<void> {
   await page.getByRole("link", { name: "Markets" }).click();
   await page.getByRole("button", { name: "Trade along" }).click();
   await page.getByRole("button", { name: "Buy" }).click();
-  await page.locator(".fills .seal.proven").waitFor();
+  await page.locator(".fills .seal.proven").first().waitFor();
+  await page.getByRole("status").getByText("the order is filled").waitFor();
+  await page.locator(".holdings", { hasText: "asset 2: 2,000,000" }).locator(".seal.proven").waitFor();
+  await page.getByLabel("Kind").selectOption("limit");
   await page.locator("[name=price]").fill("5000");
   await page.getByRole("button", { name: "Buy" }).click();
   await page.locator(".orders", { hasText: "buy 2,000 at 5,000" }).waitFor();
   await keepPictures(page, "market");
   await page.getByRole("button", { name: "Cancel" }).click();
   await page.locator(".orders li").waitFor({ state: "detached" });
-  t.match(await page.locator(".fills").textContent(), /bought 2,000 at [\d,]+\s+verified in your browser/);
+  t.match(await page.locator(".fills").textContent(), /bought [\d,]+ at [\d,]+\s+verified in your browser/);
+  await checkLayout(t, page);
+  await checkReceipt(t, page);
+  await checkOwnSeed(t, page, seed);
   t.same(faults, []);
 }
 
-/** All of it by keyboard. */
+/** From the desk to the trader's last order; then the node tells another result of it, and another time of its block. */
+async function checkReceipt(t: Test, page: Page): Promise<void> {
+  await page.locator(".trade header a").click();
+  await page
+    .getByRole("link", { name: /^place / })
+    .first()
+    .click();
+  await page.locator(".result .seal.proven").waitFor();
+  t.match(await page.locator(".journey").textContent(), /submitted.*ordered for good.*opened.*executed/);
+  await checkLayout(t, page);
+  await page.getByRole("link", { name: /^Block / }).click();
+  await page.locator(".title .seal.proven").waitFor();
+  await lieAbout(page, /\/details$/, ['"code":0', '"code":9']);
+  await page.goBack();
+  t.match(await page.locator(".result [role=alert]").textContent(), /The node lies/);
+  await lieAbout(page, /\/blocks\/\d+$/, ['"timeMs":1', '"timeMs":2']);
+  await page.goForward();
+  t.match(await page.locator(".title [role=alert]").textContent(), /The node lies/);
+}
+
+/** Of an account that has traded; the node tells other prices of its trades. */
+async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
+  await page.getByRole("link", { name: "Markets" }).click();
+  await page.getByRole("button", { name: "Forget the key" }).click();
+  await lieAbout(page, /\/fills\?count/, ['"price":', '"price":1']);
+  await page.getByLabel("Seed of your account").fill("abc");
+  await page.keyboard.press("Enter");
+  await page.getByText("a seed has 64 hex digits").waitFor();
+  await page.getByLabel("Seed of your account").fill(seed);
+  await page.keyboard.press("Enter");
+  t.match(await page.locator(".fills [role=alert]").first().textContent(), /The node lies/);
+  await page.getByText("Deposit or withdraw").click();
+  await page.getByLabel("Grains").fill("5");
+  await page.getByRole("button", { name: "Withdraw" }).click();
+  await page
+    .getByRole("status")
+    .getByText(/^in block/)
+    .waitFor();
+  await page.unrouteAll({ behavior: "wait" });
+}
+
+async function lieAbout(page: Page, url: RegExp, [truth, lie]: readonly [string, string]): Promise<void> {
+  await page.route(url, async (route) => {
+    const answer = await fetch(route.request().url());
+    await route.fulfill({ status: answer.status, contentType: "application/json", body: (await answer.text()).replace(truth, lie) });
+  });
+}
+
+/** It fits a phone, and a screen reader has a name for everything that can be used or seen. */
+async function checkLayout(t: Test, page: Page): Promise<void> {
+  await page.setViewportSize(PHONE);
+  // Charts take their new width a frame later.
+  const fits = () => page.evaluate<boolean>("document.documentElement.scrollWidth <= innerWidth");
+  for (const endMs = Date.now() + WAIT_MS_MAX; !(await fits()) && Date.now() < endMs; ) await page.waitForTimeout(100);
+  t.ok(await fits(), `${page.url()} fits a phone`);
+  t.notMatch(
+    await page.locator("body").ariaSnapshot(),
+    /- (button|link|textbox|searchbox|spinbutton|combobox|slider|img)(:| \[|$)/m,
+    page.url(),
+  );
+  await page.setViewportSize(DESK);
+}
+
+/** By dragging, then by keyboard. */
 async function breakAndHeal(t: Test, page: Page): Promise<void> {
   await page.getByRole("link", { name: "Chaos" }).click();
-  for (const [validator, command] of [
-    ["v3", "partition 0,1,2/3"],
-    ["v2", "partition 0,1/2,3"],
-  ] as const) {
-    await page.getByRole("button", { name: new RegExp(`^${validator},`) }).focus();
-    await page.keyboard.press("ArrowRight");
-    await page.locator(".transcript li", { hasText: `${command}: in force` }).waitFor();
-  }
+  await page.getByRole("button", { name: /^v3,/ }).dragTo(page.locator(".island.new"));
+  await page.locator(".transcript li", { hasText: "partition 0,1,2/3: in force" }).waitFor();
+  await page.locator(".figures", { hasText: "Faults" }).waitFor();
+  await page.getByRole("button", { name: /^v2,/ }).press("ArrowRight");
+  await page.locator(".transcript li", { hasText: "partition 0,1/2,3: in force" }).waitFor();
+  await page.locator('[data-island="1"] #validator-2:focus').waitFor();
   await page.locator(".headline.stopped").waitFor();
   t.match(
     await page.locator(".headline .sentence").textContent(),

@@ -17,9 +17,7 @@ import { toHex } from "../../types/bytes.ts";
 function buildExample(): { readonly page: string; readonly program: string } {
   const examples = readFileSync(join(PROJECT_ROOT, "client", "EXAMPLES.md"), "utf8");
   const [, page = ""] = /```html\n([\s\S]*?)```/.exec(examples) ?? [];
-  const source = [...examples.matchAll(/```ts\n([\s\S]*?)```/g)]
-    .map(([, code = ""]) => code)
-    .find((code) => code.includes("createLightClient"));
+  const source = [...examples.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code = ""]) => code).find((code) => code.includes("document."));
   if (source === undefined) throw new Error("EXAMPLES.md has the program of the page");
   const folder = mkdtempSync(join(tmpdir(), "sealstone-page-"));
   try {

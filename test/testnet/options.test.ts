@@ -53,7 +53,7 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
 
 t.test("parseOptions: every option given, each is taken", async (t) => {
   const text =
-    "--validators 7 --load 500 --sealed 30 --builders 3 --markets 3 --takers 9 --operations-per-transaction 64 --duration 60 --runtime mixed --kill-one --json --keep --data d";
+    "--validators 7 --load 500 --sealed 30 --builders 3 --markets 3 --takers 9 --quotes 700 --operations-per-transaction 64 --duration 60 --runtime mixed --kill-one --json --keep --data d";
   t.same(optionsOf(...text.split(" ")), {
     validators: 7,
     load: 500,
@@ -63,6 +63,7 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
     markets: 3,
     makers: 4,
     takers: 9,
+    quotes: 700,
     operationsPerTransaction: 64,
     application: "ledger",
     payloadBytes: 512,

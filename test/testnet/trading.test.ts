@@ -71,13 +71,23 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
   const address = told.find(({ type }) => type === "dashboard")?.address ?? "";
   await t.test("the dashboard: a sealed order, its trade and the proof of it", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, (t) =>
-    checkTrading(t, address),
+    checkTrading(t, { address, seed: own.SEALSTONE_SEED ?? "" }),
   );
 
   // Not by its handle: Deno would give the signal as its end, whatever it does.
   process.kill(testnet.pid ?? 0, "SIGINT");
   t.equal(await ended, 0);
-  t.match(told.at(-1), { type: "summary", ok: true, markets: { conserved: true, fills: Number, orders: Number } });
+  t.match(told.at(-1), {
+    type: "summary",
+    ok: true,
+    markets: {
+      conserved: true,
+      fills: Number,
+      orders: Number,
+      quotesPerSecond: /^[1-9]/,
+      medianMs: { quote: Number },
+    },
+  });
 });
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {

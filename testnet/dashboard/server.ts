@@ -10,6 +10,7 @@ import { failureOf, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/answers.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { createSharedAnswers, type SharedAnswers } from "./shared_answers.ts";
 
 export interface DashboardControl {
   readonly token: string;
@@ -41,6 +42,11 @@ export interface Dashboard {
   close(): void;
 }
 
+interface Serving extends DashboardOptions {
+  readonly site: Site;
+  readonly statuses: SharedAnswers<NodeAnswer>;
+}
+
 /** A page that was left open finds the next testnet there. */
 const PORT = 4780;
 const HOST = "127.0.0.1";
@@ -53,8 +59,14 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     nodes: Array.from({ length: validators }, (_, validator) => `nodes/${validator}`),
     ...(control === undefined ? { testnet: "run" } : { testnet: "live", strategies: control.strategies }),
   };
+  const serving: Serving = {
+    ...options,
+    site,
+    control: control && sharingStatus(control),
+    statuses: createSharedAnswers(() => performance.now()),
+  };
   const server = createServer((request, response) => {
-    answer(request, response, { ...options, site }).catch((error: unknown) => {
+    answer(request, response, serving).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
       else answerJson(response, 502, failureJson("unreachable", messageOf(error)));
     });
@@ -84,11 +96,7 @@ function listen(server: Server, port: number): Promise<number> {
   });
 }
 
-async function answer(
-  request: IncomingMessage,
-  response: ServerResponse,
-  options: DashboardOptions & { readonly site: Site },
-): Promise<void> {
+async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
   const { host = "", "accept-encoding": encoding, "if-none-match": ifNoneMatch } = request.headers;
   // A name that somebody else has pointed at this machine.
   if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(host)) return answerJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
@@ -103,7 +111,7 @@ async function answer(
     const body = isTransaction ? await readBody(request, TRANSACTION_BYTES_MAX) : undefined;
     if (isTransaction && body === undefined)
       return answerJson(response, 413, failureJson("tooLarge", `at most ${TRANSACTION_BYTES_MAX} bytes`));
-    return passOn(response, options.rpcOf(Number(validator)), { path: `${path}${search}`, body });
+    return passOn(response, options, { validator: Number(validator), path: `${path}${search}`, body });
   }
   const given = { acceptEncoding: encoding === undefined ? undefined : String(encoding), ifNoneMatch, site: options.site };
   const { status, headers, body } = await answerPage(pathname, given);
@@ -123,22 +131,42 @@ function lendAccount(request: IncomingMessage, response: ServerResponse, { lend 
 /** `body`: of a transaction; left out, the node is only asked. */
 async function passOn(
   response: ServerResponse,
-  rpc: string | undefined,
-  { path, body }: { readonly path: string; readonly body: Uint8Array<ArrayBuffer> | undefined },
+  { rpcOf, statuses }: Serving,
+  { validator, path, body }: { readonly validator: number; readonly path: string; readonly body: Uint8Array<ArrayBuffer> | undefined },
 ): Promise<void> {
+  const rpc = rpcOf(validator);
   if (rpc === undefined) return answerJson(response, 503, failureJson("unreachable", "this validator does not run"));
   const ending = new AbortController();
+  const ask = (): Promise<NodeAnswer> => askNode(`${rpc}${path}`, body, ending);
+  const isShared = path === "/v1/status";
+  if (!isShared) response.once("close", () => response.writableEnded || ending.abort());
+  const { status, type, bytes } = await (isShared ? statuses.get(String(validator), ask) : ask());
+  response.writeHead(status, { ...GUARDS, "content-type": type, "cache-control": "no-store" }).end(bytes);
+}
+
+interface NodeAnswer {
+  readonly status: number;
+  readonly type: string;
+  readonly bytes: Uint8Array;
+}
+
+async function askNode(url: string, body: Uint8Array<ArrayBuffer> | undefined, ending: AbortController): Promise<NodeAnswer> {
   const timer = setTimeout(() => ending.abort(), ANSWER_MS_MAX);
-  response.once("close", () => ending.abort());
   try {
     const sent = body === undefined ? {} : { method: "POST", body, headers: { "content-type": "application/octet-stream" } };
-    const answered = await fetch(`${rpc}${path}`, { ...sent, signal: ending.signal, redirect: "error" });
+    const answered = await fetch(url, { ...sent, signal: ending.signal, redirect: "error" });
     const bytes = new Uint8Array(await answered.arrayBuffer());
-    const type = answered.headers.get("content-type") ?? "application/json";
-    response.writeHead(answered.status, { ...GUARDS, "content-type": type, "cache-control": "no-store" }).end(bytes);
+    return { status: answered.status, type: answered.headers.get("content-type") ?? "application/json", bytes };
   } finally {
     clearTimeout(timer);
   }
+}
+
+function sharingStatus(control: DashboardControl): DashboardControl {
+  const shared = createSharedAnswers<unknown>(() => performance.now());
+  const perform = (words: string): Promise<unknown> =>
+    words === "status" ? shared.get(words, () => control.perform(words)) : control.perform(words).finally(shared.forget);
+  return { ...control, perform };
 }
 
 async function command(request: IncomingMessage, response: ServerResponse, control: DashboardControl | undefined): Promise<void> {

@@ -1,18 +1,21 @@
 /** Automatic traders on the markets of a testnet: makers quote around a price that walks at random, takers buy and sell with sealed orders. Everything is signed
  *  and sent as a user's program would do it. */
 
-import { type ChainEvent, followEvents } from "../../client/events.ts";
+import { followEvents } from "../../client/events.ts";
 import type { Account } from "../../client/keys.ts";
 import { cancelAfter, deposit, openSubaccount, placeOrder, quoteLayer } from "../../client/market_operations.ts";
-import { signOpen } from "../../client/open.ts";
+import { type PreparedTransaction, signOpen } from "../../client/open.ts";
+import { transfer } from "../../client/operations.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { feeFor, type Sealer, sealTransaction } from "../../client/seal.ts";
 import { createTrader, type TradeResult } from "../../client/trader.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { type AccountId, Height } from "../../types/ids.ts";
+import { assert } from "../../types/assert.ts";
+import { Height } from "../../types/ids.ts";
 import { encodeMarketOperation } from "../../types/market_operation.ts";
+import { QUOTE_LAYERS } from "../../types/markets.ts";
 import type { SealingKey } from "../../types/sealing.ts";
 import type { Operation } from "../../types/transaction.ts";
 import type { LoadTarget } from "../load.ts";
@@ -20,20 +23,10 @@ import type { FundedAccount, NetworkFiles } from "../network_files.ts";
 import { FEE_ASSET } from "../parameters.ts";
 import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "./parameters.ts";
 import { createRandomWalk } from "./random_walk.ts";
-
-export interface MarketCounters {
-  /** Orders and sides of quotes that validators took. */
-  orders: number;
-  fills: number;
-  /** In units of the quote asset. */
-  volume: number;
-  /** Executed transactions of traders, open and sealed. */
-  open: number;
-  sealed: number;
-}
+import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
 
 export interface MarketTraffic {
-  readonly counters: Readonly<MarketCounters>;
+  readonly tally: MarketTally;
   start(): void;
   stop(): Promise<void>;
 }
@@ -41,6 +34,8 @@ export interface MarketTraffic {
 export interface MarketTrafficOptions {
   readonly files: NetworkFiles;
   readonly markets: number;
+  /** Two-sided quotes of all makers in a second; 0: at their own pace. */
+  readonly quotes: number;
   readonly makers: readonly FundedAccount[];
   readonly takers: readonly FundedAccount[];
   readonly targets: () => readonly LoadTarget[];
@@ -52,10 +47,12 @@ export interface MarketTrafficOptions {
 const REQUEST_DEADLINE_MS = 5_000;
 const QUOTE_INTERVAL_MS = 250;
 const TAKE_INTERVAL_MS = 1_000;
+const PAY_INTERVAL_MS = 2_000;
+const LATE_MS_MAX = 1_000;
 const LAYERS = 4;
 /** Between layers, in ticks. */
 const SPACING = 5;
-const SIZES = { quote: 20_000, order: 4_000 } as const;
+const SIZES = { quote: 20_000, step: 500, steps: 16, order: 4_000 } as const;
 const EXPIRES_AFTER = 200;
 /** A maker that is not heard of for so many heights has no orders left. */
 const SILENCE_HEIGHTS = 100;
@@ -98,77 +95,83 @@ function rpcOf(targets: () => readonly LoadTarget[], index: number): Rpc {
 export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffic {
   const { files, markets, makers, takers, targets, finalHeight } = options;
   const chainId = chainIdOf(files.genesis);
-  const counters: MarketCounters = { orders: 0, fills: 0, volume: 0, open: 0, sealed: 0 };
+  const tally = createMarketTally();
+  const pace = quotePaceOf(options);
   const walks = Array.from({ length: markets }, () => createRandomWalk(FIRST_PRICE));
   const prices = walks.map(() => FIRST_PRICE);
   const ending = new AbortController();
-  const traders = new Set<AccountId>([...makers, ...takers].map(({ account }) => account));
   const running: Promise<void>[] = [];
 
+  /** By a schedule, so that a slow answer lowers no rate; what is more than a second late is left out. */
   async function repeat(intervalMs: number, act: () => Promise<void>): Promise<void> {
-    while (!ending.signal.aborted) {
-      const startMs = performance.now();
+    for (let dueMs = performance.now(); !ending.signal.aborted; ) {
       await act();
-      await pause(Math.max(0, intervalMs * (0.5 + Math.random()) - (performance.now() - startMs)), ending.signal);
+      dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), performance.now() - LATE_MS_MAX);
+      await pause(Math.max(0, dueMs - performance.now()), ending.signal);
     }
   }
 
-  async function submit(index: number, bytes: Uint8Array, orders: number): Promise<void> {
+  async function submit(
+    index: number,
+    bytes: Uint8Array,
+    { sent, orders }: { readonly sent: Sent; readonly orders: number },
+  ): Promise<void> {
+    tally.noteSent(sent, performance.now());
     const answer = await rpcOf(targets, index).submit(bytes, { signal: ending.signal });
-    if (answer.ok) counters.orders += orders;
+    if (answer.ok) tally.counters.orders += orders;
   }
 
-  function startMaker(who: FundedAccount, index: number): Promise<void> {
+  function signed(account: Account, nonce: number, operations: readonly Operation[]): PreparedTransaction {
+    const expiryHeight = Height.of(finalHeight() + EXPIRES_AFTER);
+    const made = signOpen({ account, chainId, nonce, expiryHeight, operations, feeMax: feeIn(files, operations.length) });
+    assert(made.ok, "what traders send can be signed");
+    return made.transaction;
+  }
+
+  function startMaker(who: FundedAccount, maker: number): Promise<void> {
     const account = accountOf(who);
     let nonce = nonceAfterBeginning(who);
-    return repeat(QUOTE_INTERVAL_MS, async () => {
-      const height = finalHeight();
-      const operations = [
-        cancelAfter({ height: Height.of(height + SILENCE_HEIGHTS) }),
-        ...prices.flatMap((price, at) => quotesOf(at + 1, price, index)),
-      ];
-      const common = { account, chainId, nonce: nonce++, expiryHeight: Height.of(height + EXPIRES_AFTER), operations };
-      const signed = signOpen({ ...common, feeMax: feeIn(files, operations.length) });
-      if (signed.ok) await submit(index, signed.transaction.bytes, 2 * (operations.length - 1));
+    return repeat(pace.intervalMs, () => {
+      const quotes = prices.flatMap((price, at) => quotesOf({ market: at + 1, price, maker, layers: pace.layers, round: nonce }));
+      const { bytes, hash } = signed(account, nonce++, [cancelAfter({ height: Height.of(finalHeight() + SILENCE_HEIGHTS) }), ...quotes]);
+      return submit(maker, bytes, { sent: { type: "quotes", hash }, orders: 2 * quotes.length });
     });
   }
 
-  function startTaker(who: FundedAccount, index: number): Promise<void> {
+  /** It also pays now and then, so that the wait for a trade can be held against that for a transfer. */
+  function startTaker(who: FundedAccount, index: number): readonly Promise<void>[] {
     const account = accountOf(who);
     let nonce = nonceAfterBeginning(who);
-    return repeat(TAKE_INTERVAL_MS, async () => {
+    const take = async (): Promise<void> => {
+      const id = nonce++;
       const market = 1 + Math.floor(Math.random() * markets);
       const side = Math.random() < 0.5 ? "buy" : "sell";
       const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
       const size = 1 + SIZES.order + Math.floor(Math.random() * SIZES.order);
-      const operations = [placeOrder({ market, side, price, size, id: nonce, mode: "immediateOrCancel" })];
+      const operations = [placeOrder({ market, side, price, size, id, mode: "immediateOrCancel" })];
       const terms = {
         gasLimit: GAS_LIMIT,
         sizeClass: 0,
         fee: Number(feeIn(files, GAS_LIMIT)),
         expiryHeight: Height.of(finalHeight() + EXPIRES_AFTER),
       };
-      const sealed = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce: nonce++, operations, ...terms });
-      if (sealed.ok) await submit(index, sealed.transaction.bytes, 1);
-    });
+      const sealed = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce: id, operations, ...terms });
+      if (sealed.ok) await submit(index, sealed.transaction.bytes, { sent: { type: "order", owner: account.id, id }, orders: 1 });
+    };
+    const pay = (): Promise<void> => {
+      const { bytes, hash } = signed(account, nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
+      return submit(index, bytes, { sent: { type: "transfer", hash }, orders: 0 });
+    };
+    return [repeat(TAKE_INTERVAL_MS, take), repeat(PAY_INTERVAL_MS, pay)];
   }
 
   async function listen(baseUrl: string, from: Height): Promise<void> {
-    for await (const event of followEvents({ baseUrl, from, types: ["fill", "receipt"], signal: ending.signal })) note(event);
-  }
-
-  function note(event: ChainEvent): void {
-    if (event.type === "fill") {
-      counters.fills += 1;
-      counters.volume += (event.price * event.size * TICK_VALUE) / UNIT;
-    }
-    if (event.type !== "receipt" || event.sender === undefined || !traders.has(event.sender)) return;
-    if (takers.some(({ account }) => account === event.sender)) counters.sealed += 1;
-    else counters.open += 1;
+    const events = followEvents({ baseUrl, from, types: ["fill", "receipt"], signal: ending.signal });
+    for await (const event of events) tally.noteEvent(event, performance.now());
   }
 
   return {
-    counters,
+    tally,
     start() {
       const walk = setInterval(() => {
         for (const [at, next] of walks.entries()) prices[at] = next();
@@ -176,7 +179,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
       ending.signal.addEventListener("abort", () => clearInterval(walk), { once: true });
       const [witness] = targets();
       if (witness !== undefined) running.push(listen(witness.rpc, Height.of(finalHeight() + 1)));
-      running.push(...makers.map(startMaker), ...takers.map((who, index) => startTaker(who, index)));
+      running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
     },
     async stop() {
       ending.abort();
@@ -193,11 +196,24 @@ const nonceAfterBeginning = ({ firstNonce }: FundedAccount): number => firstNonc
 
 const feeIn = ({ genesis }: NetworkFiles, gasLimit: number): bigint => BigInt(feeFor(genesis.parameters, { gasLimit }));
 
-/** Makers stand beside each other, layer by layer. */
-function quotesOf(market: number, price: number, maker: number): readonly Operation[] {
-  return Array.from({ length: LAYERS }, (_, layer) => {
+function quotePaceOf({ quotes, markets, makers }: MarketTrafficOptions): { readonly layers: number; readonly intervalMs: number } {
+  if (quotes === 0) return { layers: LAYERS, intervalMs: QUOTE_INTERVAL_MS };
+  const books = markets * makers.length;
+  const layers = Math.min(QUOTE_LAYERS, Math.ceil((quotes * QUOTE_INTERVAL_MS) / 1_000 / books));
+  return { layers, intervalMs: (1_000 * books * layers) / quotes };
+}
+
+/** Makers stand beside each other, layer by layer. Sizes change with each round, so that every quote moves both of its orders. */
+function quotesOf({
+  market,
+  price,
+  maker,
+  layers,
+  round,
+}: Readonly<Record<"market" | "price" | "maker" | "layers" | "round", number>>): readonly Operation[] {
+  return Array.from({ length: layers }, (_, layer) => {
     const distance = 1 + maker + SPACING * layer;
-    const size = SIZES.quote;
+    const size = SIZES.quote + SIZES.step * ((round + 3 * layer + 5 * maker) % SIZES.steps);
     return quoteLayer({
       market,
       layer,
@@ -217,5 +233,6 @@ function pause(ms: number, signal: AbortSignal): Promise<void> {
     };
     const timer = setTimeout(end, ms);
     signal.addEventListener("abort", end, { once: true });
+    if (signal.aborted) end();
   });
 }

@@ -12,8 +12,9 @@ import { accountRangesOf, FEE_ASSET } from "../parameters.ts";
 import { type SealedTrafficContext, waitForSealingKey } from "../sealed_traffic.ts";
 import type { MarketsSummary } from "../summary.ts";
 import { isConserved } from "./conserved.ts";
-import { createMarketTraffic, type MarketCounters, type MarketTraffic, openMarkets } from "./market_traffic.ts";
+import { createMarketTraffic, type MarketTraffic, openMarkets } from "./market_traffic.ts";
 import { baseAssetOf } from "./parameters.ts";
+import type { MarketCounters } from "./tally.ts";
 
 export interface MarketsRun {
   readonly traffic: MarketTraffic;
@@ -33,7 +34,7 @@ export async function beginMarkets(context: MarketsContext): Promise<MarketsRun>
   output.say("waiting for the validators to make their sealing key, with which takers seal their orders");
   const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingSuite()]);
   const { makers, takers } = tradersOf(options, files);
-  const shared = { files, markets: options.markets, makers, takers, targets, finalHeight, key, suite };
+  const shared = { files, markets: options.markets, quotes: options.quotes, makers, takers, targets, finalHeight, key, suite };
   await openMarkets(shared);
   output.say(`${options.markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
   const traffic = createMarketTraffic(shared);
@@ -43,14 +44,13 @@ export async function beginMarkets(context: MarketsContext): Promise<MarketsRun>
   const assets = [FEE_ASSET, ...Array.from({ length: options.markets }, (_, index) => baseAssetOf(index + 1))];
   return {
     traffic,
-    counters: traffic.counters,
+    counters: traffic.tally.counters,
     async conclude() {
-      const { orders, fills, volume } = traffic.counters;
       const [witness] = targets();
       const trust = { chainId: chainIdOf(files.genesis), validators: validatorsOf(files.genesis), bls: (await loadBlsSuite()).suite };
       const rpc = witness && createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
       const conserved = rpc !== undefined && (await isConserved(rpc, { owners, assets, trust }));
-      return { orders, fills, volume: Math.round(volume), conserved };
+      return { ...traffic.tally.summary(), conserved };
     },
   };
 }

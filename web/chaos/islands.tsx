@@ -1,6 +1,6 @@
 /** Validators on islands: those on different ones do not hear each other. Dragging a validator over the water, or an arrow key on it, makes a partition. */
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { TestnetStatus } from "../feed/testnet.ts";
 import { type Groups, groupsIn, movedTo, partitionCommand } from "./groups.ts";
 
@@ -30,6 +30,8 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
   // What a terminal says counts as much as this page.
   useEffect(() => want(undefined), [partitionCommand(inForce)]);
 
+  const keyed = useKeptFocus(partitionCommand(groups));
+
   const move = async (validator: number, to: number): Promise<void> => {
     const next = movedTo(groups, validator, to);
     if (partitionCommand(next) === partitionCommand(groups)) return;
@@ -41,6 +43,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
     if (to === undefined || to < 0) return;
     event.preventDefault();
     void move(validator, to);
+    keyed.current = validator;
   };
   const begin = (event: PointerEvent, validator: number): void => {
     if (event.button !== 0) return;
@@ -74,6 +77,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
               return (
                 <button
                   key={validator}
+                  id={`validator-${validator}`}
                   type="button"
                   class={`validator ${state} ${isDragged ? "dragged" : ""}`}
                   aria-pressed={chosen === validator}
@@ -97,6 +101,15 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
       <p class="soft">Validators on different islands do not hear each other. Drag one, or press ← or → on it.</p>
     </>
   );
+}
+
+/** On another island a validator is another element, so the one that a key has moved gets the focus back. */
+function useKeptFocus(partition: string): { current: number | undefined } {
+  const keyed = useRef<number | undefined>(undefined);
+  useEffect(() => {
+    if (document.activeElement === document.body) document.getElementById(`validator-${keyed.current}`)?.focus({ preventScroll: true });
+  }, [partition]);
+  return keyed;
 }
 
 function islandAt(x: number, y: number): number | undefined {

@@ -48,10 +48,7 @@ const accountUrl = (node: string, account: string, asset: number): string =>
 function Balance({ node, account, asset, assets }: AccountProps & { readonly asset: number; readonly assets: Assets }) {
   const told = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
   const question = { type: "balance", account: account as AccountId, asset } as const;
-  const proof = useProof(node, told ? question : undefined, `${account} ${asset} ${told?.available}`);
-  const [known, setKnown] = useState(proof);
-  if (proof !== undefined && proof !== known) setKnown(proof);
-  const checked = proof ?? known;
+  const checked = useProof(node, question, `${account} ${asset}`, EVERY_MS);
   const text = (amount: bigint | undefined): string =>
     amount === undefined ? "not open" : amountText(amount, assets.decimals.get(asset) ?? 0);
   return (
@@ -63,7 +60,7 @@ function Balance({ node, account, asset, assets }: AccountProps & { readonly ass
       <p class="large">{checked?.ok === true ? text(checked.value) : "–"}</p>
       <Seal checked={checked} what={`What the account held after block ${checked?.ok === true ? checked.header.executedHeight : ""}`} />
       {checked?.ok === true && <small> after block {numberText(checked.header.executedHeight)}</small>}
-      {told && (checked?.ok !== true || checked.value !== told.available) && (
+      {told && (checked?.ok !== true || (checked.value !== told.available && told.executedHeight >= checked.header.executedHeight)) && (
         <p class="soft">
           After block {numberText(told.executedHeight)} it is {text(told.available)}, says this node.
         </p>

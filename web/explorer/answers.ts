@@ -29,6 +29,8 @@ export interface Result {
   readonly lane: string;
 }
 
+export const STEPS = ["accepted", "listed", "proposed", "certified", "final", "opened", "executed"] as const;
+
 export interface Details {
   readonly hash: string;
   readonly height: number;
@@ -41,7 +43,7 @@ export interface Details {
   /** Undefined: nobody can read them. */
   readonly operations: readonly Operation[] | undefined;
   readonly operationCount: number | undefined;
-  readonly times: Partial<Record<"accepted" | "proposed" | "certified" | "final" | "executed", number>>;
+  readonly times: Partial<Record<(typeof STEPS)[number], number>>;
 }
 
 export interface Operation {
@@ -51,6 +53,8 @@ export interface Operation {
   readonly amount: bigint;
   /** Of an operation on markets, in words: those have fields of their own. */
   readonly terms: string | undefined;
+  /** Undefined: it did not run. */
+  readonly code: number | undefined;
   readonly codeName: string | undefined;
 }
 
@@ -95,7 +99,12 @@ function resultOf(value: unknown): Result | undefined {
   const json = objectOf(value);
   const [hash, code] = [textOf(json?.hash), integerOf(json?.code)];
   if (hash === undefined || code === undefined) return undefined;
-  return { hash, code, codeName: textOf(json?.codeName) ?? `code ${code}`, lane: textOf(json?.lane) ?? "" };
+  return { hash, code, codeName: nameOfCode(code, json?.codeName), lane: textOf(json?.lane) ?? "" };
+}
+
+/** Proofs have numbers, and names are the node's: it must not be able to call a failure "ok", or a success anything else. */
+function nameOfCode(code: number, told: unknown): string {
+  return code === 0 ? "ok" : `code ${code}: ${textOf(told) ?? "unknown"}`;
 }
 
 export function detailsOf(value: unknown): Details | undefined {
@@ -104,12 +113,11 @@ export function detailsOf(value: unknown): Details | undefined {
   const [height, index, timeMs] = [integerOf(json?.height), integerOf(json?.index), integerOf(json?.timeMs)];
   if (json === undefined || result === undefined || height === undefined || index === undefined || timeMs === undefined) return undefined;
   const times = objectOf(json.times) ?? {};
-  const names = ["accepted", "proposed", "certified", "final", "executed"] as const;
   return {
     ...{ ...result, height, index, timeMs, sender: textOf(json.sender) },
     operations: listOf(json.operations, operationOf, LIST_MAX),
     operationCount: integerOf(json.operationCount),
-    times: Object.fromEntries(names.flatMap((name) => (numberOf(times[name]) === undefined ? [] : [[name, numberOf(times[name])]]))),
+    times: Object.fromEntries(STEPS.flatMap((name) => (numberOf(times[name]) === undefined ? [] : [[name, numberOf(times[name])]]))),
   };
 }
 
@@ -118,7 +126,9 @@ function operationOf(value: unknown): Operation | undefined {
   const [kind, asset, account, amount] = [textOf(json?.kind), integerOf(json?.asset), textOf(json?.account), amountOf(json?.amount)];
   if (kind === undefined || asset === undefined || account === undefined || amount === undefined) return undefined;
   const terms = Object.entries(objectOf(json?.terms) ?? {}).map(([name, term]) => `${name} ${String(term).slice(0, 64)}`);
-  return { kind, asset, account, amount, terms: terms.length === 0 ? undefined : terms.join(", "), codeName: textOf(json?.codeName) };
+  const code = integerOf(json?.code);
+  const codeName = code === undefined ? undefined : nameOfCode(code, json?.codeName);
+  return { kind, asset, account, amount, code, terms: terms.length === 0 ? undefined : terms.join(", "), codeName };
 }
 
 export interface HistoryPage {

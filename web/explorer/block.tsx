@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Height } from "../../types/ids.ts";
 import { useProof } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
-import { Seal } from "../proof/seal.tsx";
+import { asShown, Seal } from "../proof/seal.tsx";
 import { dateText, numberText, shortHash } from "../words.ts";
 import { blockOf, type ShownBlock } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
@@ -15,14 +15,17 @@ const ROWS_FIRST = 50;
 export function BlockPage({ node, name }: { readonly node: string; readonly name: string }) {
   const block = useAnswer(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
   const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
-  const proof = useProof(node, question, `${block?.height}`);
+  const proof = useProof<"block">(node, question, `${block?.height}`);
   if (!block) return <Nothing answer={block} what={`final block ${name.slice(0, 64)}`} />;
   const { height, hash, parentHash, timeMs, proposer, view, builder, paid, transactionCount, sealedCount } = block;
   return (
     <section class="panel">
       <header class="title">
         <h1>Block {numberText(height)}</h1>
-        <Seal checked={sameAsShown(proof, block)} what={`Block ${height}, its place and its transactions`} />
+        <Seal
+          checked={asShown<"block">(proof, (proven) => isShown(proven, block))}
+          what={`Block ${height}, its place and its transactions`}
+        />
         <nav aria-label="Blocks beside this one">
           {height > 1 && <a href={`#/block/${height - 1}`}>← {numberText(height - 1)}</a>}
           <a href={`#/block/${height + 1}`}>{numberText(height + 1)} →</a>
@@ -49,10 +52,14 @@ export function BlockPage({ node, name }: { readonly node: string; readonly name
   );
 }
 
-/** What was proven has to be what stands here. */
-function sameAsShown(proof: Checked<"block"> | undefined, { transactions }: ShownBlock): Checked<"block"> | undefined {
-  if (proof?.ok !== true) return proof;
-  return proof.value.join() === transactions.join() ? proof : { ok: false, reason: "otherBody" };
+function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: true }>, block: ShownBlock): boolean {
+  const named = new Set<string>(value.transactions);
+  return (
+    value.hash === block.hash &&
+    value.transactions.join() === block.transactions.join() &&
+    (["parentHash", "timeMs", "proposer", "view", "sealedCount"] as const).every((name) => header[name] === block[name]) &&
+    block.results.every(({ hash, lane }) => lane === "bundle" || named.has(hash))
+  );
 }
 
 function Results({ block: { results } }: { readonly block: ShownBlock }) {

@@ -1,5 +1,6 @@
 /** The newest blocks, as they come. */
 
+import { useRef } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
 import { useStore } from "../store.ts";
 import { clockText, numberText, shortHash } from "../words.ts";
@@ -11,13 +12,15 @@ const EVERY_MS = 1_000;
 
 export function LatestBlocks({ feed, node }: { readonly feed: Feed; readonly node: string }) {
   const { finalHeight } = useStore(feed.state);
-  // Asked for in steps, so that a list stays while the next one is on its way.
   const from = Math.max(1, SHOWN * Math.floor(finalHeight / SHOWN) - SHOWN + 1);
   const blocks = useAnswer(finalHeight === 0 ? undefined : `${node}/v1/blocks?from=${from}&count=${2 * SHOWN}`, blockRowsOf, EVERY_MS);
+  // A list stays while the next one is on its way.
+  const shown = useRef<readonly BlockRow[]>([]);
+  shown.current = blocks ?? shown.current;
   return (
     <section class="panel">
       <h1>Latest blocks</h1>
-      <BlockTable blocks={(blocks ?? []).slice(-SHOWN).reverse()} />
+      <BlockTable blocks={shown.current.slice(-SHOWN).reverse()} />
     </section>
   );
 }

@@ -6,10 +6,9 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
 import { useProof } from "../proof/prove.ts";
-import type { Checked } from "../proof/questions.ts";
-import { Seal } from "../proof/seal.tsx";
+import { asShown, Seal } from "../proof/seal.tsx";
 import { amountText, clockText, countOf, msText, numberText, shortHash } from "../words.ts";
-import { assetsOf, type Details, detailsOf } from "./answers.ts";
+import { assetsOf, type Details, detailsOf, STEPS } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { useAnswer } from "./use_answer.ts";
 
@@ -26,9 +25,9 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
   const status = useAnswer(`${node}${path}`, statusOf, AGAIN_MS);
   const isFinal = status?.name === "final";
   const details = useAnswer(isFinal ? `${node}${path}/details` : undefined, detailsOf);
-  const accepted = useAccepted(feed.site.nodes, isFinal ? path : undefined);
+  const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
   const isProvable = details !== null && details !== undefined && details.lane !== "bundle";
-  const proof = useProof(node, isProvable ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isProvable}`);
+  const proof = useProof<"place">(node, isProvable ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isProvable}`);
   if (!status) return <Nothing answer={status} what="such transaction" />;
   return (
     <section class="panel">
@@ -39,22 +38,20 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
       {!isFinal && <p role="status">{describe(status)}</p>}
       {details && (
         <>
-          <Journey details={details} accepted={accepted} />
+          <Journey times={{ ...details.times, ...firstSteps }} isSealed={details.lane === "sealed"} />
           <Facts
             facts={[
-              [
-                "Result",
-                <b key="result" class={details.code === 0 ? "good" : "warn"}>
-                  {details.codeName}
-                </b>,
-              ],
+              ["Result", <Result key="result" {...{ node, hash, details }} isProvable={feed.state.value.hasMarkets} />],
               [
                 "Place",
                 <span key="place">
                   <a href={`#/block/${details.height}`}>Block {numberText(details.height)}</a>, {details.lane} lane, number{" "}
                   {details.index + 1}{" "}
                   {isProvable ? (
-                    <Seal checked={sameAsShown(proof, details)} what="Its place in the chain" />
+                    <Seal
+                      checked={asShown<"place">(proof, ({ value }) => value.height === details.height && value.index === details.index)}
+                      what="Its place in the chain"
+                    />
                   ) : (
                     <span class="seal open">the word of this node: no header names what is in a bundle</span>
                   )}
@@ -88,37 +85,75 @@ function describe({ name, height, expiryHeight, advice }: NonNullable<ReturnType
   return advice === undefined ? "This node does not know it." : `It was dropped: ${advice}.`;
 }
 
-function sameAsShown(proof: Checked<"place"> | undefined, { height, index }: Details): Checked<"place"> | undefined {
-  if (proof?.ok !== true) return proof;
-  return proof.value.height === height && proof.value.index === index ? proof : { ok: false, reason: "otherBody" };
+/** X60: only chains with markets have results in their state. */
+function Result({
+  node,
+  hash,
+  details,
+  isProvable,
+}: {
+  readonly node: string;
+  readonly hash: string;
+  readonly details: Details;
+  readonly isProvable: boolean;
+}) {
+  const proof = useProof<"receipt">(
+    node,
+    isProvable ? { type: "receipt", hash: hash as TransactionHash } : undefined,
+    `${hash} ${isProvable}`,
+  );
+  const checked = asShown<"receipt">(
+    proof,
+    ({ value }) =>
+      value.height === details.height &&
+      value.code === details.code &&
+      (details.operations ?? []).every(({ code }, index) => code === value.operationCodes[index]),
+  );
+  return (
+    <span class="result">
+      <b class={details.code === 0 ? "good" : "warn"}>{details.codeName}</b>{" "}
+      {isProvable ? (
+        <Seal checked={checked} what="Its result" />
+      ) : (
+        <span class="seal open">the word of this node: this chain certifies balances, not results</span>
+      )}
+    </span>
+  );
 }
 
-/** Only the node that took it from its sender knows when that was. */
-function useAccepted(nodes: readonly string[], path: string | undefined): number | undefined {
-  const [acceptedMs, setAcceptedMs] = useState<number | undefined>(undefined);
+/** Only the node that took it from its sender knows when that was, and a leader sends itself no list. So of these two steps, the earliest of all nodes. */
+function useFirstSteps(nodes: readonly string[], path: string | undefined): Details["times"] {
+  const [first, setFirst] = useState<Details["times"]>({});
   useEffect(() => {
     if (path === undefined || nodes.length < 2) return;
-    for (const node of nodes)
-      void ask(`${node}${path}/details`).then((json) => setAcceptedMs((known) => detailsOf(json)?.times.accepted ?? known));
+    const take = (json: unknown): void => {
+      for (const step of ["accepted", "listed"] as const) {
+        const atMs = detailsOf(json)?.times[step];
+        if (atMs !== undefined) setFirst((known) => ({ ...known, [step]: Math.min(atMs, known[step] ?? atMs) }));
+      }
+    };
+    for (const node of nodes) void ask(`${node}${path}/details`).then(take);
   }, [path]);
-  return acceptedMs;
+  return first;
 }
 
 type Step = keyof Details["times"];
 
 /** Each with the time that passed since the step before. */
-function Journey({ details, accepted }: { readonly details: Details; readonly accepted: number | undefined }) {
-  const isSealed = details.lane === "sealed";
+function Journey({ times, isSealed }: { readonly times: Details["times"]; readonly isSealed: boolean }) {
   const words: Readonly<Record<Step, string>> = {
     accepted: "submitted",
-    proposed: isSealed ? "proposed, still closed" : "proposed in a block",
-    certified: "certified by a quorum",
-    final: isSealed ? "final, still closed" : "final",
-    executed: isSealed ? "opened and executed" : "executed",
+    listed: "listed",
+    proposed: "proposed",
+    certified: "certified",
+    final: isSealed ? "ordered for good" : "final",
+    opened: "opened",
+    executed: "executed",
   };
-  const steps = (Object.keys(words) as Step[]).flatMap((step) => {
-    const atMs = details.times[step] ?? (step === "accepted" ? accepted : undefined);
-    return atMs === undefined ? [] : [{ step, atMs }];
+  const steps = STEPS.flatMap((step) => {
+    const atMs = times[step];
+    // A list that this node sent afterwards brought it into no block.
+    return atMs === undefined || (step === "listed" && atMs > (times.proposed ?? atMs)) ? [] : [{ step, atMs }];
   });
   const [first, last] = [steps[0], steps.at(-1)];
   if (first === undefined || last === undefined) return <p class="soft">This node was not there, or has forgotten when what happened.</p>;
@@ -170,7 +205,9 @@ function Operations({ details: { operations, operationCount }, node }: { readonl
                   </td>
                 </>
               ) : (
-                <td colSpan={3}>{terms}</td>
+                <td colSpan={3} class="terms">
+                  {terms}
+                </td>
               )}
               <td>{codeName ?? "did not run"}</td>
             </tr>

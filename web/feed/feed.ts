@@ -1,7 +1,6 @@
 /** Keeps the page up to date: asks one node for its latest views four times a second, and all of them each second how they stand. What is told is put
  *  together into one state that all parts of the page show. */
 
-import { objectOf } from "../../client/json.ts";
 import { ask } from "../ask.ts";
 import type { Site } from "../site.ts";
 import { createStore, type Store } from "../store.ts";
@@ -56,13 +55,8 @@ const VIEWS_ASKED = 512;
 const BEHIND_MAX = 40;
 const LOOKS_KEPT = 10;
 
-interface Look {
-  readonly atMs: number;
-  readonly status: NodeStatus;
-}
-
 export function startFeed(site: Site): Feed {
-  const looks: Look[][] = site.nodes.map(() => []);
+  const looks: NodeStatus[][] = site.nodes.map(() => []);
   const answers = site.nodes.map(() => true);
   const control = site.token === undefined ? undefined : createControl(site.token);
   let window: ViewWindow = createViewWindow(SPAN_MS);
@@ -118,19 +112,21 @@ export function startFeed(site: Site): Feed {
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
+    hasMarkets ||= status.hasMarkets;
     // It has restarted, and counts anew.
-    if ((own.at(-1)?.status.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
-    own.push({ atMs: Date.now(), status });
+    if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
+    own.push(status);
     if (own.length > LOOKS_KEPT) own.shift();
     // How old the first height is that this page hears of, only the views tell.
     noteHeight(status.finalHeight, highest.height === 0 ? undefined : Date.now());
     chooseViewpoint();
+    if (own.length === 1) show();
   }
 
   /** The first node that answers and is level with the others, as long as nobody has chosen one. */
   function chooseViewpoint(): void {
     const isGood = (index: number): boolean =>
-      answers[index] === true && (looks[index]?.at(-1)?.status.finalHeight ?? highest.height) > highest.height - BEHIND_MAX;
+      answers[index] === true && (looks[index]?.at(-1)?.finalHeight ?? highest.height) > highest.height - BEHIND_MAX;
     if (chosen !== undefined || isGood(viewpoint)) return;
     const better = site.nodes.findIndex((_, index) => isGood(index));
     if (better >= 0) turnTo(better);
@@ -139,13 +135,6 @@ export function startFeed(site: Site): Feed {
   function turnTo(node: number): void {
     viewpoint = node;
     window = createViewWindow(SPAN_MS);
-  }
-
-  /** Genesis says it for good. */
-  async function askChain(): Promise<void> {
-    const genesis = objectOf(objectOf(await ask(`${site.nodes[viewpoint]}/v1/genesis`))?.genesis);
-    if (genesis === undefined) setTimeout(() => void askChain(), STATUS_EVERY_MS);
-    else hasMarkets = objectOf(genesis.markets) !== undefined;
   }
 
   async function askTestnet(): Promise<void> {
@@ -170,7 +159,6 @@ export function startFeed(site: Site): Feed {
   });
   for (const index of site.nodes.keys()) repeat(() => askStatus(index), STATUS_EVERY_MS);
   repeat(askViews, VIEWS_EVERY_MS);
-  void askChain();
   if (control !== undefined) repeat(askTestnet, STATUS_EVERY_MS);
   return {
     ...{ site, state, control },
@@ -184,23 +172,23 @@ export function startFeed(site: Site): Feed {
 function rowOf(given: {
   readonly path: string;
   readonly index: number;
-  readonly looks: readonly Look[];
+  readonly looks: readonly NodeStatus[];
   readonly isAnswering: boolean;
 }): NodeRow {
   const { path, index, looks, isAnswering } = given;
   const [first, last] = [looks[0], looks.at(-1)];
   const isKnown = isAnswering && first !== undefined && last !== undefined;
-  const spanMs = isKnown ? last.atMs - first.atMs : 0;
-  const validator = last?.status.validator;
+  const spanMs = isKnown ? last.uptimeMs - first.uptimeMs : 0;
+  const validator = last?.validator;
   return {
     ...{ path, name: validator === undefined ? (path === "." ? "this node" : `v${index}`) : `v${validator}` },
-    status: isKnown ? last.status : undefined,
-    cpuShare: isKnown && spanMs > 0 ? (last.status.cpuMs - first.status.cpuMs) / spanMs : undefined,
+    status: isKnown ? last : undefined,
+    cpuShare: isKnown && spanMs > 0 ? (last.cpuMs - first.cpuMs) / spanMs : undefined,
   };
 }
 
-const spanOf = (looks: readonly Look[], status: NodeStatus): { readonly from: Durations | undefined; readonly to: Durations } => ({
-  from: looks.length > 1 ? looks[0]?.status.finality : undefined,
+const spanOf = (looks: readonly NodeStatus[], status: NodeStatus): { readonly from: Durations | undefined; readonly to: Durations } => ({
+  from: looks.length > 1 ? looks[0]?.finality : undefined,
   to: status.finality,
 });
 

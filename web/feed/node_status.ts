@@ -13,6 +13,7 @@ export interface NodeStatus {
   readonly finalHeight: number;
   readonly whyNotFinal: string | undefined;
   readonly hasStopped: boolean;
+  readonly hasMarkets: boolean;
   readonly pool: Pool;
   readonly peers: readonly Peer[];
   readonly finality: Durations;
@@ -70,6 +71,7 @@ export function nodeStatusOf(value: unknown): NodeStatus | undefined {
   return {
     ...{ chainId, finalHeight, chainName: textOf(json.name) ?? "", whyNotFinal: textOf(json.whyNotFinal) },
     ...{ validator: integerOf(json.validator), runtime: textOf(json.runtime) ?? "", version: textOf(json.version) ?? "" },
+    hasMarkets: finalHeight >= (integerOf(objectOf(json.markets)?.fromHeight) ?? Number.POSITIVE_INFINITY),
     hasStopped: json.hasStoppedSigning === true || json.hasDiverged === true,
     ...{ pool: poolOf(json.pool), finality: durationsOf(json.finality) },
     peers: listOf(json.peers, peerOf, LIST_MAX) ?? [],

@@ -43,12 +43,12 @@ export interface Fill {
   /** buy, sell, or both where sealed orders met in the middle. */
   readonly taker: string;
   readonly buyer: string | undefined;
-  /** The buyer's order. */
-  readonly buyerId: number | undefined;
+  readonly market: number;
+  /** Numbers of their subaccounts. */
+  readonly subaccounts: Readonly<Record<"buyer" | "seller", number>>;
 }
 
 export interface Held {
-  readonly holdings: readonly { readonly asset: number; readonly free: number; readonly reserved: number }[];
   readonly orders: readonly (Level & { readonly market: number; readonly id: number; readonly side: string })[];
 }
 
@@ -93,16 +93,32 @@ export function fillsOf(value: unknown): FillsPage | undefined {
 }
 
 function fillOf(json: JsonObject | undefined): Fill | undefined {
-  const numbers = numbersOf(json, ["height", "index", "timeMs", "price", "size"]);
+  const numbers = numbersOf(json, ["height", "index", "timeMs", "market", "price", "size"]);
   const buyer = objectOf(json?.buyer);
-  return numbers && { ...numbers, taker: textOf(json?.taker) ?? "", buyer: textOf(buyer?.owner), buyerId: integerOf(buyer?.id) };
+  const subaccounts = { buyer: integerOf(buyer?.subaccount) ?? 0, seller: integerOf(objectOf(json?.seller)?.subaccount) ?? 0 };
+  return numbers && { ...numbers, taker: textOf(json?.taker) ?? "", buyer: textOf(buyer?.owner), subaccounts };
 }
 
 export function heldOf(value: unknown): Held | undefined {
-  const holdings = listIn(value, "holdings", (item) => numbersOf(item, ["asset", "free", "reserved"]));
   const orders = listIn(value, "orders", (item) => {
     const numbers = numbersOf(item, ["market", "id", "price", "size"]);
     return numbers && { ...numbers, side: textOf(objectOf(item)?.side) ?? "" };
   });
-  return holdings === undefined || orders === undefined ? undefined : { holdings, orders };
+  return orders && { orders };
+}
+
+const ENDS: Readonly<Record<string, string>> = {
+  unfilled: "found nobody at its price",
+  wouldTake: "would have traded at once, and was only to rest",
+  cancelled: "is cancelled",
+};
+
+/** What became of an order, in words. */
+export function outcomeOf(value: unknown): string | undefined {
+  const sizes = numbersOf(value, ["filledSize", "openSize"]);
+  if (sizes === undefined) return undefined;
+  if (sizes.openSize === 0) return "the order is filled";
+  const why = textOf(objectOf(value)?.why);
+  const rest = why === undefined ? "waits in the book" : (ENDS[why] ?? `is gone (${why})`);
+  return `${sizes.filledSize === 0 ? "the order" : `${sizes.filledSize} lots are filled, the rest`} ${rest}`;
 }

@@ -1,4 +1,4 @@
-/** The order book: what is wanted above what is offered, with bars as long as all that stands up to there. */
+/** The order book: its depth as a picture, then asks above bids, with bars as long as all that stands up to there. */
 
 import { countOf, numberText } from "../words.ts";
 import type { Level, ShownBook } from "./answers.ts";
@@ -23,6 +23,7 @@ export function Book({ book }: { readonly book: ShownBook | undefined }) {
   return (
     <section class="panel book" aria-labelledby="book-title">
       <h2 id="book-title">Order book</h2>
+      <DepthChart {...{ asks, bids, most }} />
       <table>
         <thead>
           <tr>
@@ -45,9 +46,28 @@ export function Book({ book }: { readonly book: ShownBook | undefined }) {
   );
 }
 
+/** Prices from left to right, and over each what could be traded up to it. */
+function DepthChart({ asks, bids, most }: { readonly asks: readonly Depth[]; readonly bids: readonly Depth[]; readonly most: number }) {
+  const [ask, bid] = [asks[0], bids[0]];
+  if (ask === undefined || bid === undefined) return null;
+  const middle = (ask.price + bid.price) / 2;
+  // As far as both sides go: one order far away would squeeze all others.
+  const reach = 1 + Math.min((asks.at(-1) ?? ask).price - middle, middle - (bids.at(-1) ?? bid).price);
+  const [low, high] = [middle - reach, middle + reach];
+  const across = (price: number): number => Math.max(0, Math.min(100, (50 * (price - low)) / reach));
+  const stairs = (levels: readonly Depth[], end: number): string =>
+    `M${across(levels[0]?.price ?? end)} 100${levels.map(({ price, total }) => `H${across(price)}V${100 - (95 * total) / most}`).join("")}H${across(end)}V100`;
+  return (
+    <svg class="depth" viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="Depth, as in the totals of the table">
+      <path class="bids" d={stairs(bids, low)} />
+      <path class="asks" d={stairs(asks, high)} />
+    </svg>
+  );
+}
+
 function Side({ name, levels, most }: { readonly name: "asks" | "bids"; readonly levels: readonly Depth[]; readonly most: number }) {
   return (
-    <tbody class={name}>
+    <tbody class={name} aria-label={name}>
       {levels.map(({ price, size, total }) => (
         <tr key={price} style={{ "--share": `${(100 * total) / most}%` }}>
           <th scope="row">{numberText(price)}</th>

@@ -69,7 +69,7 @@ function optionsOf(width: number, candles: () => readonly Candle[]): uPlot.Optio
   const hidden = { points: { show: false }, paths: () => null };
   const timeText = (at: number): string => {
     const startMs = candles()[Math.round(at)]?.startMs;
-    return startMs === undefined ? "" : new Date(startMs).toLocaleTimeString("en-GB");
+    return startMs === undefined || at < 1 ? "" : new Date(startMs).toLocaleTimeString("en-GB");
   };
   return {
     ...{ width, height: HEIGHT, legend: { show: false }, padding: [8, 0, 0, 0] },

@@ -58,7 +58,7 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
         </div>
         <div>
           <Book book={book ?? undefined} />
-          <Tape key={`tape ${market.market}`} node={node} market={market.market} />
+          <Tape key={`tape ${node} ${market.market}`} node={node} market={market.market} />
         </div>
       </div>
     </>

@@ -6,7 +6,7 @@ import { clockText, numberText } from "../words.ts";
 import { type Fill, fillsOf } from "./answers.ts";
 
 const EVERY_MS = 700;
-const SHOWN = 24;
+const SHOWN = 12;
 
 export function Tape({ node, market }: { readonly node: string; readonly market: number }) {
   const [fills, setFills] = useState<readonly Fill[]>([]);

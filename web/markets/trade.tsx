@@ -3,13 +3,15 @@
 
 import { useState } from "preact/hooks";
 import { objectOf, textOf } from "../../client/json.ts";
+import type { AccountId } from "../../types/ids.ts";
+import type { OrderMode } from "../../types/market_operation.ts";
 import { useAnswer } from "../explorer/use_answer.ts";
-import { act, useProof } from "../proof/prove.ts";
+import { act } from "../proof/prove.ts";
 import type { Act, Done } from "../proof/questions.ts";
-import { Seal } from "../proof/seal.tsx";
 import { createStore, useStore } from "../store.ts";
-import { numberText, shortHash } from "../words.ts";
-import { type Fill, fillsOf, heldOf, type ShownMarket } from "./answers.ts";
+import { shortHash } from "../words.ts";
+import { outcomeOf, type ShownMarket } from "./answers.ts";
+import { Own } from "./own.tsx";
 
 interface Trader {
   readonly account: string;
@@ -18,7 +20,6 @@ interface Trader {
 
 const trader = createStore<Trader | undefined>(undefined);
 const EVERY_MS = 1_000;
-const FILLS_SHOWN = 6;
 /** Brought into the markets, of the asset that prices are in. */
 const GRAINS = 10_000_000_000;
 
@@ -32,7 +33,17 @@ export function Trade({ node, market, isTestnet }: TradeProps) {
   const who = useStore(trader);
   return (
     <section class="panel trade" aria-labelledby="trade-title">
-      <h2 id="trade-title">Trade</h2>
+      <header class="title">
+        <h2 id="trade-title">Trade</h2>
+        {who !== undefined && (
+          <>
+            <a href={`#/account/${who.account}`}>{shortHash(who.account)}</a>
+            <button type="button" class="forget" onClick={() => trader.set(undefined)}>
+              Forget the key
+            </button>
+          </>
+        )}
+      </header>
       {who === undefined ? <Begin {...{ node, market, isTestnet }} /> : <Desk {...{ node, market, who }} />}
     </section>
   );
@@ -40,8 +51,8 @@ export function Trade({ node, market, isTestnet }: TradeProps) {
 
 /** A testnet lends an account. */
 async function borrow(): Promise<Trader | string> {
-  const response = await fetch("account", { method: "POST" });
-  const json = objectOf(await response.json().catch(() => undefined));
+  const response = await fetch("account", { method: "POST" }).catch(() => undefined);
+  const json = objectOf(await response?.json().catch(() => undefined));
   const [account, seed] = [textOf(json?.account), textOf(json?.seed)];
   return account === undefined || seed === undefined ? (textOf(objectOf(json?.error)?.message) ?? "no answer") : { account, seed };
 }
@@ -52,131 +63,169 @@ function Begin({ node, market, isTestnet }: TradeProps) {
     say("opening a place in the markets…");
     const lent = await borrow();
     if (typeof lent === "string") return say(lent);
-    const joined = await act(node, { type: "join", seed: lent.seed, asset: market.quote, grains: GRAINS });
+    const joined = await act(node, { type: "deposit", seed: lent.seed, asset: market.quote, grains: GRAINS });
     say(joined.text);
     if (joined.isDone) trader.set(lent);
   };
-  if (!isTestnet)
-    return <p class="soft">On a testnet this page lends you an account to trade with. Here, use the command line or the SDK.</p>;
+  const beginWith = async ({ form }: Submitted): Promise<void> => {
+    const seed = String(form.get("seed")).trim().toLowerCase();
+    const { isDone, text } = await act(node, { type: "identify", seed });
+    if (isDone) trader.set({ account: text, seed });
+    else say(text);
+  };
   return (
     <>
-      <p class="soft">Takes an account of the testnet with play money, and trades against its makers.</p>
-      <button type="button" class="main" disabled={said.endsWith("…")} onClick={() => void begin()}>
-        Trade along
-      </button>
-      <p role="status" class="soft">
-        {said}
-      </p>
+      {isTestnet && (
+        <p>
+          <button type="button" class="main" disabled={said.endsWith("…")} onClick={() => void begin()}>
+            Trade along
+          </button>{" "}
+          <span class="soft">with an account of the testnet and its play money</span>
+        </p>
+      )}
+      <form onSubmit={(event) => void beginWith(submitted(event))}>
+        <label>
+          Seed of your account <input name="seed" type="password" required autocomplete="off" placeholder="64 hex digits" />
+        </label>
+        <button type="submit">Use it</button>
+      </form>
+      <p class="soft">The seed stays in this tab. But whoever serves a page can change it: enter a seed only at a node that you run.</p>
+      <p role="status">{said}</p>
     </>
   );
 }
 
-function Desk({ node, market, who }: { readonly node: string; readonly market: ShownMarket; readonly who: Trader }) {
-  const [said, say] = useState<Done | undefined>(undefined);
-  const [isBusy, setBusy] = useState(false);
+interface Submitted {
+  readonly form: FormData;
+  /** Value of the button. */
+  readonly chosen: string | undefined;
+}
+
+function submitted(event: SubmitEvent): Submitted {
+  event.preventDefault();
+  return { form: new FormData(event.currentTarget as HTMLFormElement), chosen: (event.submitter as HTMLButtonElement | null)?.value };
+}
+
+const MODES: Readonly<Record<OrderMode | "market", string>> = {
+  market: "market, sealed",
+  limit: "limit, sealed",
+  immediateOrCancel: "immediate or cancel, sealed",
+  fillOrKill: "fill or kill, sealed",
+  postOnly: "post only, open",
+};
+
+function Desk({ node, market, who: { account, seed } }: { readonly node: string; readonly market: ShownMarket; readonly who: Trader }) {
+  const [said, say] = useState<(Done & { readonly isBusy?: true; readonly id?: number | undefined }) | undefined>(undefined);
+  const [mode, setMode] = useState<keyof typeof MODES>("market");
+  const orderUrl = said?.id === undefined ? undefined : `${node}/v1/accounts/${account}/subaccounts/0/orders/${said.id}`;
+  const outcome = useAnswer(orderUrl, outcomeOf, EVERY_MS);
   const run = async (what: Act, doing: string): Promise<void> => {
-    setBusy(true);
-    say({ isDone: true, text: doing });
-    say(await act(node, what));
-    setBusy(false);
+    say({ isDone: true, isBusy: true, text: doing });
+    const done = await act(node, what);
+    say({ ...done, id: done.isDone && what.type === "place" ? what.order.id : undefined });
   };
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
-    const side = (event.submitter as HTMLButtonElement | null)?.value === "sell" ? "sell" : "buy";
-    const [size, price] = [Number(form.get("size")), Number(form.get("price"))];
-    const order = { market: market.market, side, size, id: Date.now() } as const;
-    if (price === 0)
-      void run(
-        { type: "place", seed: who.seed, order: { ...order, price: undefined } },
-        "sealed: nobody can read it before its place is final…",
-      );
-    else void run({ type: "place", seed: who.seed, order: { ...order, price, mode: "postOnly" } }, "on its way into the book…");
+  const place = ({ form, chosen }: Submitted): void => {
+    // The buttons are not disabled meanwhile: that would take the keyboard's focus away.
+    if (said?.isBusy) return;
+    const terms = mode === "market" ? { price: undefined } : { price: Number(form.get("price")), mode };
+    const order = {
+      market: market.market,
+      side: chosen === "sell" ? "sell" : "buy",
+      size: Number(form.get("size")),
+      id: Date.now(),
+      ...terms,
+    } as const;
+    void run(
+      { type: "place", seed, order },
+      mode === "postOnly" ? "on its way into the book…" : "sealed: nobody can read it before its place is final…",
+    );
+  };
+  const move = ({ form, chosen }: Submitted): void => {
+    const type = chosen === "withdraw" ? "withdraw" : "deposit";
+    if (!said?.isBusy) void run({ type, seed, asset: Number(form.get("asset")), grains: Number(form.get("grains")) }, "on its way…");
   };
   return (
     <>
-      <form onSubmit={onSubmit}>
-        <label>
-          Size, in lots <input name="size" required type="number" min="1" defaultValue="2000" />
-        </label>
-        <label>
-          Price, in ticks <input name="price" type="number" min="1" placeholder="the best there is, at once" />
-        </label>
-        <div class="sides">
-          <button type="submit" class="buy" value="buy" disabled={isBusy}>
-            Buy
-          </button>
-          <button type="submit" class="sell" value="sell" disabled={isBusy}>
-            Sell
-          </button>
-        </div>
-      </form>
+      <OrderForm {...{ mode, setMode, place }} isBusy={said?.isBusy === true} />
       <p role="status" class={said?.isDone === false ? "warn" : "soft"}>
         {said?.text}
+        {outcome && `: ${outcome}`}
       </p>
-      <Holdings
-        {...{ node, market, who }}
-        cancel={(id) => void run({ type: "cancel", seed: who.seed, market: market.market, id }, "cancelling…")}
+      <Own
+        node={node}
+        owner={account as AccountId}
+        market={market.market}
+        cancel={(id) => void run({ type: "cancel", seed, market: market.market, id }, "cancelling…")}
       />
-      <Fills node={node} who={who} />
+      <details>
+        <summary>Deposit or withdraw</summary>
+        <form onSubmit={(event) => move(submitted(event))}>
+          <label>
+            Asset{" "}
+            <select name="asset">
+              <option>{market.quote}</option>
+              <option>{market.base}</option>
+            </select>
+          </label>
+          <label>
+            Grains <input name="grains" required type="number" min="1" />
+          </label>
+          <button type="submit">Deposit</button>
+          <button type="submit" value="withdraw">
+            Withdraw
+          </button>
+        </form>
+      </details>
     </>
   );
 }
 
-interface HoldingsProps {
-  readonly node: string;
-  readonly market: ShownMarket;
-  readonly who: Trader;
-  readonly cancel: (id: number) => void;
+interface OrderFormProps {
+  readonly mode: keyof typeof MODES;
+  readonly setMode: (mode: keyof typeof MODES) => void;
+  readonly place: (order: Submitted) => void;
+  readonly isBusy: boolean;
 }
 
-function Holdings({ node, market, who, cancel }: HoldingsProps) {
-  const held = useAnswer(`${node}/v1/accounts/${who.account}/subaccounts/0`, heldOf, EVERY_MS);
-  const orders = held?.orders.filter((order) => order.market === market.market) ?? [];
+function OrderForm({ mode, setMode, place, isBusy }: OrderFormProps) {
+  const isMarket = mode === "market";
   return (
-    <>
-      <p>
-        <a href={`#/account/${who.account}`}>{shortHash(who.account)}</a>{" "}
-        <small>{held?.holdings.map(({ asset, free, reserved }) => `asset ${asset}: ${numberText(free + reserved)}`).join(", ")}</small>
-      </p>
-      <ul class="orders">
-        {orders.map(({ id, side, price, size }) => (
-          <li key={id}>
-            {side} {numberText(size)} at {numberText(price)}{" "}
-            <button type="button" onClick={() => cancel(id)}>
-              Cancel
-            </button>
-          </li>
-        ))}
-      </ul>
-    </>
-  );
-}
-
-function Fills({ node, who }: { readonly node: string; readonly who: Trader }) {
-  const page = useAnswer(`${node}/v1/accounts/${who.account}/fills?count=${FILLS_SHOWN}`, fillsOf, EVERY_MS);
-  return (
-    <ul class="fills">
-      {page?.fills.map((fill) => (
-        <OwnFill key={`${fill.height}.${fill.index}`} {...{ node, who, fill }} />
-      ))}
-    </ul>
-  );
-}
-
-/** Asked again until validators have certified a state that has it. */
-function OwnFill({ node, who, fill }: { readonly node: string; readonly who: Trader; readonly fill: Fill }) {
-  const [tries, setTries] = useState(0);
-  const { height, index, price, size, buyer, buyerId } = fill;
-  const checked = useProof(node, { type: "fill", height, index }, `${height}.${index} ${tries}`);
-  if (checked?.ok === false && checked.reason === "notCertified") setTimeout(() => setTries(tries + 1), EVERY_MS);
-  const event = checked?.ok === true ? checked.value.event : undefined;
-  const isSame =
-    event === undefined || (event.type === "fill" && event.price === price && event.size === size && event.buyer.id === buyerId);
-  return (
-    <li>
-      {buyer === who.account ? "bought" : "sold"} {numberText(size)} at {numberText(price)}{" "}
-      <Seal checked={isSame ? checked : { ok: false, reason: "wrongRoot" }} what="This trade" />
-    </li>
+    <form onSubmit={(event) => place(submitted(event))}>
+      {/* Enter in a field presses the first button, and must not buy for somebody who meant to sell. */}
+      <button type="submit" disabled hidden />
+      <label>
+        Kind
+        <select value={mode} onChange={(event) => setMode(event.currentTarget.value as typeof mode)}>
+          {Object.entries(MODES).map(([value, words]) => (
+            <option key={value} value={value}>
+              {words}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label>
+        Size, in lots <input name="size" required type="number" min="1" defaultValue="2000" />
+      </label>
+      <label>
+        Price, in ticks{" "}
+        <input
+          key={String(isMarket)}
+          name="price"
+          required
+          type="number"
+          min="1"
+          disabled={isMarket}
+          placeholder={isMarket ? "the best, within 1 %" : ""}
+        />
+      </label>
+      <div class="sides">
+        <button type="submit" class="buy" value="buy" aria-disabled={isBusy}>
+          Buy
+        </button>
+        <button type="submit" class="sell" value="sell" aria-disabled={isBusy}>
+          Sell
+        </button>
+      </div>
+    </form>
   );
 }

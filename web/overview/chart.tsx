@@ -43,7 +43,7 @@ export function Chart({ title, time, lines, bands, format }: ChartProps) {
     );
     plot.current = made;
     return () => made.destroy();
-  }, [width, scheme]);
+  }, [width, scheme, lines.length]);
   useEffect(() => plot.current?.setData(dataOf(time, lines)), [time]);
 
   const at = chosen ?? time.length - 1;

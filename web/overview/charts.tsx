@@ -1,5 +1,6 @@
 /** Finality and throughput over the last two minutes. */
 
+import { useMemo } from "preact/hooks";
 import { type Feed, SPAN_MS } from "../feed/feed.ts";
 import { finalBlocksOf, secondsOf } from "../feed/seconds.ts";
 import { useStore } from "../store.ts";
@@ -8,7 +9,10 @@ import { Chart } from "./chart.tsx";
 
 export function Charts({ feed }: { readonly feed: Feed }) {
   const { views, bands, nowMs } = useStore(feed.state);
-  const seconds = secondsOf(finalBlocksOf(views), { count: SPAN_MS / 1_000, nowMs });
+  const seconds = useMemo(
+    () => secondsOf(finalBlocksOf(views), { count: SPAN_MS / 1_000, nowMs }),
+    [Math.floor(nowMs / 1_000), views.length === 0],
+  );
   const { time, medianMs, worstMs, transactions, sealed } = seconds;
   return (
     <div class="charts">

@@ -17,6 +17,7 @@ export interface Palette {
   readonly bar: string;
   readonly lost: string;
   readonly lostArea: string;
+  readonly faultArea: string;
   readonly none: string;
   readonly ink: string;
 }
@@ -37,6 +38,8 @@ export const columnsIn = (width: number): number => Math.floor(width / COLUMN);
 export interface Column {
   readonly view: SeenView;
   readonly outcome: Outcome;
+  /** A fault of the testnet was in force. */
+  readonly isFaulted: boolean;
 }
 
 const tookMsOf = ({ view }: Column): number | undefined =>
@@ -67,6 +70,8 @@ export function paintVotes(
     const { view, outcome } = column;
     const left = first + index * COLUMN;
     const tookMs = tookMsOf(column);
+    context.fillStyle = palette.faultArea;
+    if (column.isFaulted) context.fillRect(left, 0, COLUMN, height);
     if (outcome === "lost") {
       context.fillStyle = palette.lostArea;
       context.fillRect(left, 0, COLUMN, height);

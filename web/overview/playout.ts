@@ -15,11 +15,12 @@ export function heightShown(views: readonly SeenView[], nowMs: number): number |
   return shown.findLast(({ executed }) => executed !== undefined)?.height;
 }
 
-/** Calls `draw` before each frame, until the function that it returns is called. Hidden pages have no frames. */
+/** Enough for each block to have a picture of its own, and half the work of every frame. */
+const FRAME_MS = 33;
+
+/** Calls `draw` thirty times a second while the page is seen, until the function that it returns is called. */
 export function eachFrame(draw: () => void): () => void {
-  let frame = requestAnimationFrame(function next() {
-    draw();
-    frame = requestAnimationFrame(next);
-  });
-  return () => cancelAnimationFrame(frame);
+  draw();
+  const timer = setInterval(() => document.hidden || draw(), FRAME_MS);
+  return () => clearInterval(timer);
 }

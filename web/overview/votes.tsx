@@ -112,12 +112,16 @@ interface PictureProps {
 }
 
 /** The columns that fit, as they are to be seen now. */
-function columnsAt({ views }: FeedState, width: number, nowMs: number): readonly Column[] {
+function columnsAt({ views, bands }: FeedState, width: number, nowMs: number): readonly Column[] {
   const end = countShown(views, nowMs);
   // What comes next decides about the last ones.
   const some = views.slice(Math.max(0, end - columnsIn(width)), end + 16);
   const outcomes = outcomesOf(some);
-  return some.slice(0, Math.min(end, columnsIn(width))).map((view, index) => ({ view, outcome: outcomes[index] ?? "open" }));
+  return some.slice(0, Math.min(end, columnsIn(width))).map((view, index) => ({
+    view,
+    outcome: outcomes[index] ?? "open",
+    isFaulted: bands.some(({ fromMs, toMs = nowMs }) => fromMs <= (some[index + 1]?.startMs ?? nowMs) && view.startMs <= toMs),
+  }));
 }
 
 function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
@@ -138,10 +142,11 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
     let drawn = "";
     return eachFrame(() => {
       const state = feed.state.value;
-      const columns = columnsAt(state, width, Date.now());
-      const key = `${columns.at(-1)?.view.view} ${state.nowMs}`;
+      const nowMs = Date.now();
+      const key = `${countShown(state.views, nowMs)} ${state.nowMs}`;
       if (key === drawn) return;
       drawn = key;
+      const columns = columnsAt(state, width, nowMs);
       paintVotes(context, columns, { width, validators, rowHeight, ratio, palette }, selected?.view);
       onScale(scaleOf(columns));
     });
@@ -194,6 +199,7 @@ const upper = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text
 
 function readPalette(): Palette {
   return {
+    faultArea: colour("fault-area"),
     delays: DELAY_COLOURS.map(colour),
     ...{ bar: colour("accent"), lost: colour("bad"), lostArea: colour("bad-area"), none: colour("line"), ink: colour("ink") },
   };

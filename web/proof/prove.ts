@@ -24,25 +24,38 @@ function send(path: string, message: Question | Act): Promise<Told["answer"]> {
   return new Promise((resolve) => waiting.set(id, resolve));
 }
 
-export const prove = <Type extends Question["type"]>(
-  path: string,
-  question: Extract<Question, { readonly type: Type }>,
-): Promise<Checked<Type>> => send(path, question) as Promise<Checked<Type>>;
+export const prove = <Type extends Question["type"]>(path: string, question: Question & { readonly type: Type }): Promise<Checked<Type>> =>
+  send(path, question) as Promise<Checked<Type>>;
 
 export const act = (path: string, what: Act): Promise<Done> => send(path, what) as Promise<Done>;
 
-/** Undefined while it is being checked; checked anew whenever `key` changes. */
+const AGAIN_MS = 1_000;
+/** Why there is no proof now, and may be one soon. */
+const PASSING: ReadonlySet<string> = new Set(["unanswered", "notCertified", "notFinal", "stale"]);
+
+/** Undefined while it is first checked; checked anew whenever `key` changes, until there is a verdict, and every `everyMs` where that is given. */
 export function useProof<Type extends Question["type"]>(
   path: string,
   question: Extract<Question, { readonly type: Type }> | undefined,
   key: string,
+  everyMs?: number,
 ): Checked<Type> | undefined {
   const [checked, setChecked] = useState<{ readonly key: string; readonly value: Checked<Type> } | undefined>(undefined);
   useEffect(() => {
-    let isWanted = question !== undefined;
-    if (question !== undefined) void prove(path, question).then((value) => isWanted && setChecked({ key, value }));
+    if (question === undefined) return undefined;
+    let isWanted = true;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const check = async (): Promise<void> => {
+      const value = await prove<Type>(path, question);
+      if (!isWanted) return;
+      setChecked({ key, value });
+      const againMs = !value.ok && PASSING.has(value.reason) ? AGAIN_MS : everyMs;
+      if (againMs !== undefined) timer = setTimeout(() => void check(), againMs);
+    };
+    void check();
     return () => {
       isWanted = false;
+      clearTimeout(timer);
     };
   }, [path, key]);
   return checked?.key === key ? checked.value : undefined;

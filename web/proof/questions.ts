@@ -2,7 +2,7 @@
 
 import type { LightFlaw } from "../../client/light_client.ts";
 import type { NewOrder } from "../../client/market_operations.ts";
-import type { MarketProofFlaw, ProvenEvent } from "../../client/market_proof.ts";
+import type { MarketProofFlaw, ProvenEvent, ProvenHolding, ProvenReceipt } from "../../client/market_proof.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import type { AccountId, Height, TransactionHash } from "../../types/ids.ts";
 
@@ -11,24 +11,37 @@ export type Question =
   | { readonly type: "block"; readonly height: Height }
   | { readonly type: "place"; readonly hash: TransactionHash }
   | { readonly type: "balance"; readonly account: AccountId; readonly asset: number }
-  /** A trade, by its place. */
-  | { readonly type: "fill"; readonly height: number; readonly index: number };
+  | { readonly type: "receipt"; readonly hash: TransactionHash }
+  /** Of subaccount 0. */
+  | { readonly type: "holdings"; readonly owner: AccountId }
+  /** A trade by its place, in which this subaccount is said to have bought or sold. */
+  | {
+      readonly type: "fill";
+      readonly height: number;
+      readonly index: number;
+      readonly party: "buyer" | "seller";
+      readonly owner: AccountId;
+      readonly number: number;
+    };
 
 export interface Values {
   readonly head: Height;
-  readonly block: readonly TransactionHash[];
+  readonly block: { readonly hash: string; readonly transactions: readonly TransactionHash[] };
   readonly place: { readonly height: Height; readonly index: number };
   readonly balance: bigint | undefined;
+  readonly receipt: ProvenReceipt;
+  readonly holdings: readonly ProvenHolding[];
   readonly fill: ProvenEvent;
 }
 
 export type Checked<Type extends Question["type"]> =
   | { readonly ok: true; readonly value: Values[Type]; readonly header: BlockHeader }
-  | { readonly ok: false; readonly reason: LightFlaw | MarketProofFlaw | "unanswered" };
+  | { readonly ok: false; readonly reason: LightFlaw | MarketProofFlaw | "unanswered" | "noProof" | "otherOwner" };
 
 /** What is done in the name of an account, by its seed. */
-export type Act = { readonly seed: string } & (
-  | { readonly type: "join"; readonly asset: number; readonly grains: number }
+export type Act = { readonly seed: string } /** Sends nothing; its text is the account. */ & (
+  | { readonly type: "identify" }
+  | { readonly type: "deposit" | "withdraw"; readonly asset: number; readonly grains: number }
   /** Without a price it takes what the book has. */
   | { readonly type: "place"; readonly order: Omit<NewOrder, "price"> & { readonly price: number | undefined } }
   | { readonly type: "cancel"; readonly market: number; readonly id: number }

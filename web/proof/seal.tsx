@@ -12,9 +12,13 @@ const NOT_YET: Partial<Record<Reason, string>> = {
   notFinal: "not final yet",
   stale: "not proven: all that the node shows is old",
   checkpointNeeded: "not proven: the validators have changed since",
+  noProof: "the word of this node: it has no proof",
+  otherOwner: "not proven to be yours: the trade is of another subaccount, or of one that was closed",
 };
 
-const FALSE: Readonly<Record<Exclude<Reason, "unanswered" | "notCertified" | "notFinal" | "stale" | "checkpointNeeded">, string>> = {
+const FALSE: Readonly<
+  Record<Exclude<Reason, "unanswered" | "notCertified" | "notFinal" | "stale" | "checkpointNeeded" | "noProof" | "otherOwner">, string>
+> = {
   otherChain: "this node shows another chain",
   otherBody: "these are not the transactions of the block",
   notCommit: "its certificate does not say that the block is final",
@@ -35,8 +39,13 @@ const FALSE: Readonly<Record<Exclude<Reason, "unanswered" | "notCertified" | "no
   incomplete: "the proof leaves something out",
 };
 
-export const isFalse = (checked: Checked<Question["type"]> | undefined): boolean =>
-  checked?.ok === false && NOT_YET[checked.reason] === undefined;
+/** What was proven has to be what stands on the page. */
+export function asShown<Type extends Question["type"]>(
+  checked: Checked<Type> | undefined,
+  isShown: (proven: Extract<Checked<Type>, { readonly ok: true }>) => boolean,
+): Checked<Type> | undefined {
+  return checked?.ok !== true || isShown(checked) ? checked : { ok: false, reason: "otherEvent" };
+}
 
 export function Seal({ checked, what }: { readonly checked: Checked<Question["type"]> | undefined; readonly what: string }) {
   if (checked === undefined) return <span class="seal open">checking…</span>;

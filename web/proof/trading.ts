@@ -2,7 +2,7 @@
 
 import type { RpcFailure } from "../../client/http.ts";
 import { accountFromSeed } from "../../client/keys.ts";
-import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../client/market_operations.ts";
+import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../client/market_operations.ts";
 import { createTrader, type TradeResult } from "../../client/trader.ts";
 import { tryFromHex } from "../../types/bytes.ts";
 import type { Act, Done } from "./questions.ts";
@@ -11,12 +11,25 @@ import type { Node } from "./worker.ts";
 /** Results with which all is as it was wished. */
 const FINE: ReadonlySet<string> = new Set(["ok", "subaccountExists"]);
 
+const ADVICE: Readonly<Record<string, string>> = {
+  freeTooLow: "too little is free for this; deposit more, or cancel an order",
+  fundsTooLow: "the account has less than this",
+  accountNotOpen: "the account is not open in this asset",
+  orderTooSmall: "the order is worth less than the least one",
+  orderNotFound: "the order has ended already",
+  subaccountNotFound: "deposit first",
+};
+
 export async function perform(act: Act, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
   const account = accountFromSeed(tryFromHex(act.seed) ?? new Uint8Array(0));
   if (account === undefined) return { isDone: false, text: "a seed has 64 hex digits" };
-  const trader = createTrader({ rpc, chainId, account });
+  const trader = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
   switch (act.type) {
-    case "join":
+    case "identify":
+      return { isDone: true, text: account.id };
+    case "withdraw":
+      return describe(await trader.send([withdraw({ asset: act.asset, grains: act.grains })]));
+    case "deposit":
       return describe(await trader.send([openSubaccount(), deposit({ asset: act.asset, grains: act.grains })]));
     case "place": {
       const { price, ...order } = act.order;
@@ -34,9 +47,13 @@ const describeFailure = (failure: RpcFailure): string =>
 
 function describe(result: TradeResult): Done {
   if (result.type === "notSent") return { isDone: false, text: `not sent: ${result.reason}` };
+  if (result.type !== "executed" && typeof result.mayHappenUntil === "number")
+    return { isDone: false, text: `no result yet: it may still happen until block ${result.mayHappenUntil}` };
   if (result.type === "failed") return { isDone: false, text: `not taken: ${describeFailure(result.failure)}` };
   if (result.type !== "executed") return { isDone: false, text: `not executed: ${result.type}` };
   const { height, codeName, operationCodeNames } = result.status;
   const wrong = (operationCodeNames.length === 0 ? [codeName] : operationCodeNames).find((name) => !FINE.has(name));
-  return wrong === undefined ? { isDone: true, text: `in block ${height}`, height } : { isDone: false, text: `refused: ${wrong}`, height };
+  return wrong === undefined
+    ? { isDone: true, text: `in block ${height}`, height }
+    : { isDone: false, text: `refused: ${ADVICE[wrong] ?? wrong}`, height };
 }

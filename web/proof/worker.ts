@@ -1,11 +1,14 @@
 /** A thread of its own for all that takes the page too long: it checks what nodes say by the light client of the SDK (a certificate takes some 25 ms), and
  *  signs and seals orders. The chain is the one of the first genesis that it hears; who knows the chain's id compares it with what the page shows. */
 
-import { validatorsOf } from "../../client/genesis.ts";
+import type { CertifiedAccount } from "../../client/answers.ts";
+import { type ChainTrust, hashHeader } from "../../client/certified_header.ts";
+import type { Answer } from "../../client/http.ts";
 import { createLightClient, type LightClient } from "../../client/light_client.ts";
-import { verifyMarketEvent } from "../../client/market_proof.ts";
+import { type ProvenMarket, verifyHoldings, verifyMarketEvent, verifyReceipt, verifySlot } from "../../client/market_proof.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
-import type { ChainId, Height } from "../../types/ids.ts";
+import type { ChainId } from "../../types/ids.ts";
+import type { SubaccountId } from "../../types/markets.ts";
 import type { Asked, Checked, Done, Question, Told } from "./questions.ts";
 import { perform } from "./trading.ts";
 
@@ -43,35 +46,62 @@ async function answer({ path, message }: Asked): Promise<Checked<Question["type"
   return node === undefined ? { ok: false, reason: "unanswered" } : check(message, node);
 }
 
-function check(question: Question, { rpc, light, chainId: chain }: Node): Promise<Checked<Question["type"]>> {
+async function check(question: Question, node: Node): Promise<Checked<Question["type"]>> {
+  const { rpc, light } = node;
   switch (question.type) {
     case "head":
       return light.head();
-    case "block":
-      return light.block(question.height);
+    case "block": {
+      const proven = await light.block(question.height);
+      return proven.ok ? { ...proven, value: { hash: hashHeader(proven.header), transactions: proven.value } } : proven;
+    }
     case "place":
       return light.place(question.hash);
     case "balance":
       return light.balance(question);
+    case "receipt":
+      return verified(node, await rpc.receiptProof(question.hash), (shown, trust) => verifyReceipt(question.hash, shown, trust));
+    case "holdings": {
+      const id = { owner: question.owner, number: 0 };
+      return verified(node, await subaccountProof(rpc, id), (certified, trust) => verifyHoldings({ ...id, certified }, trust));
+    }
     case "fill":
-      return checkFill({ height: question.height as Height, index: question.index }, { rpc, chainId: chain });
+      return checkFill(question, node);
     default:
       return question satisfies never;
   }
 }
 
-async function checkFill(
-  place: { readonly height: Height; readonly index: number },
-  { rpc, chainId: chain }: Pick<Node, "rpc" | "chainId">,
-) {
-  const [genesis, shown] = await Promise.all([rpc.genesis(), rpc.marketEvent(place)]);
-  // Validators certify a state that has it some blocks later.
-  if (!genesis.ok || !shown.ok) return { ok: false, reason: "notCertified" } as const;
-  const proven = verifyMarketEvent(shown.value, { chainId: chain, validators: validatorsOf(genesis.value.genesis) });
-  // Only the set of genesis is known here.
-  if (!proven.ok && proven.reason === "wrongEpoch") return { ok: false, reason: "checkpointNeeded" } as const;
-  const isAsked = proven.ok && proven.value.height === place.height && proven.value.index === place.index;
-  return proven.ok && !isAsked ? ({ ok: false, reason: "wrongRoot" } as const) : proven;
+async function checkFill(question: Extract<Question, { readonly type: "fill" }>, node: Node): Promise<Checked<"fill">> {
+  const proven = await verified(node, await node.rpc.marketEvent(question), verifyMarketEvent);
+  if (!proven.ok) return proven;
+  const { height, index, event } = proven.value;
+  if (height !== question.height || index !== question.index || event.type !== "fill") return { ok: false, reason: "otherEvent" };
+  const own = await verified(node, await subaccountProof(node.rpc, question), (certified, trust) =>
+    verifySlot({ ...question, certified }, trust),
+  );
+  if (!own.ok) return own;
+  return own.value.slot === event[question.party].subaccount ? proven : { ok: false, reason: "otherOwner" };
+}
+
+async function subaccountProof(rpc: Rpc, id: SubaccountId): Promise<Answer<CertifiedAccount | undefined>> {
+  const shown = await rpc.subaccount(id);
+  return shown.ok ? { ok: true, value: shown.value.certified } : shown;
+}
+
+/** Against the validators of the proof's own epoch. */
+async function verified<Value>(
+  { light }: Node,
+  shown: Answer<CertifiedAccount | undefined>,
+  verify: (shown: CertifiedAccount, trust: ChainTrust) => ProvenMarket<Value>,
+): Promise<ProvenMarket<Value> | Extract<Checked<"fill">, { readonly ok: false }>> {
+  if (!shown.ok) {
+    const { failure } = shown;
+    return { ok: false, reason: failure.type !== "refused" ? "unanswered" : failure.code === "notFound" ? "noProof" : "notCertified" };
+  }
+  if (shown.value === undefined) return { ok: false, reason: "notCertified" };
+  const known = await light.trustOf(shown.value);
+  return known.ok ? verify(shown.value, known.trust) : known;
 }
 
 own.onmessage = ({ data }) => {

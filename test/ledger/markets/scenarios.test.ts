@@ -67,19 +67,19 @@ t.test("X22: phantom: a quote that is withdrawn in its block moves nobody else's
   }
 });
 
-t.test("X24: hook: a thin order behind the best price costs a sealed buyer only its own part", async (t) => {
+t.test("X24: hook: a thin order behind the best price costs a buyer only its own part, in whichever lane and order", async (t) => {
   const world = new MarketWorld().open();
-  world.mustRun({
-    open: [
-      [ALICE, rests(1, "sell", 100, 9_000)],
-      [BOB, rests(1, "sell", 104, 1_000)],
-    ],
-  });
-  const before = world.holding(CAROL, CASH).free;
-  const { events } = world.mustRun({ sealed: [[CAROL, takes(1, "buy", 104, 10_000)]] });
-  t.strictSame(fillsOf(events), ["buy 9000 at 100", "buy 1000 at 104"]);
-  const fee = Math.floor((900_000 * 450) / 1_000_000) + Math.floor((104_000 * 450) / 1_000_000);
-  t.equal(before - world.holding(CAROL, CASH).free - fee, 1_004_000, "100.4 on average");
+  for (const block of everyBlock([
+    [ALICE, rests(1, "sell", 100, 9_000)],
+    [BOB, rests(1, "sell", 104, 1_000)],
+    [CAROL, takes(1, "buy", 104, 10_000)],
+  ])) {
+    const before = world.holding(CAROL, CASH).free;
+    const { events } = world.mustRun(block);
+    t.strictSame(fillsOf(events), ["buy 9000 at 100", "buy 1000 at 104"]);
+    const fee = Math.floor((900_000 * 450) / 1_000_000) + Math.floor((104_000 * 450) / 1_000_000);
+    t.equal(before - world.holding(CAROL, CASH).free - fee, 1_004_000, "100.4 on average");
+  }
 });
 
 t.test("X4: gift: money that is sent to the vault without a deposit changes no holding and trips no check", async (t) => {

@@ -7,6 +7,10 @@ import { type BlockHash, Epoch, Height, ValidatorIndex, View } from "../../../ty
 
 const START: ReplicaInput = { type: "start" };
 
+/** Pacing counts them and reads none. */
+const arrivalOf = (count: number): ReplicaInput => ({ type: "transactions", source: { type: "client" }, transactions: new Array(count) });
+const PROPOSAL = { type: "proposal" } as ReplicaInput;
+
 function voteIn(view: number): ReplicaInput {
   const ballot = {
     kind: "vote",
@@ -29,6 +33,7 @@ function distances({
   readonly delayMsMax?: number;
 }) {
   const pacing = createViewPacing({ fixedMs: undefined, delayMsMax });
+  pacing.note(arrivalOf(2), 0);
   const found: number[] = [];
   let nowMs = 1_000;
   for (let view = 1; view <= 50; view++) {
@@ -59,6 +64,7 @@ t.test("V1: views that come seldom, none waits", async (t) => {
 t.test("V1: views that cost more than the timers of followers leave room for, no longer delay and no debt that stays", async (t) => {
   t.ok(distances({ costMs: 500, quietMs: 0 }).every((ms) => ms === 100));
   const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
+  pacing.note(arrivalOf(2), 0);
   for (let view = 1; view <= 20; view++) {
     pacing.noteBusy(50);
     pacing.note(voteIn(view), 10 * view);
@@ -70,6 +76,7 @@ t.test("V1: views that cost more than the timers of followers leave room for, no
 
 t.test("V1: one vote sent again is one view; what an operator fixed stays", async (t) => {
   const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
+  pacing.note(arrivalOf(2), 0);
   pacing.noteBusy(10);
   pacing.note(voteIn(1), 1_000);
   const { delayMs } = pacing;
@@ -79,4 +86,22 @@ t.test("V1: one vote sent again is one view; what an operator fixed stays", asyn
   fixed.noteBusy(90);
   fixed.note(voteIn(1), 1_000);
   t.equal(fixed.delayMs, 15);
+});
+
+t.test("V1: views that keep up with transactions, none waits however much it costs", async (t) => {
+  const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100 });
+  pacing.noteBusy(30);
+  const delays = [arrivalOf(9), PROPOSAL, arrivalOf(1), voteIn(1), arrivalOf(1), PROPOSAL].map((input) => {
+    pacing.note(input, 1_000);
+    return pacing.delayMs;
+  });
+  t.strictSame(delays, [0, 0, 0, 0, 0, 0], "the first one has credit");
+  pacing.noteBusy(30);
+  pacing.note(voteIn(2), 1_000);
+  pacing.note(arrivalOf(1), 1_000);
+  t.equal(pacing.delayMs, 0, "one transaction since the proposal");
+  pacing.note(arrivalOf(1), 1_000);
+  t.equal(pacing.delayMs, 90, "two");
+  pacing.note(PROPOSAL, 1_000);
+  t.equal(pacing.delayMs, 90, "a proposal without our vote changes nothing");
 });

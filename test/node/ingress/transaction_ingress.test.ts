@@ -212,6 +212,15 @@ t.test("fromClient: no sealing key here, a code that says so; workers full befor
   t.match(await results, [{ refusal: { code: "busy" } }, { refusal: undefined }]);
 });
 
+t.test("E19: fromGossip: where a fresh key may come, what is sealed to another one costs the sender nothing", async (t) => {
+  const { ingress, inputs, penalties } = bench({
+    canKeyChange: true,
+    refusalOf: () => ({ code: "wrongSealingKey", canRetry: false, advice: "" }),
+  });
+  t.equal(await ingress.fromGossip(peer, bytesOf(160)), false);
+  t.same([inputs.length, penalties.length], [0, 0]);
+});
+
 t.test("fromGossip: refused, neither kept nor checked; it costs the sender only what no honest node sends", async (t) => {
   const HEIGHT = 5_000;
   const cases: ([code: string, expiryHeight: number, penalties: number] | [string, number, number, peerHeight: number | undefined])[] = [

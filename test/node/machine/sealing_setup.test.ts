@@ -1,7 +1,7 @@
 /** What a genesis with sealed transactions asks for, and what a node makes of it at start. */
 
 import t from "tap";
-import { signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../../crypto/hashes.ts";
 import {
   createSealingOptions,
@@ -14,7 +14,7 @@ import {
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/operator/genesis_file.ts";
 import { sealingOf } from "../../../node/operator/identity.ts";
-import { bytesEqual } from "../../../types/bytes.ts";
+import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing.ts";
@@ -31,7 +31,7 @@ const genesis: Genesis = {
   validators: [0, 1, 2, 3].map((index) => ({
     blsPublicKey: new Uint8Array(48).fill(index),
     blsPossession: new Uint8Array(96),
-    ed25519PublicKey: `${index}`.repeat(64),
+    ed25519PublicKey: toHex(ed25519PublicKeyOf(seedOf(index))),
     sealingPublicKey: sealingPublicKeyOf(suite, seedOf(index)),
     weight: 1,
   })),

@@ -261,7 +261,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
         typeof startMarkets
       >[0]["config"],
       chainId: world.ledger.chainId,
-      application: { takesMarkets: true, listen: (listener) => void listeners.push(listener) },
+      application: { marketsPlan: { fromHeight: 3, parametersHash: "" }, listen: (listener) => void listeners.push(listener) },
       store: { finality: () => undefined, oldestHeight: Height.of(1) },
       log,
     });
@@ -279,7 +279,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
     [6, undefined],
   ] as const) {
     const again = start(bandPpm);
-    t.equal(again.history.eventsAt(block.height)?.length, count);
+    t.equal(again.history.eventsAt(block.height, "rested")?.length, count);
     again.stop();
   }
 });

@@ -9,6 +9,7 @@ import type { MarketsCore } from "../../../node/rpc/core.ts";
 import { HistoryRanges } from "../../../storage/history_ranges.ts";
 import { MarketEvents } from "../../../storage/market_events.ts";
 import { blockHeaderCodec } from "../../../types/block.ts";
+import type { BuiltBlock } from "../../../types/builder.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
 import type { MarketOperation } from "../../../types/market_operation.ts";
@@ -17,6 +18,8 @@ import { certify, genesisWith, header } from "../../client/fake_node.ts";
 import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "../../ledger/markets/market_world.ts";
 
 const { validators, epoch } = genesisWith([]);
+const plain = marketGenesis();
+const genesis = { ...plain, validators, epoch, parameters: { ...plain.parameters, builderBondMin: 100n } };
 
 export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperation, { type: "place" }>>): MarketOperation => ({
   ...{ type: "place", subaccount: 0, market: MARKET, side, mode: "limit", price: 100, size: 10, tillMs: 0, id: 1, ...fields },
@@ -31,7 +34,6 @@ export class TradedNode {
   readonly #index: ReturnType<typeof startOrderIndex>;
 
   constructor(t: Test, { folder = t.testdir(), world }: { readonly folder?: string; readonly world?: MarketWorld } = {}) {
-    const genesis = { ...marketGenesis(), validators, epoch };
     this.world = world ?? new MarketWorld({ genesis });
     const { chainId } = this.world.ledger;
     this.trust = { chainId, validators: validatorsOf(genesis) };
@@ -48,11 +50,12 @@ export class TradedNode {
     this.history = createMarketHistory({ events, recorder: this.#recorder, index: this.#index });
   }
 
-  run(plan: BlockPlan): Height {
-    const block = this.world.block(plan);
+  run(plan: BlockPlan, built?: BuiltBlock): Height {
+    const block = { ...this.world.block(plan), built };
     this.#recorder.prepare(block.height, this.world.ledger.historyEdge);
     const result = this.world.ledger.execute(block);
     this.#recorder.note(block, result, this.world.ledger.markets);
+    this.world.results.push(result);
     this.#index.noteFinal();
     return block.height;
   }
@@ -63,6 +66,11 @@ export class TradedNode {
     while (isBehind()) await new Promise((resolve) => setTimeout(resolve, 10));
   }
 
+  forgetBelow(height: Height): void {
+    this.#recorder.flush();
+    while (this.#events.forgetSome(height));
+  }
+
   /** As the RPC sees it, with a certificate over the newest state. */
   core(): MarketsCore {
     const { ledger } = this.world;
@@ -70,7 +78,6 @@ export class TradedNode {
     const frozen = ledger.freezeAccounts().markets;
     if (reader === undefined || frozen === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
-    const genesis = { ...marketGenesis(), validators, epoch };
     const certificate = toHex(certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })));
     return { reader, certified: { frozen, header: toHex(blockHeaderCodec.encode(named)), certificate }, history: this.history };
   }

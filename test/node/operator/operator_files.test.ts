@@ -229,13 +229,12 @@ t.test(
   },
 );
 
-t.test("E13: requireStartable: members, with equal weights and without sealing and builders", async (t) => {
+t.test("E13: requireStartable: members, with equal weights with or without sealing and builders", async (t) => {
   const parameters = { ...genesis.parameters, sealingSuite: 0, builderBondMin: 0n };
   const validators = genesis.validators.map((validator) => ({ ...validator, weight: 1 }));
   const seated = { ...genesis, parameters, validators, members: DEFAULT_MEMBERS_PARAMETERS };
   t.doesNotThrow(() => requireStartable(seated));
-  t.throws(() => requireStartable({ ...seated, parameters: { ...parameters, sealingSuite: 1 } }), /cannot hand the sealing key on/);
-  t.throws(() => requireStartable({ ...seated, parameters: { ...parameters, builderBondMin: 1n } }), /builders need sealing/);
+  t.doesNotThrow(() => requireStartable({ ...seated, parameters: { ...parameters, sealingSuite: 1, builderBondMin: 1n } }));
   t.throws(() => requireStartable({ ...seated, validators: validators.map((each) => ({ ...each, weight: 2 })) }), /the weight 1/);
   t.throws(() => requireStartable({ ...seated, application: "null" }), /kept by the application "ledger"/);
   const file = join(await directory(t), "genesis.json");

@@ -56,11 +56,13 @@ const NO_PROOF = { root: ROOT, height: 0, proof: "", header: null, certificate: 
 const NO_ACCOUNT = { record: null, nonces: null, builder: null, executedHeight: 1, ...NO_PROOF };
 const SIGNING = { stop: undefined, resumesAbove: undefined, isResuming: false };
 
-const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined };
-const NO_HISTORY = { markets: undefined, history: undefined };
+const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined, transactionCount: 0 };
+const NO_HISTORY = { markets: undefined, marketsPlan: undefined, history: undefined };
 const UNSEEN = {
   joining: { progress: { phase: "following" } as const },
   acceptedAtMs: () => undefined,
+  sealedTimesOf: () => ({ listedMs: undefined, openedMs: undefined }),
+  recentSummary: () => undefined,
   viewsOf: () => undefined,
   views: NO_VIEWS,
   oldestHeight: Height.of(1),

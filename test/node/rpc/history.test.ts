@@ -36,7 +36,7 @@ t.test("GET /v1/accounts/:id/history: what names the account of each transaction
   const app = appOf({ history: { height: Height.of(1), find }, blockAt: () => block() });
   const { body } = await call(app, `/v1/accounts/${payee}/history?count=1&before=7-12`);
   t.same(asked, [[payee, { before: { height: 7, index: 12 }, count: 1 }]]);
-  const operation = { position: 1, kind: "transfer", asset: 1, account: payee, amount: "4", codeName: "code7" };
+  const operation = { position: 1, kind: "transfer", asset: 1, account: payee, amount: "4", code: 7, codeName: "code7" };
   const transaction = { height: 1, index: 0, sender: sender?.id, lane: "open", code: 7, operationCount: 2 };
   t.match(body, { account: payee, toHeight: 1, next: "1-0", transactions: [{ ...transaction, operations: [operation] }] });
   t.match((await call(app, `/v1/accounts/${sender?.id}/history`)).body, { next: null, transactions: [{ operations: { length: 2 } }] });

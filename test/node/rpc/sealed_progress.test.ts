@@ -48,3 +48,12 @@ t.test("createSealedProgress: more blocks than its bound, the oldest are forgott
   progress.noteFinal([finalized(1, 1), finalized(2, 1), finalized(3, 1)]);
   t.equal(progress.opening.count, 2);
 });
+
+t.test("createSealedProgress: the first listing and the opening are known after execution", async (t) => {
+  const progress = createSealedProgress({ blocksMax: 2 });
+  for (const nowMs of [10, 20]) progress.noteListed([{ id: hash("a") }], nowMs);
+  progress.noteOpened("1" as BlockHash, 30);
+  progress.noteFinal([finalized(1, 1)]);
+  t.strictSame(progress.timesOf(hash("a"), "1" as BlockHash), { listedMs: 10, openedMs: 30 });
+  t.strictSame(progress.timesOf(hash("b"), "2" as BlockHash), { listedMs: undefined, openedMs: undefined });
+});

@@ -5,7 +5,7 @@ import { createSealingAnswer, describeKeygen } from "../../../node/rpc/sealing_a
 import type { FinalityEntry, ReplicaStatus } from "../../../replica/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../../../sealing/keygen/interface.ts";
 import type { Block } from "../../../types/block.ts";
-import { Height, ValidatorIndex } from "../../../types/ids.ts";
+import { Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing.ts";
 
 const dealing: KeygenStatus = {
@@ -93,4 +93,23 @@ t.test("describeKeygen: every phase, one sentence", async (t) => {
   t.match(describeKeygen(revealing), /dealt to v3, who did not answer in time; waiting for v1$/);
   t.equal(describeKeygen({ ...dealing, phase: "live", ownShare: "held" }), "the sealing key is live");
   t.match(describeKeygen({ ...dealing, phase: "live", ownShare: "lost" }), /has no share of it/);
+});
+
+t.test("E3, E17: createSealingAnswer: the key as it was made, by a header below the pause, then by one of the new epoch", async (t) => {
+  const sealingKey = { ...live, key: { ...live.key, threshold: 5 }, handed: { epoch: Epoch.of(1), origin: live.key } };
+  const headerAt = (height: number) => ({ height, epoch: height > 30 ? 1 : 0, keyId: height > 10 && height < 33 ? ZERO_HASH : keyId });
+  const store = {
+    finalHeight: Height.of(31),
+    finality: () => ({ blockHash: "own", certificate: { ballot: { blockHash: "own" } } }) as unknown as FinalityEntry,
+    blockAt: (height: Height) => ({ header: headerAt(height) }) as unknown as Block,
+  };
+  const answer = createSealingAnswer({
+    suite: 1,
+    replica: { sealingKey, status: { sealing: { keygen: dealing } } as ReplicaStatus },
+    store,
+  });
+  t.match(answer(), { type: "live", key: { threshold: 3 }, header: { height: 10 } });
+  store.finalHeight = Height.of(34);
+  t.match(answer(), { type: "live", key: { threshold: 3 }, header: { height: 34 } });
+  t.match(describeKeygen({ ...dealing, phase: "live", handover: dealing }), /handed to the next validators: 2 deals are final/);
 });

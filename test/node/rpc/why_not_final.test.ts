@@ -106,7 +106,11 @@ t.test("whyNotFinal: each state of a node, one plain sentence that names whose m
     ],
     ["certificates", view({ waitingFor: "certificates" }), /certificates of skipped views/],
     ["catching up", view({ isCatchingUp: true, waitingFor: "catchUp" }), /^catching up: executed height 16/],
-    ["diverged", view({ hasDiverged: true, waitingFor: "stopped" }), /it has stopped signing; compare "markets" in its configuration/],
+    [
+      "diverged",
+      view({ hasDiverged: true, waitingFor: "stopped" }),
+      /it has stopped signing; compare "members" and "markets" in its configuration/,
+    ],
     ["key used elsewhere", stopped({}), /a commit vote of view 7, .*another process uses the key; .*start it once with --resume-signing$/],
     ["old store", stopped({ stop: { kind: "store", view: View.ZERO } }), /^this validator's data directory was emptied or is an old copy/],
     ["resuming, too few heard", stopped({ isResuming: true }), /waits until validators that are a quorum without it have told/],

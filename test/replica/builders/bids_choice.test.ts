@@ -202,6 +202,7 @@ function lookUpsFor(
     config: { takesBids: true },
     epochs: more.epochs,
     pool: { get },
+    application: {},
     blocks: {
       work: { carriedBy: () => new Set() },
       execution: { final: { height: Height.ZERO, blockHash: "00".repeat(32) } },

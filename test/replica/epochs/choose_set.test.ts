@@ -1,12 +1,12 @@
 /** E15, E16: who has a seat next, from hand-made tables of members. */
 
 import t from "tap";
-import { type Choice, chooseSeats, seatOf } from "../../../replica/epochs/choose_set.ts";
+import { type Choice, chooseSeats, chooseSeatsEarly, seatOf } from "../../../replica/epochs/choose_set.ts";
 import { type AccountId, type StoreId, TimestampMs } from "../../../types/ids.ts";
-import { ANY_STORE, type Member } from "../../../types/members.ts";
+import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../types/members.ts";
 import type { Validator } from "../../../types/validator_set.ts";
 
-const PARAMETERS = { epochMsMin: 0, answerMs: 1_000, absentMs: 1_000, voiceMs: 1_000, seatsMax: 9 };
+const PARAMETERS = { ...DEFAULT_MEMBERS_PARAMETERS, epochMsMin: 0, answerMs: 1_000, absentMs: 1_000, voiceMs: 1_000, seatsMax: 9 };
 const NOW_MS = 10_000;
 const idOf = (number: number): AccountId => number.toString(16).padStart(2, "0").repeat(32) as AccountId;
 
@@ -21,6 +21,7 @@ const seatedBy = (count: number): readonly Validator[] =>
 function memberOf(number: number, more: Partial<Member> = {}): Member {
   const id = idOf(number);
   return {
+    ...FIRST_STANDING,
     ...{ id, owner: id, keys: keysOf(number), store: ANY_STORE, address: "", isSeated: false },
     ...{ requestedMs: TimestampMs.of(number), leavingMs: TimestampMs.of(0), admitting: [], expelling: [] },
     ...more,
@@ -43,6 +44,10 @@ function choose(present: number, changed: readonly Member[], more: Partial<Choic
 
 const all = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
 const admitted = (number: number, by = all(4)): Member => memberOf(number, { admitting: voicesOf(by) });
+
+const convicted = { convictedMs: 100, isAdmitted: true };
+const absent = { absentMs: 100, isAdmitted: true };
+const byBonds = { parameters: { ...PARAMETERS, bondMin: 10n } };
 
 const CASES: readonly (readonly [string, readonly number[] | undefined, readonly number[] | undefined])[] = [
   ["E15: nothing is asked for: the set stays", choose(4, []), undefined],
@@ -67,6 +72,22 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E15: no more than seatsMax", choose(9, [admitted(10, all(9))]), undefined],
   ["E2: who was silent is passed over for a while", choose(4, [admitted(9)], { absent: new Map([[idOf(9), NOW_MS + 1]]) }), undefined],
   ["E2: and then no longer", choose(4, [admitted(9)], { absent: new Map([[idOf(9), NOW_MS]]) }), [1, 2, 3, 4, 9]],
+  [
+    "E16: a full set of four takes a successor",
+    choose(4, [memberOf(1, leaving), admitted(9)], { parameters: { ...PARAMETERS, seatsMax: 4 } }),
+    [2, 3, 4, 9],
+  ],
+  ["E22: the convicted go first", choose(5, [memberOf(1, leaving), memberOf(2, convicted)]), [1, 3, 4, 5]],
+  ["E22: other keys from before the conviction do not help", choose(5, [memberOf(2, { ...convicted, keys: keysOf(7) })]), [1, 3, 4, 5]],
+  ["E22: they stay away", choose(4, [memberOf(9, convicted)]), undefined],
+  ["E22: until they ask again", choose(4, [memberOf(9, { ...convicted, requestedMs: TimestampMs.of(200) })]), [1, 2, 3, 4, 9]],
+  ["E23: the absent go", choose(5, [memberOf(2, absent)]), [1, 3, 4, 5]],
+  ["E16: unless fewer could fail then", choose(7, [memberOf(2, absent)]), undefined],
+  ["E23: an absent member may move to another machine", choose(4, [memberOf(2, { ...absent, keys: keysOf(7) })]), all(4)],
+  ["E23: who is back needs no voices", choose(4, [memberOf(8, absent), memberOf(9, { isAdmitted: true })]), [1, 2, 3, 4, 9]],
+  ["E14: with bonds, who has one comes", choose(4, [memberOf(8, { weight: 0 }), memberOf(9)], byBonds), [1, 2, 3, 4, 9]],
+  ["E14: and who has none goes", choose(5, [memberOf(2, { weight: 0 })], byBonds), [1, 3, 4, 5]],
+  ["E15: newcomers are counted by weight", choose(7, [memberOf(8, { weight: 3 }), memberOf(9, { weight: 3 })], byBonds), all(8)],
 ];
 
 t.test("E15, E16: chooseSeats: who has a seat next", async (t) => {
@@ -79,4 +100,28 @@ t.test("E15: a member that changes its keys or its store keeps its place, and is
   const chosen = chooseSeats({ present: seatedBy(4), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS });
   t.match(chosen?.[1], { ed25519PublicKey: idOf(7), seat: { member: idOf(2), store } });
   t.same(chosen?.length, 4);
+});
+
+t.test("E14: chooseSeats: weights follow the bonds, and nobody gets a third", async (t) => {
+  const weightsOf = (worth: readonly number[]) => {
+    const members = worth.map((weight, index) => memberOf(index + 1, { weight }));
+    return chooseSeats({ present: seatedBy(worth.length), members, nowMs: NOW_MS, absent: new Map(), ...byBonds })?.map(
+      ({ weight }) => weight,
+    );
+  };
+  t.same(weightsOf([16, 1, 1, 1]), undefined);
+  t.same(weightsOf([16, 2, 2, 2]), [2, 2, 2, 2]);
+  t.same(weightsOf([16, 4, 3, 2, 1]), [4, 4, 3, 2, 1]);
+  t.same(weightsOf([16, 16, 16, 0]), [16, 16, 16, 1]);
+  t.same(weightsOf([5, 5, 5]), undefined);
+});
+
+t.test("E1, E22: chooseSeatsEarly: only for a seat of a convicted member that can go", async (t) => {
+  const early = (count: number, members: readonly Member[]) =>
+    chooseSeatsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
+  const traitor = memberOf(2, { ...convicted, isSeated: true });
+  t.same(
+    [early(5, [traitor]), early(5, [memberOf(2, leaving)]), early(4, [traitor, memberOf(3, { keys: keysOf(7) })])],
+    [4, undefined, undefined],
+  );
 });

@@ -18,10 +18,10 @@ import {
   ZERO_HASH,
 } from "../../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../../types/member_request.ts";
-import { ANY_STORE, type Member } from "../../../types/members.ts";
+import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../types/members.ts";
 import * as samples from "../../conformance/samples.ts";
 
-const PARAMETERS = { epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
+const PARAMETERS = { ...DEFAULT_MEMBERS_PARAMETERS, epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
 const START_MS = 1_000_000;
 const idOf = (number: number): AccountId => number.toString(16).padStart(2, "0").repeat(32) as AccountId;
 
@@ -32,6 +32,7 @@ function keysOf(number: number): Member["keys"] {
 
 const NUMBERS = [1, 2, 3, 4];
 const ADMITTED: Member = {
+  ...FIRST_STANDING,
   ...{ id: idOf(9), owner: idOf(9), keys: keysOf(9), store: ANY_STORE, address: "", isSeated: false },
   ...{ requestedMs: TimestampMs.of(START_MS), leavingMs: TimestampMs.of(0), expelling: [] },
   admitting: NUMBERS.map((number) => ({ member: idOf(number), timeMs: TimestampMs.of(START_MS) })),
@@ -66,7 +67,8 @@ function apply(
 
 function answerTo(machine: EpochMachine): SignedSeatAnswer {
   if (machine.next === undefined) throw new Error("a set waits");
-  const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, key: idOf(9) };
+  const cutMs = machine.state.cut?.timeMs ?? 0;
+  const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, cutMs, key: idOf(9) };
   return { answer, signature: new Uint8Array(64) };
 }
 
@@ -102,6 +104,7 @@ t.test("E2, E3, E4: headers name the next set from the height on at which all ne
 t.test("E2: who does not answer in time is passed over, and the set comes to nothing", async (t) => {
   const machine = createMachine();
   apply(machine, 1, 1_000);
+  const late = answerTo(machine);
   apply(machine, 2, 1_499);
   t.ok(machine.next);
   apply(machine, 3, 1_500);
@@ -110,11 +113,20 @@ t.test("E2: who does not answer in time is passed over, and the set comes to not
   t.equal(machine.next, undefined);
   apply(machine, 5, 6_500);
   t.ok(machine.next, "it may try again");
+  t.same([late, answerTo(machine)].map(machine.isAwaited), [false, true], "with an answer to this cut");
 });
 
-t.test("L19, applyBlock: a built block pays who had the proposer's seat in the epoch of the block", async (t) => {
+t.test("L19, applyBlock: a built block pays the owner of the proposer's seat in the epoch of the block", async (t) => {
   const machine = createMachine();
-  const going: Member = { ...ADMITTED, id: idOf(1), keys: keysOf(1), isSeated: true, leavingMs: TimestampMs.of(START_MS), admitting: [] };
+  const going: Member = {
+    ...ADMITTED,
+    id: idOf(1),
+    owner: idOf(5),
+    keys: keysOf(1),
+    isSeated: true,
+    leavingMs: TimestampMs.of(START_MS),
+    admitting: [],
+  };
   const application = {
     members: { all: [going, ADMITTED] },
     execute: () => ({ stateRoot: ZERO_HASH, receipts: [] }),
@@ -128,10 +140,10 @@ t.test("L19, applyBlock: a built block pays who had the proposer's seat in the e
     const bid = { builder: idOf(7), value: 1n, bundle: new Uint8Array(0) } as Bid;
     return applyBlock(parts, { header, transactions, bid, lists: [], opened: [], openings: [] }).built?.proposer;
   };
-  t.equal(payee(1), idOf(1));
-  t.equal(payee(2, [answerTo(machine)]), idOf(1));
+  t.equal(payee(1), idOf(5));
+  t.equal(payee(2, [answerTo(machine)]), idOf(5));
   const nextSetHash = machine.next?.hash as ValidatorSetHash;
-  t.equal(payee(3, [], { nextSetHash, closingHash: ZERO_HASH }), idOf(1), "the closing block is of the old set");
+  t.equal(payee(3, [], { nextSetHash, closingHash: ZERO_HASH }), idOf(5), "the closing block is of the old set");
   t.equal(payee(4), idOf(2));
 });
 

@@ -53,7 +53,7 @@ t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file sti
   }
 });
 
-const SPECIFIED = ["consensus", "ledger", "mempool", "sealing", "builder", "replica", "node", "ledger/markets"];
+const SPECIFIED = ["consensus", "ledger", "mempool", "sealing", "builder", "replica", "node", "storage", "ledger/markets"];
 
 /** Rules open a heading or a list item with their id. */
 const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ |- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");
@@ -75,6 +75,7 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
 t.test("MUTANTS: the scenario that a bug names is in the corpus", async (t) => {
   const corpus = [...listCorpus(), ...EPOCH_STORIES.map(({ name }) => `epochs/${name}`)];
   for (const { name, scenario } of MUTANTS) if (scenario !== undefined) t.ok(corpus.includes(scenario), `${name}: ${scenario}`);
+  for (const { name, test, rule } of MUTANTS) if (test !== undefined) t.match(sourceOf(test), rule, `${name}: ${test} cites its rule`);
 });
 
 t.test("MUTANTS: every class and each of the ten failures is planted, and the canary exists", async (t) => {

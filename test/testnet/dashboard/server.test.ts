@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import t from "tap";
 import { CommandFailure } from "../../../command/failure.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
+import { createSharedAnswers } from "../../../testnet/dashboard/shared_answers.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 
 const TOKEN = "ab".repeat(32);
@@ -91,4 +92,15 @@ t.test("openDashboard: passes on what nodes answer, and says which do not", asyn
   t.match((await ask(`${origin}/account`, { origin: "http://localhost:1" }, "")).text, /no account to lend/);
   t.match(await ask(`${origin}/nodes/1/v1/status`, {}), { status: 503, text: /does not run/ });
   t.equal((await ask(`${origin}/control`, { origin, "content-type": "application/json" }, "{}")).status, 404);
+});
+
+t.test("createSharedAnswers: one question for all who ask within a moment, by key, until something is changed", async (t) => {
+  let [nowMs, asked] = [0, 0];
+  const shared = createSharedAnswers<number>(() => nowMs);
+  const get = (key: string) => shared.get(key, async () => ++asked);
+  t.same(await Promise.all([get("a"), get("a"), get("b")]), [1, 1, 2]);
+  nowMs = 1_000;
+  t.same([await get("a"), await get("a")], [3, 3]);
+  shared.forget();
+  t.equal(await get("a"), 4);
 });

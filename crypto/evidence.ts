@@ -1,16 +1,19 @@
 /** R12: what two signatures prove. Every accusation stands on two signatures that were each verified by themselves; an honest
  *  validator, whatever crashes, never signs such a pair (R1, R2, R4, R5 with R9). */
 
-import { hashHeader } from "../crypto/hashes.ts";
 import { fromHex } from "../types/bytes.ts";
 import type { Evidence, SignedHeader } from "../types/evidence.ts";
 import type { ValidatorIndex } from "../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../types/signing.ts";
-import type { VerifyEd25519 } from "../types/suites.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../types/signing.ts";
+import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
+import type { ValidatorSetContext } from "../types/validator_set.ts";
 import type { SignedVote } from "../types/vote.ts";
-import type { CertificateContext } from "./certificate_check.ts";
+import { hashHeader } from "./hashes.ts";
 
-export interface EvidenceContext extends CertificateContext {
+export interface EvidenceContext {
+  readonly domain: SigningDomain;
+  readonly validators: ValidatorSetContext;
+  readonly bls: Pick<BlsSuite, "verify">;
   readonly verifyEd25519: VerifyEd25519;
 }
 

@@ -1,0 +1,63 @@
+/** D11: under load a proposal overtakes the batches that it names, which are on the wire or wait for their signatures to be checked. Asking for them at once
+ *  has the busiest node receive and check them twice. So while batches arrive, a request for transactions waits a little, and asks only for what has not come. */
+
+import type { ReplicaInput } from "../../replica/interface.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import type { RequestEffect } from "./sync_client.ts";
+
+export interface AwaitedBatches {
+  /** A batch has arrived. `judged` never rejects, and is returned. */
+  note(judged: Promise<boolean>): Promise<boolean>;
+  /** Resolves when the request is passed on, or is answered since nothing is missing any more. */
+  perform(effect: RequestEffect, ask: (effect: RequestEffect) => void): Promise<void>;
+}
+
+/** So often in a wait it is seen what has come. */
+const LOOKS = 5;
+/** Checks of what has arrived by the end of a wait get so many times as long again. */
+const CHECKS_WAITS_MAX = 4;
+
+export function createAwaitedBatches(options: {
+  readonly waitMsMax: number;
+  readonly isPending: (hash: TransactionHash) => boolean;
+  readonly submit: (input: ReplicaInput) => void;
+  readonly nowMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
+}): AwaitedBatches {
+  const { waitMsMax, nowMs } = options;
+  const checking = new Set<Promise<boolean>>();
+  let judgedAtMs = Number.NEGATIVE_INFINITY;
+  const areArriving = (): boolean => checking.size > 0 || nowMs() - judgedAtMs < waitMsMax;
+
+  async function stillMissing(wanted: readonly TransactionHash[]): Promise<readonly TransactionHash[]> {
+    const endMs = nowMs() + waitMsMax;
+    let missing = wanted;
+    const look = async (): Promise<void> => {
+      await options.sleep(waitMsMax / LOOKS);
+      missing = missing.filter((hash) => !options.isPending(hash));
+    };
+    while (missing.length > 0 && nowMs() < endMs && areArriving()) await look();
+    // An answer would be checked behind these anyway. Later ones are not waited for.
+    const ahead = [...checking];
+    while (missing.length > 0 && ahead.some((batch) => checking.has(batch)) && nowMs() < endMs + CHECKS_WAITS_MAX * waitMsMax) await look();
+    return missing;
+  }
+
+  return {
+    note(judged) {
+      checking.add(judged);
+      void judged.then(() => {
+        checking.delete(judged);
+        judgedAtMs = nowMs();
+      });
+      return judged;
+    },
+    async perform(effect, ask) {
+      const { request, requestId } = effect;
+      if (request.type !== "transactions" || !areArriving()) return ask(effect);
+      const hashes = await stillMissing(request.hashes);
+      if (hashes.length > 0) ask({ ...effect, request: { ...request, hashes } });
+      else options.submit({ type: "requestFailed", requestId, unhelpful: [] });
+    },
+  };
+}

@@ -1,0 +1,84 @@
+/** E16: `genesis --from-store`, for a chain that has lost its quorum for good. Executes what one node holds as final, and describes a new chain that begins with
+ *  the result. Needs no key and reads no clock, so operators whose stores end at one height get the same chain id. */
+
+import { CommandFailure } from "../../command/failure.ts";
+import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
+import type { Inheritance } from "../../ledger/inherited_state.ts";
+import { openFileStore } from "../../storage/file_store.ts";
+import { readIdentity } from "../../storage/identity_file.ts";
+import type { Store } from "../../storage/interface.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
+import type { Application } from "../../types/application.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { type ChainId, Epoch } from "../../types/ids.ts";
+import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
+import { domainOf } from "../../types/signing.ts";
+import { openFailure } from "../driver/store_errors.ts";
+import { chainOf, createApplication } from "../machine/application.ts";
+import { startEpochMachine } from "../machine/epochs.ts";
+import { recoverFromStore } from "../machine/recovery_start.ts";
+import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
+import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import { withMembers } from "./chain_members.ts";
+import type { NodeConfig } from "./config.ts";
+import { readGenesis } from "./genesis_file.ts";
+import { createLogger } from "./logger.ts";
+
+export interface Successor {
+  readonly genesis: Omit<Genesis, "name" | "validators">;
+  readonly state: Inheritance;
+}
+
+/** `config`: of a node of the old chain that does not run. Throws CommandFailure. */
+export async function successorOf(config: NodeConfig): Promise<Successor> {
+  const old = await readGenesis(config.genesis);
+  if (old.application !== "ledger") throw new CommandFailure("usage", "only a ledger has a state to begin with; make a plain genesis");
+  const chainId = chainIdOf(old);
+  const store = await openStopped(config, chainId);
+  try {
+    const last = store.blockAt(store.finalHeight)?.header;
+    if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
+    const application = await execute(store, old, config);
+    const state = { ...application.snapshot(), members: application.members?.encode() };
+    const { height, root: stateRoot } = state;
+    const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
+    const genesis = {
+      ...withMembers(old, config.members),
+      ...{ timeMs: last.timeMs, epoch: Epoch.ZERO, balances: [], origin: { chainId, height, stateRoot } },
+      parameters: { ...old.parameters, rules: last.rules },
+      markets: old.markets ?? switched,
+    };
+    return { genesis, state };
+  } finally {
+    await store.close();
+  }
+}
+
+async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig, chainId: ChainId): Promise<Store> {
+  try {
+    const found = readIdentity(createRealFiles({ isReadOnly: true }), directory);
+    if (found !== undefined)
+      return await openFileStore({ directory, counterFile, identity: { chainId, validatorKey: found.validatorKey } });
+  } catch (cause) {
+    throw openFailure(cause, directory);
+  }
+  throw new CommandFailure("usage", `there is no store in ${directory}; name the configuration of a node that has run`);
+}
+
+/** As a full node does at its start. */
+async function execute(store: Store, genesis: Genesis, config: NodeConfig): Promise<Application> {
+  const { log } = createLogger({ level: "warn", name: config.dataDirectory });
+  const { application } = await createApplication(chainOf(genesis, config), log);
+  const { chainId } = application;
+  const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
+  const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };
+  const suite = takesSealed(genesis) ? await loadSealingSuite() : undefined;
+  await recoverFromStore({
+    ...{ store, application, verifyEd25519, chainId, log, validators: validators.set, directory: config.dataDirectory },
+    ...{ genesisTimeMs: genesis.timeMs, genesisRules: genesis.parameters.rules, commonHeightsApart: COMMON_HEIGHTS_APART },
+    sealing: suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } }),
+    epochs: startEpochMachine(withMembers(genesis, config.members), validators.set),
+  });
+  return application;
+}

@@ -1,0 +1,33 @@
+/** E29: parts of snapshots go out at one rate for all who ask, first come first served. A request waits for its turn before anything is read for it. */
+
+import { PIECE_BYTES } from "../types/pieces.ts";
+import { NetworkError } from "./errors.ts";
+
+/** Resolves when `peer` may be sent so many parts. Rejects with NetworkError "refused" while too many wait. */
+export type AwaitTurn = (peer: string, parts: number) => Promise<void>;
+
+/** Small requests count as so many, which bounds requests as well as bytes. */
+const PARTS_MIN = 4;
+const READERS_MAX = 4;
+const WAITING_PER_READER_MAX = 2;
+
+export function createPartTurns(options: {
+  readonly bytesPerSecond: number;
+  readonly nowMs: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
+}): AwaitTurn {
+  const waiting: string[] = [];
+  let freeFromMs = 0;
+  return async (peer, parts) => {
+    const own = waiting.filter((each) => each === peer).length;
+    if (own >= WAITING_PER_READER_MAX || new Set([...waiting, peer]).size > READERS_MAX) {
+      throw new NetworkError({ code: "refused", detail: "too many wait for parts of a snapshot", cause: undefined });
+    }
+    const nowMs = options.nowMs();
+    const turnMs = Math.max(nowMs, freeFromMs);
+    freeFromMs = turnMs + (Math.max(parts, PARTS_MIN) * PIECE_BYTES * 1_000) / options.bytesPerSecond;
+    waiting.push(peer);
+    await options.sleep(turnMs - nowMs);
+    waiting.splice(waiting.indexOf(peer), 1);
+  };
+}

@@ -1,0 +1,101 @@
+/** Whether history costs anything: opening a store of few and of many heights, and its room on disk while it is pruned (E33). The store alone, with the limits of
+ *  real nodes; times are processor time. Run: node scripts/bench/history_bench.ts [heights] [seconds of load] */
+
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import process from "node:process";
+import { setImmediate } from "node:timers/promises";
+import { HEIGHT_DISTANCES } from "../../node/limits.ts";
+import { openFileStore } from "../../storage/file_store.ts";
+import type { Store } from "../../storage/interface.ts";
+import { type ChainId, Height, type StateRoot } from "../../types/ids.ts";
+import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
+
+const FEW = 10_000;
+const HEIGHTS_PER_SAVE = 200;
+const OPENINGS = 5;
+/** 2,304 transactions a second: all that four validators on two cores take. */
+const LOAD = { heightsPerSecond: 16, transactions: 144 } as const;
+const WINDOW_BYTES = 1e9;
+
+export async function benchHistory({ heights, loadSeconds }: { readonly heights: number; readonly loadSeconds: number }) {
+  return {
+    openMs: await inDirectory(async (directory) => ({
+      fewHeights: await openingAt(FEW, directory),
+      manyHeights: await openingAt(heights, directory),
+    })),
+    pruning: await inDirectory((directory) => pruneUnderLoad(loadSeconds, directory)),
+  };
+}
+
+async function inDirectory<Result>(work: (directory: string) => Promise<Result>): Promise<Result> {
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-history-bench-"));
+  try {
+    return await work(directory);
+  } finally {
+    fs.rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+const open = (directory: string): Promise<Store> =>
+  openFileStore({ directory, identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" } });
+
+async function grow(store: Store, { heights, transactions }: { readonly heights: number; readonly transactions: number }): Promise<void> {
+  const saved = Array.from({ length: heights }, (_, index) => store.finalHeight + 1 + index);
+  const final = saved.map((height) => finalitySave(height, transactions));
+  await store.save({
+    ...EMPTY,
+    blocks: saved.flatMap((height) => blockSave(height, transactions).blocks),
+    finality: final.flatMap(({ finality }) => finality),
+    operations: final.flatMap(({ operations }) => operations),
+  });
+  // The index is written between saves.
+  await setImmediate();
+}
+
+async function timed<Result>(work: () => Promise<Result>): Promise<{ readonly result: Result; readonly ms: number }> {
+  const before = process.cpuUsage();
+  const result = await work();
+  const { user, system } = process.cpuUsage(before);
+  return { result, ms: (user + system) / 1_000 };
+}
+
+/** The median. */
+async function openingAt(height: number, directory: string): Promise<number> {
+  const store = await open(directory);
+  while (store.finalHeight < height) await grow(store, { heights: HEIGHTS_PER_SAVE, transactions: 1 });
+  await store.close();
+  const timesMs: number[] = [];
+  while (timesMs.length < OPENINGS) {
+    const { result, ms } = await timed(() => open(directory));
+    timesMs.push(ms);
+    await result.close();
+  }
+  return timesMs.sort((left, right) => left - right)[OPENINGS >> 1] as number;
+}
+
+/** Writes what so many seconds bring, as fast as it can, with one step of pruning for each. Sizes count from the first step on. */
+async function pruneUnderLoad(seconds: number, directory: string) {
+  const store = await open(directory);
+  const stepsMs: number[] = [];
+  const sizesMB: number[] = [];
+  const nothing = { manifest: Uint8Array.of(0), chunks: [], names: [], keygen: Uint8Array.of(0) };
+  for (let second = 0; second < seconds; second++) {
+    await grow(store, { heights: LOAD.heightsPerSecond, transactions: LOAD.transactions });
+    const height = Height.of(store.finalHeight);
+    if (height % HEIGHT_DISTANCES.snapshotBlocks === 0)
+      await store.saveSnapshot({ ...nothing, height, root: hashOf<StateRoot>(height, 2) });
+    const { result, ms } = await timed(() => store.prune(WINDOW_BYTES));
+    if (result !== undefined) stepsMs.push(ms);
+    if (stepsMs.length > 0)
+      sizesMB.push(fs.readdirSync(directory).reduce((sum, name) => sum + fs.statSync(path.join(directory, name)).size, 0) / 1e6);
+  }
+  await store.close();
+  return { steps: stepsMs.length, longestStepMs: Math.max(...stepsMs), leastMB: Math.min(...sizesMB), mostMB: Math.max(...sizesMB) };
+}
+
+if (import.meta.main) {
+  const figures = await benchHistory({ heights: Number(process.argv[2] ?? 1_000_000), loadSeconds: Number(process.argv[3] ?? 3_600) });
+  process.stdout.write(`${JSON.stringify(figures, undefined, 2)}\n`);
+}

@@ -1,0 +1,172 @@
+/** What a story on a chain with sealed transactions has beside the others: a client that seals all the time, a builder with a searcher if the story asks for
+ *  them, and what they are owed. A story is not over before all that was sealed until the last epoch began is executed. */
+
+import { builderRegister, transfer } from "../../client/operations.ts";
+import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
+import type { Opportunity } from "../../types/building.ts";
+import { asciiBytes, toHex } from "../../types/bytes.ts";
+import { buildEnvelope, encodeContent } from "../../types/envelope.ts";
+import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";
+import type { KeyId } from "../../types/sealing.ts";
+import { buildTransaction, type Operation } from "../../types/transaction.ts";
+import type { KeygenCheat } from "../byzantine/strategy.ts";
+import { type BuilderDesk, createBuilderDesk } from "../cluster/builder_desk.ts";
+import { createFastEd25519 } from "../cluster/fast_signatures.ts";
+import type { World } from "../cluster/world.ts";
+import { DEFAULT_BUILDER, DEFAULT_SEALING } from "../scenario/defaults.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { Fact } from "../trace/facts.ts";
+import { createStream } from "../trace/streams.ts";
+import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
+import { checkSealing } from "./sealed_checks.ts";
+import type { EpochStory, Stage } from "./story.ts";
+
+export interface StorySealing {
+  /** Between two sealed transactions. */
+  readonly everyMs?: number;
+  /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
+  readonly isResending?: boolean;
+  readonly hasBuilder?: boolean;
+  /** E19: the story ends with another key than it began with. */
+  readonly isKeyReplaced?: boolean;
+  /** How this node takes part in key generations; undefined: as it should. `isFirst`: there is no key yet. */
+  readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
+}
+
+export interface SealedPlay {
+  onBuildable(opportunity: Opportunity): void;
+  /** What is still missing, in a sentence. */
+  owed(): string | undefined;
+}
+
+export function sealedPlanOf({ sealing }: EpochStory): Pick<Scenario, "sealing" | "builders"> {
+  if (sealing === undefined) return {};
+  return { sealing: { ...DEFAULT_SEALING, keygenWindowMs: 300 }, ...(sealing.hasBuilder === true ? { builders: [DEFAULT_BUILDER] } : {}) };
+}
+
+/** These need money at genesis. */
+export const sealedAccountsOf = ({ sealing }: EpochStory): readonly AccountId[] =>
+  sealing === undefined ? [] : ROLES.map((role) => actorOf(role, createFastEd25519()).account);
+
+export function withCheats(world: World, { sealing }: EpochStory): World {
+  return {
+    ...world,
+    createKeygen(self) {
+      const isFirst = (): boolean => keygen.live === undefined;
+      const keygen = world.createKeygen(self, self === undefined ? undefined : sealing?.cheatOf?.(self, { suite: world.suite, isFirst }));
+      return keygen;
+    },
+  };
+}
+
+export function startSealedPlay(stage: Stage, story: EpochStory): SealedPlay | undefined {
+  const { sealing } = story;
+  if (sealing === undefined) return undefined;
+  checkSealing(stage, sealing);
+  const owedSealed = sendSealed(stage, story, sealing);
+  const builder = sealing.hasBuilder === true ? startBuilder(stage, story) : undefined;
+  return { onBuildable: (opportunity) => builder?.onBuildable(opportunity), owed: () => owedSealed() ?? builder?.owed() };
+}
+
+const ROLES = ["sealer", "searcher", "builder"] as const;
+const SEALED_MS = 50;
+const RESEND_MS = 1_000;
+const BUNDLE_MS = 60;
+const EXPIRES_AFTER = 900;
+
+const secretOf = (role: (typeof ROLES)[number]): Uint8Array => sha256(asciiBytes(`sealstone/simulator/story/${role}`));
+
+function actorOf(role: (typeof ROLES)[number], ed25519: World["ed25519"]): Actor {
+  const secretKey = secretOf(role);
+  return { account: toHex<AccountId>(ed25519.publicKeyOf(secretKey)), sign: (message) => ed25519.sign(secretKey, message), nonce: 0 };
+}
+
+function every({ after }: Stage, ms: number, act: () => void): void {
+  const again = (): void => {
+    act();
+    after(ms, again);
+  };
+  after(ms, again);
+}
+
+function submit({ cluster }: Stage, bytes: Uint8Array): void {
+  for (const node of cluster.nodes) if (node.state === "up") node.submit(bytes, 0);
+}
+
+/** The machine that has executed most. */
+const foremostOf = ({ cluster }: Stage) =>
+  cluster.nodes.flatMap(({ replica }) => replica ?? []).sort((left, right) => right.status.executedHeight - left.status.executedHeight)[0];
+
+const blocksOf = (fact: Fact) => (fact.type === "finalized" ? fact.blocks : []);
+
+function sendSealed(stage: Stage, story: EpochStory, { everyMs = SEALED_MS, isResending }: StorySealing): SealedPlay["owed"] {
+  const { chainId, suite, ed25519, scenario } = stage.cluster.world;
+  const sealer = actorOf("sealer", ed25519);
+  const stream = createStream(scenario.seed, "sealer");
+  const content = encodeContent({ operations: [transfer({ to: stage.accountOf(0), asset: FEE_ASSET, amount: 1n })] });
+  const waiting = new Map<TransactionHash, { readonly bytes: Uint8Array; readonly keyId: KeyId }>();
+  let laneEpoch = -1;
+  every(stage, everyMs, () => {
+    const foremost = foremostOf(stage);
+    if (foremost?.sealingKey === undefined) return;
+    const { keyId, publicKey } = foremost.sealingKey.key;
+    const expiryHeight = Height.plus(foremost.status.executedHeight, EXPIRES_AFTER);
+    const fields = { chainId, keyId, sender: sealer.account, nonce: sealer.nonce++, gasLimit: 1, fee: 10, expiryHeight };
+    const bytes = buildEnvelope({ fields, content, suite, publicKey, randomness: stream.bytes(64), sign: sealer.sign, sha256 });
+    // Whether the key may change at all is for the checks to say.
+    for (const [hash, sent] of waiting) if (sent.keyId !== keyId) waiting.delete(hash);
+    submit(stage, bytes);
+    if (foremost.status.epoch < story.epochs) waiting.set(hashTransaction(bytes), { bytes, keyId });
+  });
+  every(stage, RESEND_MS, () => {
+    if (isResending === true) for (const { bytes } of waiting.values()) submit(stage, bytes);
+  });
+  stage.onFact((fact) => {
+    for (const { header, receipts } of blocksOf(fact)) {
+      const opened = receipts.slice(0, header.sealedCount).filter(({ code }) => code === 0);
+      for (const { hash } of opened) waiting.delete(hash);
+      if (opened.length > 0) laneEpoch = Math.max(laneEpoch, header.epoch);
+    }
+  });
+  return () => {
+    if (laneEpoch < story.epochs) return "Nothing sealed was executed in the last epoch.";
+    return waiting.size === 0 ? undefined : `${waiting.size} sealed transactions of earlier epochs were never executed.`;
+  };
+}
+
+/** Every seat of the last epoch has to be paid for a block, and a bundle to be executed there. */
+function startBuilder(stage: Stage, story: EpochStory): SealedPlay {
+  const { cluster } = stage;
+  const { world } = cluster;
+  const [builder, searcher] = [actorOf("builder", world.ed25519), actorOf("searcher", world.ed25519)];
+  const plan = DEFAULT_BUILDER;
+  const desk: BuilderDesk = createBuilderDesk({ cluster: () => cluster, world, index: story.nodes, plan, secretKey: secretOf("builder") });
+  const signed = (actor: Actor, operation: Operation): Uint8Array => {
+    const terms = { chainId: world.chainId, sender: actor.account, nonce: actor.nonce++, expiryHeight: Height.of(1_000_000), feeMax: 100n };
+    return buildTransaction({ payload: { ...terms, operations: [operation] }, sign: actor.sign });
+  };
+  let unpaid: Set<string | undefined> | undefined;
+  let hasBundle = false;
+  stage.onFact((fact) => {
+    desk.observe(fact);
+    const last = fact.type === "saved" ? fact.durable.boundaries?.find(({ nextSet }) => nextSet.epoch === story.epochs) : undefined;
+    if (last !== undefined) unpaid ??= new Set(last.nextSet.validators.map(({ seat }) => seat?.member));
+    for (const { header, built, bundle } of blocksOf(fact)) {
+      if (header.epoch < story.epochs || built === undefined) continue;
+      if (built.value > 0n) unpaid?.delete(built.proposer);
+      hasBundle ||= bundle?.some(({ result }) => result !== "unfit" && result.isIncluded) === true;
+    }
+  });
+  cluster.startValidator(story.nodes);
+  submit(stage, signed(builder, builderRegister({ feeRecipient: builder.account, bond: BigInt(plan.bond) })));
+  every(stage, BUNDLE_MS, () => {
+    const height = foremostOf(stage)?.status.executedHeight ?? 0;
+    const transactions = [signed(searcher, transfer({ to: builder.account, asset: FEE_ASSET, amount: 100n }))];
+    desk.submit({ searcher: 0, transactions, heights: [height + 1, height + 30], tip: 100n });
+  });
+  return {
+    onBuildable: desk.onBuildable,
+    owed: () =>
+      hasBundle && unpaid?.size === 0 ? undefined : "The builder has not paid all seats of the last epoch, or brought no bundle.",
+  };
+}

@@ -1,0 +1,49 @@
+/** What several stories do: the usual change of seats, leaders that propose other blocks than their machines built, and what must have happened. */
+
+import { createSigner, type Signer } from "../../node/driver/signer.ts";
+import type { BlockHeader, Proposal } from "../../types/block.ts";
+import { signProposal } from "../cluster/signing.ts";
+import type { Stage } from "./story.ts";
+
+type Unsigned = Omit<Proposal, "signature">;
+
+/** The fifth member takes the place of the first. */
+export function replaceFirst({ after, join, leave }: Stage): void {
+  after(300, () => join(4));
+  after(400, () => leave(0));
+}
+
+/** In the first epoch, leaders send what `change` makes of their proposals; undefined: the proposal itself. */
+export function proposeInstead({ cluster, hooks }: Stage, change: (node: number, built: Unsigned) => Unsigned | undefined): void {
+  hooks.intercept = (node, effect) => {
+    if (effect.type !== "signProposal" || effect.header.epoch !== 0) return false;
+    const { header, justification, transactionHashes, lists, bid } = effect;
+    const changed = change(node, { header, ...justification, transactionHashes, lists, bid });
+    if (changed === undefined) return false;
+    const proposal = signProposal(cluster.world, node, changed);
+    for (const { index } of cluster.nodes) if (index !== node) cluster.transmit(node, index, { type: "proposal", proposal });
+    return true;
+  };
+}
+
+/** Of each block, at each node. */
+export function onFinal({ onFact }: Stage, listener: (node: number, header: BlockHeader) => void): void {
+  onFact((fact) => {
+    if (fact.type === "finalized") for (const { header } of fact.blocks) listener(fact.validator, header);
+  });
+}
+
+/** E12: every vote passes the signer that real nodes have, whose refusal ends the node. */
+export function guardVotes({ cluster: { world }, onFact }: Stage): void {
+  const signers = new Map<number, Signer>();
+  onFact((fact) => {
+    if (fact.type !== "signedVote") return;
+    const { validator: node, vote } = fact;
+    const seat = { domain: { ...world.domain, epoch: vote.ballot.epoch }, self: vote.validator };
+    const keys = { blsSecretKey: world.blsSecretKeys[node] as Uint8Array, ed25519Seed: world.ed25519SecretKeys[node] as Uint8Array };
+    const signer = signers.get(node) ?? createSigner({ ...seat, ...keys, bls: world.bls, signEd25519: world.ed25519.sign });
+    signers.set(node, signer);
+    signer.enterEpoch(seat);
+    signer.signVote(vote.ballot);
+  });
+}

@@ -1,0 +1,38 @@
+/** What a single story looks for, beside the checks of all stories. */
+
+import { offenceOf } from "../../types/evidence.ts";
+import type { Violation } from "../checks/checker.ts";
+import type { Fact } from "../trace/facts.ts";
+import type { EpochStory, Stage } from "./story.ts";
+
+export interface Watch extends Pick<Stage, "onFact" | "expect"> {
+  observe(fact: Fact): void;
+  unmet(atUs: number): Violation | undefined;
+}
+
+export function createWatch(): Watch {
+  const listeners: ((fact: Fact) => void)[] = [];
+  const expected = new Map<string, () => boolean>();
+  return {
+    onFact: (listener) => void listeners.push(listener),
+    expect: (what, isTrue) => void expected.set(what, isTrue),
+    observe(fact) {
+      for (const listener of listeners) listener(fact);
+    },
+    unmet(atUs) {
+      const unmet = [...expected].find(([, isTrue]) => !isTrue());
+      return unmet && { invariant: "validity", kind: "safety", atUs, validators: [], detail: `Not true: ${unmet[0]}` };
+    },
+  };
+}
+
+export function isLiarBlamed({ liars = [] }: EpochStory, fact: Fact): boolean {
+  if (fact.type === "evidence") {
+    // In the first epoch, seats have the numbers of their nodes.
+    const { epoch, validator } = offenceOf(fact.evidence);
+    return epoch === 0 && liars.includes(validator);
+  }
+  if (fact.type !== "penalized") return false;
+  const blamed = fact.sender.type === "validator" ? fact.sender.validator : fact.relay;
+  return blamed !== undefined && liars.includes(blamed);
+}

@@ -1,0 +1,54 @@
+/** I5: which hashes are certainly not in a run? A chain without senders asks that of every new transaction, and reading pages costs as much as all else
+ *  that is done with it. Each page gets a Bloom filter of two bits when it is first read: one or two bytes for each entry, which go with their run. */
+
+import { type HashStart, pageCountFor, pageOf, readEntries } from "./run_pages.ts";
+
+/** One object for each run, whose entries never change. */
+interface Run {
+  readonly level: number;
+  readonly entries: number;
+}
+
+/** Longer runs would take more than 8 MiB each, and their entries lack bits that are used here. */
+const LEVEL_MAX = 4;
+const FILTER_BITS = 2_048;
+/** The first byte says whether the page was read. */
+const FILTER_BYTES = 1 + FILTER_BITS / 8;
+
+export class PageFilters {
+  readonly #byRun = new WeakMap<Run, Uint8Array>();
+
+  /** `page` is where this hash would stand. */
+  note(run: Run, start: HashStart, page: Uint8Array): void {
+    if (run.level > LEVEL_MAX) return;
+    const bytes = this.#byRun.get(run) ?? new Uint8Array(FILTER_BYTES * pageCountFor(run.entries));
+    this.#byRun.set(run, bytes);
+    const at = filterAt(bytes, start);
+    if (bytes[at] === 1) return;
+    bytes[at] = 1;
+    readEntries(page, run.level, (entry) => {
+      setBit(bytes, 8 * (at + 1) + firstBitOf(entry));
+      setBit(bytes, 8 * (at + 1) + secondBitOf(entry));
+    });
+  }
+
+  /** False also where the page has not been read. */
+  lacks(run: Run, start: HashStart): boolean {
+    const bytes = this.#byRun.get(run);
+    if (bytes === undefined) return false;
+    const at = filterAt(bytes, start);
+    return bytes[at] === 1 && !(hasBit(bytes, 8 * (at + 1) + firstBitOf(start)) && hasBit(bytes, 8 * (at + 1) + secondBitOf(start)));
+  }
+}
+
+const filterAt = (bytes: Uint8Array, start: HashStart): number => FILTER_BYTES * pageOf(start, bytes.length / FILTER_BYTES);
+
+/** Bits 18 to 39 of the hash: earlier ones name the page, later ones give way to the place. */
+const firstBitOf = ({ high }: HashStart): number => (high >>> 3) % FILTER_BITS;
+const secondBitOf = ({ high, low }: HashStart): number => ((high & 7) << 8) | (low >>> 24);
+
+const hasBit = (bytes: Uint8Array, bit: number): boolean => ((bytes[bit >> 3] as number) & (1 << (bit & 7))) !== 0;
+
+function setBit(bytes: Uint8Array, bit: number): void {
+  bytes[bit >> 3] = (bytes[bit >> 3] as number) | (1 << (bit & 7));
+}

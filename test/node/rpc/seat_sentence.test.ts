@@ -1,0 +1,41 @@
+/** What a node says that has a validator's keys and does not sign. */
+
+import t from "tap";
+import type { MembersCore } from "../../../node/rpc/members.ts";
+import { seatSentence } from "../../../node/rpc/seat_sentence.ts";
+import type { StoreId } from "../../../types/ids.ts";
+import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members.ts";
+import { members } from "../../conformance/epoch_samples.ts";
+
+const [OURS, LOST] = ["91c0".repeat(8) as StoreId, "7f3a".repeat(8) as StoreId];
+
+/** `store`: that its seat names; undefined: it has none. */
+function sentence(store: StoreId | undefined, asked: Partial<Member> = {}, status: Partial<Parameters<typeof seatSentence>[1]> = {}) {
+  const member = { ...(members[0] as Member), ...FIRST_STANDING, ...asked };
+  const validators = store === undefined ? [] : [{ ...member.keys, weight: 1, seat: { member: member.id, store } }];
+  const machine = { state: { set: { validators } } } as unknown as MembersCore["machine"];
+  const own = { ed25519PublicKey: member.keys.ed25519PublicKey, store: OURS };
+  return seatSentence({ machine, members: [member], own }, { hasStoppedSigning: false, isResuming: false, isCatchingUp: false, ...status });
+}
+
+t.test("E22, E23, E24: seatSentence: says why, and the way back", async (t) => {
+  t.equal(
+    sentence(LOST),
+    "Validator v0 may not sign with this store (91c0…): the chain names store 7f3a…. If that one runs, stop this node. " +
+      "If it is lost: `sealstone validator rotate`, with the owner's key. This one signs from the next epoch.",
+  );
+  t.match(sentence(LOST, { store: OURS }), /its owner has named it/);
+  t.match(sentence(ANY_STORE, {}, { hasStoppedSigning: true }), /has signed with another one.*rotate/);
+  t.match(sentence(OURS, { convictedMs: 9 }), /convicted.*new keys/);
+  t.match(sentence(undefined, { absentMs: 9, store: OURS }), /absence. It reports back/);
+  t.match(sentence(undefined, { absentMs: 9, store: LOST }), /absence.*rotate/);
+  for (const store of [OURS, ANY_STORE, undefined]) t.equal(sentence(store), undefined);
+  t.equal(sentence(LOST, {}, { isCatchingUp: true }), undefined);
+});
+
+t.test("E38: seatSentence: before a chain has its members, nobody is told to rotate", async (t) => {
+  const { keys } = members[0] as Member;
+  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as MembersCore["machine"];
+  const status = { hasStoppedSigning: true, isResuming: false, isCatchingUp: false };
+  t.equal(seatSentence({ machine, members: [], own: { ...keys, store: OURS } }, status), undefined);
+});

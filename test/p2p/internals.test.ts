@@ -1,0 +1,40 @@
+/** What stands in for parts of libp2p, without a network: the cutting of noise's frames, and the cork on a socket. */
+
+import { Writable } from "node:stream";
+import type { Connection } from "@libp2p/interface";
+import fc from "fast-check";
+import t from "tap";
+import { Uint8ArrayList } from "uint8arraylist";
+import { corkSocketPerTurn, cutFramesQuietly } from "../../p2p/internals.ts";
+import { createTurnEnd } from "../../p2p/turn_end.ts";
+import { concatBytes, toHex } from "../../types/bytes.ts";
+import { holds } from "../support/property.ts";
+
+t.test("cutFramesQuietly: wherever chunks end, the same frames but for empty ones, and nothing stays behind", async (t) => {
+  holds(
+    t,
+    fc.property(fc.array(fc.nat(600), { maxLength: 6 }), fc.integer({ min: 1, max: 700 }), (lengths, chunkBytes) => {
+      const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8ArrayList> => [] };
+      cutFramesQuietly({ decoder });
+      const frames = lengths.map((length, index) => new Uint8Array(length).fill(index));
+      const bytes = concatBytes(frames.flatMap((frame) => [Uint8Array.of(frame.length >> 8, frame.length), frame]));
+      const found: Uint8ArrayList[] = [];
+      for (let at = 0; at < bytes.length; at += chunkBytes) found.push(...decoder.decode(bytes.subarray(at, at + chunkBytes)));
+      const wanted = frames.filter(({ length }) => length > 0).map((frame) => toHex(frame));
+      return found.map((frame) => toHex(frame.subarray())).join() === wanted.join() && decoder.buffer.byteLength === 0;
+    }),
+    200,
+  );
+  t.notOk(cutFramesQuietly({}));
+});
+
+t.test("corkSocketPerTurn: a turn writes more than the socket buffers while the system takes it, and no longer", async (t) => {
+  let calls = 0;
+  const socket = new Writable({ highWaterMark: 100, writev: (_, done) => (++calls < 3 ? done() : undefined) });
+  corkSocketPerTurn({ maConn: { socket } } as unknown as Connection, createTurnEnd());
+  t.strictSame(
+    Array.from({ length: 6 }, () => socket.write(new Uint8Array(60))),
+    [true, true, true, true, true, false],
+  );
+  t.equal(calls, 3);
+});

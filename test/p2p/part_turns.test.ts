@@ -1,0 +1,26 @@
+/** E29: how fast, and for how many, a node serves snapshots. The clock stands still here. */
+
+import t from "tap";
+import { createPartTurns } from "../../p2p/part_turns.ts";
+
+function turnsOfOneMiB() {
+  const waitsMs: number[] = [];
+  const awaitTurn = createPartTurns({ bytesPerSecond: 2 ** 20, nowMs: () => 5_000, sleep: async (ms) => void waitsMs.push(ms) });
+  return { waitsMs, awaitTurn };
+}
+
+t.test("E29: createPartTurns: all readers share one rate, and asking for nothing is not free", async (t) => {
+  const { waitsMs, awaitTurn } = turnsOfOneMiB();
+  await Promise.all([awaitTurn("a", 16), awaitTurn("b", 32), awaitTurn("a", 0), awaitTurn("c", 16)]);
+  t.same(waitsMs, [0, 1_000, 3_000, 3_250]);
+});
+
+t.test("E29: createPartTurns: a fifth reader or a third request of one, is refused until others have had their turn", async (t) => {
+  const { awaitTurn } = turnsOfOneMiB();
+  const results = await Promise.allSettled(["a", "a", "a", "b", "c", "d", "e"].map((peer) => awaitTurn(peer, 16)));
+  t.same(
+    results.flatMap(({ status }, index) => (status === "rejected" ? [index] : [])),
+    [2, 6],
+  );
+  await t.resolves(awaitTurn("e", 16));
+});

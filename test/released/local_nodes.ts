@@ -1,0 +1,76 @@
+/** Nodes and commands of this release in the test's own process, on the files of a released network. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { setTimeout } from "node:timers/promises";
+import pino from "pino";
+import type { Test } from "tap";
+import { createRpc, type Rpc } from "../../client/index.ts";
+import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import type { ReplaceableParts } from "../../node/machine/machine.ts";
+import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
+import { runCommandLine } from "../../node/operator/command_line.ts";
+import { readConfig } from "../../node/operator/config.ts";
+import { RELEASED_PASSPHRASE } from "./released_network.ts";
+
+process.env.SEALSTONE_PASSPHRASE = RELEASED_PASSPHRASE;
+
+export interface LocalNode extends RunningNode {
+  readonly rpc: Rpc;
+}
+
+export async function startLocal(t: Test, configFile: string, parts: Partial<ReplaceableParts> = {}): Promise<LocalNode> {
+  const options = { passphrase: RELEASED_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
+  const config = { ...(await readConfig(configFile)), signatureWorkers: 0 };
+  const closed = Promise.withResolvers<void>();
+  const openStore: ReplaceableParts["openStore"] = async (wanted) => {
+    const store = await (parts.openStore ?? PRODUCTION_PARTS.openStore)(wanted);
+    const close = store.close.bind(store);
+    return Object.assign(store, { close: () => close().finally(closed.resolve) });
+  };
+  const node = await startNode(config, { ...options, ...PRODUCTION_PARTS, ...parts, openStore });
+  // A node's own stop returns at a deadline, at which a busy machine may not have closed the store.
+  const stop = (): Promise<void> => node.stop().then(() => closed.promise);
+  t.teardown(stop);
+  return { ...node, stop, rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }) };
+}
+
+const readJson = (file: string): Record<string, unknown> => JSON.parse(readFileSync(file, "utf8")) as Record<string, unknown>;
+
+export const addToJson = (file: string, more: object): void => writeFileSync(file, JSON.stringify({ ...readJson(file), ...more }));
+
+/** The exit code of a command, and what it said. What tap writes meanwhile passes. */
+export async function said(run: () => Promise<number>): Promise<{ readonly code: number; readonly text: string }> {
+  const { stdout, stderr } = process;
+  const [out, errors] = [stdout.write.bind(stdout), stderr.write.bind(stderr)];
+  const texts: string[] = [];
+  stdout.write = (text) => (String(text).startsWith("{") ? texts.push(String(text)) > 0 : out(text));
+  stderr.write = (text) => texts.push(String(text)) > 0;
+  try {
+    return { code: await run(), text: texts.join("") };
+  } finally {
+    [stdout.write, stderr.write] = [out, errors];
+  }
+}
+
+/** Writes NAME-keys.json, and returns the file of their public part. */
+export async function makeKeys(directory: string, name: string): Promise<string> {
+  const { text } = await said(() =>
+    runCommandLine(["keygen", "--out", join(directory, `${name}-keys.json`), "--cost", String(KEY_FILE_COST_MIN)]),
+  );
+  const file = join(directory, `${name}-public.json`);
+  writeFileSync(file, text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
+  return file;
+}
+
+const DEADLINE_MS = 120_000;
+
+export async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await setTimeout(100)) {
+    if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
+  }
+}
+
+export const jsonOf = async <Answer>({ rpcUrl }: RunningNode, path: string): Promise<Answer> =>
+  (await (await fetch(`${rpcUrl}/v1/${path}`)).json()) as Answer;
