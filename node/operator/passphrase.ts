@@ -24,7 +24,7 @@ function inFile(bytes: Uint8Array): readonly string[] {
   const decoded = decodeText(bytes);
   const text = decoded.ok ? decoded.text : undefined;
   // The last one is how release 0.1.0 read every file.
-  const read = text === undefined ? [] : [firstLineOf(text), withoutLineEnd(text), text];
+  const read = text === undefined ? [] : [firstLineOf(text).replace(/\r.*/s, ""), firstLineOf(text), withoutLineEnd(text), text];
   return [...read, firstLineOf(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes))];
 }
 

@@ -118,7 +118,7 @@ function ownAccount({ ed25519Seed }: ValidatorKeys): Account {
 
 /** Members of genesis are owned by the accounts of their first keys. */
 async function ownerIn(file: string, passphrase: Passphrase): Promise<Account> {
-  const isKeyFile = (await readTextFile(file, "owner")).trimStart().startsWith("{");
+  const isKeyFile = (await readTextFile(file, "owner")).includes("{");
   return isKeyFile ? ownAccount(await readKeyFile(file, passphrase, warn)) : readAccount(file);
 }
 

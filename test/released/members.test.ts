@@ -1,7 +1,7 @@
 /** E38, E40: the network of release 35ac78c gets members, replaces a validator as docs/operate/members.md says, prunes, and restarts. Segments, the
  *  distance between snapshots and what is kept below them are small here, or the chain would have to grow by thousands of heights. */
 
-import { copyFileSync, mkdirSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { accountFromSeed, createGateway, createLightClient, createTrader, transfer } from "../../client/index.ts";
@@ -74,8 +74,10 @@ t.test("E17, E25, E40: another machine takes a seat: the sealing key stays, and 
   const height = heightOf("v1");
   await start("v4");
   await until("the newcomer is in step", async () => heightOf("v4") >= height);
+  const ownerFile = join(directory, "owner.json");
+  writeFileSync(ownerFile, `// The first key of v0.\n${readFileSync(join(directory, "v0", "keys.json"), "utf8")}`, { mode: 0o600 });
   for (const words of [["address", address], ["rotate"]]) {
-    const asked = [...words, "--config", configOf("v4"), "--owner", join(directory, "v0", "keys.json")];
+    const asked = [...words, "--config", configOf("v4"), "--owner", ownerFile];
     t.match(await said(() => runMemberCommand(asked)), { code: 0 });
   }
   await until("the newcomer has the seat", async () => (await membersAt("v4")).own?.seat === 0);

@@ -327,7 +327,7 @@ t.test(
         t.same(await readKeyFile(await sealedUnder(t, sealed), passphrase), keys, JSON.stringify([written, sealed]));
     }
     const file = join(await directory(t), "passphrase");
-    for (const written of [`\uFEFF${typed}\r\n`, `${typed}\n`]) {
+    for (const written of [`\uFEFF${typed}\r\n`, `${typed}\n`, `${typed}\r`]) {
       await writeFile(file, written);
       const passphrase = await readPassphrase("", file);
       t.equal(passphrase[0], typed);
