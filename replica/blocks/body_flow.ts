@@ -11,7 +11,7 @@ import type { PeerKey, Sender } from "../../types/sender.ts";
 import { judgeBid, tellBuildable } from "../builders/bid_flow.ts";
 import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
-import { isEndRight } from "../epochs/epoch_flow.ts";
+import { isEndRight } from "../epochs/epoch_end.ts";
 import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
 import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
 import { type Body, blockOf } from "./bodies.ts";

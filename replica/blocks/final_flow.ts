@@ -10,7 +10,7 @@ import { noteBuilt } from "../builders/bid_flow.ts";
 import { leavePools } from "../builders/promises.ts";
 import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context.ts";
 import { tendAnswers } from "../epochs/answer_flow.ts";
-import { isEndRight, noteClosed } from "../epochs/epoch_flow.ts";
+import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";

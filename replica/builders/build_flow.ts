@@ -20,7 +20,7 @@ import type { SigningDomain } from "../../types/signing.ts";
 import { findListed, isBranchKnown } from "../blocks/held.ts";
 import type { Context } from "../context.ts";
 import { answersFor } from "../epochs/answer_flow.ts";
-import { endAbove, endOfBlock } from "../epochs/epoch_flow.ts";
+import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";

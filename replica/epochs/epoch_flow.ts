@@ -1,17 +1,14 @@
 /** From one epoch to the next inside the machine.
  *
- *  E4 the first block of a branch that names an executed height from R on names N, and so does what stands above it. E7 the proof is stored with the closing
- *  block, so before anything is signed in the next epoch. E8 the core is replaced. E10 whoever gets the proof spreads it once; whoever speaks of an ended epoch
- *  is told how it ended, and who speaks of a later one is asked. */
+ *  E8 the core is replaced. E10 whoever gets the proof spreads it once; whoever speaks of an ended epoch is told how it ended, and who
+ *  speaks of a later one is asked. */
 
 import { nextSetOf, provenHeaderOf } from "../../crypto/boundary.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import { type BlockHeader, type EpochEnd, isTail } from "../../types/block.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
-import { type BlockHash, type Epoch, type Height, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
+import { type Epoch, ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import type { Certificate } from "../../types/vote.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { createCatchUp } from "../blocks/catch_up_state.ts";
 import { adoptClimb } from "../blocks/header_flow.ts";
@@ -20,33 +17,6 @@ import type { ReplicaInput } from "../interface.ts";
 import { reseatSealing } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
 import { seatingOf } from "./epochs.ts";
-
-/** E4: what the header of a block says of the end of its epoch, if it names this executed height and stands on no closing block. */
-export function endOfBlock({ epochs }: Context, executedHeight: Height): EpochEnd | undefined {
-  const nextSetHash = epochs?.machine.nextSetHashAt(executedHeight);
-  return nextSetHash === undefined ? undefined : { nextSetHash, closingHash: ZERO_HASH };
-}
-
-/** E5: the same above a closing block. */
-export const endAbove = (parent: EpochEnd, parentHash: BlockHash): EpochEnd =>
-  parent.closingHash === ZERO_HASH ? { ...parent, closingHash: parentHash } : parent;
-
-/** E4, of a header whose executed height we have reached. Consensus has held tail blocks against what they stand on. */
-export function isEndRight(context: Context, header: BlockHeader): boolean {
-  return isTail(header) || header.end?.nextSetHash === endOfBlock(context, header.executedHeight)?.nextSetHash;
-}
-
-/** E7: the closing block has just been executed; its successor begins at the end of the step. */
-export function noteClosed(
-  { epochs, outbox }: Context,
-  closed: { readonly header: BlockHeader; readonly certificate: Certificate; readonly tail?: BlockHeader | undefined },
-): void {
-  assert(epochs !== undefined, "only a chain whose validator set can change has closing blocks");
-  const { header: closing, certificate, tail } = closed;
-  const proof: BoundaryProof = { closing, nextSet: epochs.machine.validators.set, certificate, tail };
-  outbox.durable.boundaries = [...(outbox.durable.boundaries ?? []), proof];
-  epochs.ended = proof;
-}
 
 /** E8. What is under way was for the core that has ended. */
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {

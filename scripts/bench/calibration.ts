@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../crypto/hashes.ts";
+import { medianOf } from "./median.ts";
 import { measureRoundTripUs } from "./round_trip.ts";
 
 /** All in microseconds. */
@@ -48,11 +49,6 @@ export function medianUs(options: { readonly rounds: number; readonly calls: num
     samples.push(((performance.now() - startMs) * 1_000) / calls);
   }
   return medianOf(samples);
-}
-
-export function medianOf(samples: readonly number[]): number {
-  const sorted = [...samples].sort((a, b) => a - b);
-  return sorted[sorted.length >> 1] ?? Number.NaN;
 }
 
 function calibrateSignatures(): Pick<Calibration, "blsSignUs" | "blsVerifyUs" | "ed25519VerifyUs"> {

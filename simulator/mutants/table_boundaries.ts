@@ -2,6 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
+const END = "replica/epochs/epoch_end.ts";
 const FLOW = "replica/epochs/epoch_flow.ts";
 const TELL = 'else if (from.type === "validator") tellBoundary(';
 
@@ -10,7 +11,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "next-set-from-newest-state",
     rule: "E4",
     class: "epochs",
-    file: FLOW,
+    file: END,
     find: "machine.nextSetHashAt(executedHeight)",
     replace: "machine.nextSetHashAt(Number.MAX_SAFE_INTEGER)",
     what: "Whether a block closes the epoch is judged by the newest state, not by the one that its header names.",
@@ -20,7 +21,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "next-set-unchecked",
     rule: "E4",
     class: "epochs",
-    file: FLOW,
+    file: END,
     find: "return isTail(header) || header.end?.nextSetHash ===",
     replace: "return header.end !== undefined || header.end?.nextSetHash ===",
     what: "Voters take whichever next set a header names.",

@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const FLOW = "replica/epochs/epoch_flow.ts";
+const END = "replica/epochs/epoch_end.ts";
 const CHOICE = "replica/epochs/choose_set.ts";
 
 export const EPOCH_MUTANTS: readonly Mutant[] = [
@@ -52,7 +52,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: "boundary-not-saved",
     rule: "E7",
     class: "epochs",
-    file: FLOW,
+    file: END,
     find: "  outbox.durable.boundaries = [...(outbox.durable.boundaries ?? []), proof];\n",
     replace: "",
     what: "A validator signs in the next epoch, and its store does not know how the last one ended.",
