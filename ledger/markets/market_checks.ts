@@ -1,5 +1,5 @@
-/** K1, K3, K4: what must hold after every block, over what changed. A flaw is a mistake of ours and stops the ledger, as in L1.
- *  K1 in each asset, what holdings gained was deposited, and what they lost was withdrawn. K3 what is reserved is what open orders need. K4 no balance is below 0.
+/** MC1, MC2, MC3: what must hold after every block, over what changed. A flaw is a mistake of ours and stops the ledger, as in L1.
+ *  MC1 in each asset, what holdings gained was deposited, and what they lost was withdrawn. MC2 what is reserved is what open orders need. MC3 no balance is below 0.
  *  Reads records alone, so a mistake in book or matching cannot hide here. */
 
 import { assert } from "../../types/assert.ts";
@@ -22,21 +22,21 @@ export function checkMarkets(state: MarketsState): void {
     const free = readInteger(now, at + HOLDING.free);
     const reserved = readInteger(now, at + HOLDING.reserved);
     // Below zero an integer is written as one of 2^63 and more.
-    assert(free < GRAINS_MAX && reserved < GRAINS_MAX, "K4: no balance is below 0");
+    assert(free < GRAINS_MAX && reserved < GRAINS_MAX, "MC3: no balance is below 0");
     const reservedMore = reserved - readInteger(before, then + HOLDING.reserved);
-    assert(reservedMore === (needs.get(slot) ?? 0), "K3: what is reserved is what open orders need");
+    assert(reservedMore === (needs.get(slot) ?? 0), "MC2: what is reserved is what open orders need");
     needs.delete(slot);
     const asset = now[at + HOLDING.asset] as number;
     const gained = free - readInteger(before, then + HOLDING.free) + reservedMore;
     if (gained !== 0) gains.set(asset, (gains.get(asset) ?? 0) + gained);
   });
-  for (const missing of needs.values()) assert(missing === 0, "K3: what is reserved is what open orders need");
+  for (const missing of needs.values()) assert(missing === 0, "MC2: what is reserved is what open orders need");
   eachChanged(state.assets.table, (_, now, at, before, then) => {
     const asset = now[at + MARKET_ASSET.asset] as number;
     const deposited = readInteger(now, at + MARKET_ASSET.held) - readInteger(before, then + MARKET_ASSET.held);
     gains.set(asset, (gains.get(asset) ?? 0) - deposited);
   });
-  for (const gained of gains.values()) assert(gained === 0, "K1: holdings change by what was deposited and withdrawn");
+  for (const gained of gains.values()) assert(gained === 0, "MC1: holdings change by what was deposited and withdrawn");
 }
 
 /** By holding: how much more its open orders need than before the block. */

@@ -99,11 +99,11 @@ export class MarketTrading {
     this.#log.rested(order);
   }
 
-  /** K4: after its trading, a market's best bid lies below its best ask. */
+  /** MC3: after its trading, a market's best bid lies below its best ask. */
   assertNotCrossed(market: number): void {
     const bid = this.#book.best(market, false);
     const ask = this.#book.best(market, true);
-    assert(bid === 0 || ask === 0 || bid < ask, "K4: no book is crossed");
+    assert(bid === 0 || ask === 0 || bid < ask, "MC3: no book is crossed");
   }
 
   /** X22, X17: a new order that only rests. */

@@ -1,5 +1,5 @@
-/** What holds in the markets after every block, in the model: K1 what subaccounts hold of an asset is what was deposited and not withdrawn, and the ledger has
- *  it; K3 what is reserved is what open orders need; K4 the book is not crossed, and nobody holds less than nothing. */
+/** What holds in the markets after every block, in the model: MC1 what subaccounts hold of an asset is what was deposited and not withdrawn, and the ledger has
+ *  it; MC2 what is reserved is what open orders need; MC3 the book is not crossed, and nobody holds less than nothing. */
 
 import { MARKETS_ACCOUNT } from "../../types/markets.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
@@ -12,21 +12,21 @@ export function flawOfMarkets(ledger: Pick<LedgerModel, "markets" | "account">):
   return markets && (flawOfSums(ledger, markets) ?? flawOfReserves(markets) ?? flawOfBooks(markets));
 }
 
-/** K1. Who sends money to the vault without a deposit has lost it. */
+/** MC1. Who sends money to the vault without a deposit has lost it. */
 function flawOfSums(ledger: Pick<LedgerModel, "account">, { assets, holdings }: MarketsModel): string | undefined {
   for (const { asset, digits, held } of assets.all()) {
     const own = holdings.all().filter((holding) => holding.asset === asset);
     const sum = own.reduce((total, { free, reserved }) => total + free + reserved, 0n);
-    if (sum !== held) return `K1: subaccounts hold ${sum} grains of asset ${asset}, and ${held} were deposited`;
+    if (sum !== held) return `MC1: subaccounts hold ${sum} grains of asset ${asset}, and ${held} were deposited`;
     const vault = ledger.account(MARKETS_ACCOUNT, asset);
     const lies = vault === undefined ? 0n : vault.creditsPosted - vault.debitsPosted;
     const owed = held * 10n ** BigInt(digits);
-    if (lies < owed) return `K1: ${lies} of asset ${asset} lie in the vault, and subaccounts hold ${owed}`;
+    if (lies < owed) return `MC1: ${lies} of asset ${asset} lie in the vault, and subaccounts hold ${owed}`;
   }
   return undefined;
 }
 
-/** K3, and balances of K4. */
+/** MC2, and balances of MC3. */
 function flawOfReserves(model: MarketsModel): string | undefined {
   const { orders, holdings, money } = model;
   const needed = new Map<string, bigint>();
@@ -37,19 +37,19 @@ function flawOfReserves(model: MarketsModel): string | undefined {
   }
   for (const { subaccount, asset, free, reserved } of holdings.all()) {
     const name = `${subaccount}/${asset}`;
-    if (free < 0n) return `K4: ${name} has ${free}`;
-    if (reserved !== (needed.get(name) ?? 0n)) return `K3: ${name} reserves ${reserved} for orders that need ${needed.get(name) ?? 0n}`;
+    if (free < 0n) return `MC3: ${name} has ${free}`;
+    if (reserved !== (needed.get(name) ?? 0n)) return `MC2: ${name} reserves ${reserved} for orders that need ${needed.get(name) ?? 0n}`;
   }
   return undefined;
 }
 
-/** K4 */
+/** MC3 */
 function flawOfBooks({ markets, orders }: MarketsModel): string | undefined {
   for (const { market } of markets.all()) {
     const own = orders.all().filter((order) => order.market === market);
     const bids = own.filter(({ side }) => side === "buy").map(({ price }) => price);
     const asks = own.filter(({ side }) => side === "sell").map(({ price }) => price);
-    if (bids.some((bid) => asks.some((ask) => bid >= ask))) return `K4: the book of market ${market} is crossed`;
+    if (bids.some((bid) => asks.some((ask) => bid >= ask))) return `MC3: the book of market ${market} is crossed`;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 # Makers and takers trade, sealed, open and in bundles, while validators crash, are cut in two, and one begins anew from a snapshot. What lies in the markets is
-# conserved, reserves are what open orders need, and no book is crossed, after every block (K1, K3, K4); all state roots are as the model has them.
+# conserved, reserves are what open orders need, and no book is crossed, after every block (MC1, MC2, MC3); all state roots are as the model has them.
 version: 1
 name: markets_crash_snapshot
 seed: 1201

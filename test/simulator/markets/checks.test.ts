@@ -41,18 +41,18 @@ t.test("flawOfMarkets: nothing is wrong, nothing is found", async (t) => {
 });
 
 const BROKEN: readonly (readonly [rule: string, breakIt: (markets: MarketsModel) => void])[] = [
-  ["K1", ({ money }) => money.add(`${BUYER}/0`, 1, { free: 1n })],
+  ["MC1", ({ money }) => money.add(`${BUYER}/0`, 1, { free: 1n })],
   [
-    "K1",
+    "MC1",
     ({ assets, money }) => {
       const asset = assets.get("1");
       if (asset !== undefined) assets.set("1", { ...asset, held: asset.held + 10n ** 9n });
       money.add(`${BUYER}/0`, 1, { free: 10n ** 9n });
     },
   ],
-  ["K3", ({ money }) => money.add(`${BUYER}/0`, 1, { free: -1n, reserved: 1n })],
+  ["MC2", ({ money }) => money.add(`${BUYER}/0`, 1, { free: -1n, reserved: 1n })],
   [
-    "K4",
+    "MC3",
     (markets) => {
       const ask = markets.orders.all().find(({ side }) => side === "sell");
       if (ask !== undefined) Object.assign(ask, { price: 990n });

@@ -5,7 +5,7 @@ import { compareMarkets } from "../../../simulator/markets/comparison.ts";
 
 /** Odd seeds run on a chain on which subaccounts cost a deposit, the third with narrow limits. */
 for (const seed of [1, 2, 3]) {
-  t.test(`X1 to X27, K1, K3, K4: compareMarkets, seed ${seed}: codes, events and roots equal the model's`, async (t) => {
+  t.test(`X1 to X27, MC1, MC2, MC3: compareMarkets, seed ${seed}: codes, events and roots equal the model's`, async (t) => {
     const { difference, fills, codes, ends } = compareMarkets({ seed, operations: 2_000 });
     t.equal(difference, undefined);
     t.ok(fills > 50, `${fills} trades`);
