@@ -91,18 +91,23 @@ interface SpecificationRule {
 function checkRules(project: Project): Finding[] {
   const titles = project.sources.filter(({ path }) => path.endsWith(".test.ts")).flatMap(testTitles);
   const first = new Map<string, SpecificationRule>();
-  return project.documents
-    .filter(({ path }) => posix.basename(path) === SPECIFICATION)
-    .flatMap((document): Finding[] => {
-      const rules = readRules(document);
-      if (rules.length === 0) return [{ path: document.path, line: 1, rule: "rule-id", message: "no rule (**R1 …**) found" }];
-      return rules.flatMap((rule) => {
-        const other = first.get(rule.id);
-        if (other !== undefined) return [findingAt(rule, `${rule.id} is taken: ${other.path}:${other.line}`)];
-        first.set(rule.id, rule);
-        return checkRule(project, rule, titles);
-      });
+  const isSpecification = ({ path }: MarkdownFile): boolean => posix.basename(path) === SPECIFICATION;
+  const findings = project.documents.filter(isSpecification).flatMap((document): Finding[] => {
+    const rules = readRules(document);
+    if (rules.length === 0) return [{ path: document.path, line: 1, rule: "rule-id", message: "no rule (**R1 …**) found" }];
+    return rules.flatMap((rule) => {
+      const other = first.get(rule.id);
+      if (other !== undefined) return [findingAt(rule, `${rule.id} is taken: ${other.path}:${other.line}`)];
+      first.set(rule.id, rule);
+      return checkRule(project, rule, titles);
     });
+  });
+  const elsewhere = project.documents.filter((document) => !isSpecification(document)).flatMap(readRules);
+  const taken = elsewhere.flatMap((rule) => {
+    const other = first.get(rule.id);
+    return other === undefined ? [] : [findingAt(rule, `${rule.id} is taken: ${other.path}:${other.line}`)];
+  });
+  return [...findings, ...taken];
 }
 
 function findingAt({ path, line }: SpecificationRule, message: string): Finding {

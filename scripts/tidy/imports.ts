@@ -56,7 +56,26 @@ interface Import {
 }
 
 export function checkImports(project: Project): Finding[] {
-  return project.sources.flatMap((file) => importsOf(file).flatMap((each) => judge(file, each)));
+  const imports = new Map(project.sources.map((file) => [file, importsOf(file)]));
+  return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => judge(file, each))), ...findCircles(imports)];
+}
+
+/** Each import that closes a circle. Types and dynamic imports do not count: they have no part in the order of loading. */
+function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Finding[] {
+  const files = new Map([...imports.keys()].map((file) => [file.path, file]));
+  const visited = new Set<SourceFile>();
+  const visit = (file: SourceFile, way: readonly string[]): Finding[] => {
+    if (visited.has(file)) return [];
+    visited.add(file);
+    return (imports.get(file) ?? []).flatMap(({ node, specifier, isTypeOnly }) => {
+      const target = files.get(posix.join(posix.dirname(file.path), specifier));
+      if (target === undefined || isTypeOnly || ts.isCallExpression(node)) return [];
+      if (!way.includes(target.path)) return visit(target, [...way, target.path]);
+      const message = [...way.slice(way.indexOf(target.path)), target.path].join(" imports ");
+      return [{ path: file.path, line: lineOfNode(file, node), rule: "import-circle", message }];
+    });
+  };
+  return [...files.values()].flatMap((file) => visit(file, [file.path]));
 }
 
 function judge(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {

@@ -313,9 +313,36 @@ check([
     findings: ["consensus/SPEC.md:3 rule-id", "ledger/SPEC.md:1 rule-id"],
   },
   {
+    title: "an id of a specification that another page gives to a rule of its own is refused",
+    files: {
+      "consensus/SPEC.md": "**R1** One.\n",
+      "docs/a.md": "It holds by R1.\n\n- **R1** Two.\n",
+      "consensus/a.ts": "// R1\n",
+      "test/a.test.ts": 'test("R1: x", f);\n',
+    },
+    findings: ["docs/a.md:3 rule-id"],
+  },
+  {
     title: "a specification without rules is refused",
     files: { "ledger/SPEC.md": "# Ledger\n", "ledger/a.ts": "" },
     findings: ["ledger/SPEC.md:1 rule-id"],
+  },
+]);
+
+check([
+  {
+    title: "files that import each other in a circle are refused",
+    files: { "node/a.ts": 'import "./b.ts";\n', "node/b.ts": 'import "./c.ts";\n', "node/c.ts": 'export * from "./a.ts";\n' },
+    findings: ["node/c.ts:2 import-circle"],
+  },
+  {
+    title: "two ways to one file, types and dynamic imports make no circle",
+    files: {
+      "node/a.ts": 'import "./b.ts";\nimport "./c.ts";\n',
+      "node/b.ts": 'import "./c.ts";\n',
+      "node/c.ts": 'import type { A } from "./a.ts";\nawait import("./b.ts");\n',
+    },
+    findings: [],
   },
 ]);
 
