@@ -61,7 +61,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
     code: "poolFull",
     canRetry: true,
     advice:
-      "This validator's pool is full. Send the same bytes again in a moment, or sign again with the same nonce and twice the fee or feeMax: dearer ones get in.",
+      "This validator's pool is full. Send the same bytes again in a moment, or sign again with the same nonce and twice the fee or feeMax: those that pay more get in.",
   },
   /** For what M5 pushed out later; `add` itself never answers with it. */
   evicted: {

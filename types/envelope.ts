@@ -57,7 +57,7 @@ export interface ListEntry {
 export const SEALED_SIZE_CLASS_MAX = 8;
 /** Operations that the largest message holds. */
 export const SEALED_OPERATIONS_MAX = 1_023;
-/** The dearest fee class: a fee is below 2^53. */
+/** The highest fee class: a fee is below 2^53. */
 export const FEE_CLASS_MAX = 53;
 
 /** Where the fields stand in an encoding. Integers are little-endian; `sealedOffset` is always `sealed` − 1. */
@@ -151,7 +151,7 @@ export function envelopeSigningBytes(envelope: EnvelopeFields & { readonly seale
   return concatBytes([TAGS.envelope, labelOf(envelope), hashToBytes(envelope.sealedHash)]);
 }
 
-/** Bit length of ⌊fee / (1 + gas limit)⌋, 0 to 53; a higher class is dearer, and each one pays at least twice as much as the one before. */
+/** Bit length of ⌊fee / (1 + gas limit)⌋, 0 to 53; each class pays at least twice as much as the one before. */
 export function feeClassOf({ fee, gasLimit }: { readonly fee: number; readonly gasLimit: number }): number {
   const units = 1 + gasLimit;
   // The remainder is exact, so that no rounding of a quotient decides.

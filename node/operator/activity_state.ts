@@ -31,7 +31,7 @@ export function activityState(parts: {
   };
 }
 
-/** How far the sealing key is. Status is dear: once the key is live there is nothing new to say. */
+/** How far the sealing key is. Status is expensive: once the key is live there is nothing new to say. */
 export function createSealingSentence(replica: Pick<Replica, "status" | "sealingKey">): () => string | undefined {
   let last: string | undefined;
   return () => {

@@ -28,9 +28,9 @@ export interface Seen {
 
 const POLL_MS = 10;
 
-/** Plays the script to its end. Only the keys of `traitors` are convicted, each once, and only a store that its seat names signs. */
+/** Plays the script to its end. Only the keys of `guilty` are convicted, each once, and only a store that its seat names signs. */
 export const scripted =
-  (script: Script, traitors: readonly number[] = []) =>
+  (script: Script, guilty: readonly number[] = []) =>
   (stage: Stage): void => {
     const steps = script(stage, watchSigners(stage));
     let isOver = false;
@@ -43,7 +43,7 @@ export const scripted =
     }
     stage.after(300, () => goOn());
     const convicted = () => ledgerOf(stage).members?.convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
-    stage.expect("each traitor is convicted once, and nobody else.", () => convicted()?.join() === traitors.map(stage.accountOf).join());
+    stage.expect("each traitor is convicted once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
     stage.expect("the story came to its end.", () => isOver);
   };
 

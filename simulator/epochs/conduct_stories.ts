@@ -24,7 +24,7 @@ const BOND = 1_000_000n;
 const isInStep = (stage: Stage, node: number) => (): boolean =>
   nodeOf(stage, node).status.finalHeight + 2 >= nodeOf(stage, 0).status.finalHeight;
 
-const traitorReturns: Script = function* (stage, seen) {
+const convictReturns: Script = function* (stage, seen) {
   let hasWitness = false;
   stage.onFact((fact) => {
     if (hasWitness || fact.type !== "signedVote" || fact.validator !== 1 || fact.vote.ballot.kind !== "vote") return;
@@ -45,7 +45,7 @@ const traitorReturns: Script = function* (stage, seen) {
   yield signsIn(seen, 5, 2);
 };
 
-const traitorRotates: Script = function* (stage, seen) {
+const convictRotates: Script = function* (stage, seen) {
   const shown = { evidence: treasonOf(stage, seen, 1), set: seen.sets[0] as ValidatorSet };
   stage.ask(1, { type: "bond", amount: BOND / 2n });
   accuse(stage, { ...shown, by: 5, to: 0 });
@@ -178,13 +178,13 @@ export const CONDUCT_STORIES: readonly EpochStory[] = [
     name: "traitor-returns",
     about: "The only witness of a double vote crashes; the traitor is convicted all the same, and comes back with new keys.",
     ...{ seats: 5, nodes: 6, epochs: 2, liars: [1], transferMs: 200, parameters: { epochMsMin: 3_000, jailMs: 1_500 } },
-    play: scripted(traitorReturns, [1]),
+    play: scripted(convictReturns, [1]),
   },
   {
     name: "traitor-rotates",
     about: "A traitor unbonds and changes its keys before three validators bring the evidence.",
     ...{ seats: 5, nodes: 6, epochs: 2, parameters: { bondMin: BOND } },
-    play: scripted(traitorRotates, [1]),
+    play: scripted(convictRotates, [1]),
   },
   {
     name: "framed-by-epochs",

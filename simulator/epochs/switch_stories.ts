@@ -5,7 +5,7 @@ import { onFinal, proposeInstead, replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";
 
 const FROM_HEIGHT = 40;
-const TRAITOR = 3;
+const BYZANTINE = 3;
 
 /** A node that does not know of the switch could not read such a block. */
 function askTooEarly(stage: Stage): void {
@@ -16,7 +16,7 @@ function askTooEarly(stage: Stage): void {
   let [isProposed, isFinal, isRefused] = [false, false, false];
   after(50, () => cluster.nodes[0]?.submit(request, 0));
   proposeInstead(stage, (node, built) => {
-    if (node !== TRAITOR || isProposed) return undefined;
+    if (node !== BYZANTINE || isProposed) return undefined;
     isProposed = built.header.height < FROM_HEIGHT;
     for (const to of [0, 1, 2]) after(5, () => cluster.transmit(node, to, { type: "transactions", transactions: [request] }));
     return { ...built, transactionHashes, header: { ...built.header, bodyRoot, transactionCount: 1, bodyBytes: request.length } };
@@ -39,7 +39,7 @@ export const SWITCH_STORIES: readonly EpochStory[] = [
     name: "upgrade",
     about:
       "A chain gets members and replaces one; nodes restart from snapshots on both sides of the switch, and a leader cannot wait for it.",
-    ...{ seats: 4, nodes: 5, epochs: 1, membersFromHeight: FROM_HEIGHT, snapshotBlocks: 1, liars: [TRAITOR] },
+    ...{ seats: 4, nodes: 5, epochs: 1, membersFromHeight: FROM_HEIGHT, snapshotBlocks: 1, liars: [BYZANTINE] },
     play(stage) {
       askTooEarly(stage);
       replaceAfterSwitch(stage);
