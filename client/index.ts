@@ -23,7 +23,14 @@ export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./histor
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";
 export { type Account, accountFromSeed, generateSeed } from "./keys.ts";
-export { createLightClient, type LightClient, type LightClientOptions, type LightFlaw, type Proven } from "./light_client.ts";
+export {
+  createLightClient,
+  type LightClient,
+  type LightClientOptions,
+  type LightFlaw,
+  type Proven,
+  type ProvenOutcome,
+} from "./light_client.ts";
 export type {
   BookAnswer,
   Candle,

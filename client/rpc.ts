@@ -4,6 +4,7 @@ import "./codecs.ts";
 
 import { BOUNDARIES_MAX, boundaryCodec } from "../types/boundary.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
+import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import { transactionBatchCodec } from "../types/message.ts";
 import {
   type AccountStatus,
@@ -73,6 +74,8 @@ export interface Rpc extends MarketRpc {
   boundaries(from: Epoch, options?: CallOptions): Promise<Answer<readonly Uint8Array[]>>;
   /** In the order of the block, without those of a builder's bundle. */
   blockTransactions(height: Height, options?: CallOptions): Promise<Answer<readonly TransactionHash[]>>;
+  /** Of a final transaction, as it was submitted: it hashes to its name. Empty where the node does not show it, as of a bundle. */
+  transactionBytes(hash: TransactionHash, options?: CallOptions): Promise<Answer<Uint8Array>>;
   /** Only a builder's node takes bundles, here and below; others refuse with the code "notFound". The answer is the bundle's own id. */
   submitBundle(bundle: PreparedBundle, options?: CallOptions): Promise<Answer<BundleId>>;
   /** Refused with the code "notFound" where the builder has never seen the bundle, or has forgotten it. */
@@ -136,6 +139,8 @@ export function createRpc(options: RpcOptions): Rpc {
       call({ path: `/boundaries?from=${from}`, body: undefined, read: boundariesOf, waitMs: 0, signal }),
     blockTransactions: (height, { signal } = {}) =>
       call({ path: `/blocks/${height}`, body: undefined, read: transactionsOf, waitMs: 0, signal }),
+    transactionBytes: (hash, { signal } = {}) =>
+      call({ path: `/transactions/${hash}/details`, body: undefined, read: encodedOf, waitMs: 0, signal }),
     submitBundle: (bundle, { signal } = {}) => {
       const body = { contentType: "application/json", bytes: encodeBundleRequest(bundle) } as const;
       const read = (json: unknown) => (acceptedBundleOf(json) === bundle.id ? bundle.id : undefined);
@@ -149,6 +154,8 @@ export function createRpc(options: RpcOptions): Rpc {
 
 const boundariesOf = (json: unknown): readonly Uint8Array[] | undefined =>
   listOf(objectOf(json)?.boundaries, (item) => bytesOf(item, boundaryCodec.bytesMax), BOUNDARIES_MAX);
+
+const encodedOf = (json: unknown): Uint8Array => bytesOf(objectOf(json)?.encoded, TRANSACTION_BYTES_MAX) ?? new Uint8Array(0);
 
 /** What the chain began with is known from here on to whoever signs for it. */
 function readGenesis(json: unknown): GenesisAnswer | undefined {

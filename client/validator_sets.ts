@@ -1,12 +1,14 @@
 /** E25: from the validators of genesis to those of today, by the proofs of how each epoch ended. Each is certified by the set before it, so none can be skipped.
  *
  *  Validators of long ago may have lost their keys since, to somebody who ends their epoch in another way. So an end that is older than `BOUNDARY_AGE_MS_MAX` is believed
- *  only below a checkpoint: an epoch whose validators the user knows from somebody whom he trusts. */
+ *  only below a checkpoint: an epoch whose validators the user knows from somebody whom he trusts. A checkpoint names a set and no block, so earlier sets could still sign another end that
+ *  leads to it: they show the way there, and certify nothing else. */
 
 import { nextSetOf, provenHeaderOf } from "../crypto/boundary.ts";
+import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, isTail } from "../types/block.ts";
 import { BOUNDARY_AGE_MS_MAX, type BoundaryProof, boundaryCodec } from "../types/boundary.ts";
-import type { Epoch } from "../types/ids.ts";
+import { Epoch } from "../types/ids.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 import type { Answer, RpcFailure } from "./http.ts";
 
@@ -17,8 +19,8 @@ export interface Checkpoint {
 }
 
 /** malformedBoundary: no proof of how an epoch ended. checkpointNeeded: the chain is too old to be followed from its genesis alone. otherCheckpoint: that epoch had
- *  other validators, on the chain that this node shows. */
-export type BoundaryFlaw = CertificateFlaw | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint";
+ *  other validators, on the chain that this node shows. retiredSet: signed by validators from before the checkpoint, or whose epoch ended more than ten days ago. */
+export type BoundaryFlaw = CertificateFlaw | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint" | "retiredSet";
 
 export type TrustAnswer =
   | { readonly ok: true; readonly trust: ChainTrust }
@@ -30,6 +32,8 @@ export interface ValidatorSets {
   at(epoch: Epoch): Promise<TrustAnswer>;
   /** Who can certify this header. E6: nobody, where it comes after the end of its epoch. */
   of(header: BlockHeader): Promise<TrustAnswer>;
+  /** E6, E7: is this the block with which its epoch ended, by the proof of that end? Its certificate may be over a tail block, which no node shows as a block. */
+  hasEndedWith(header: BlockHeader): Promise<boolean>;
 }
 
 export function createValidatorSets(options: {
@@ -95,13 +99,27 @@ export function createValidatorSets(options: {
     return trust === undefined ? { ok: false, reason: "wrongEpoch" } : { ok: true, trust };
   }
 
+  /** By the clock of now: a client may run for longer than a set is believed. */
+  function isRetired(epoch: Epoch): boolean {
+    const closing = ends[epoch - first]?.closing;
+    if (checkpoint === "genesis" || closing === undefined) return false;
+    return epoch < (trusted?.epoch ?? first) || options.nowMs() - closing.timeMs > BOUNDARY_AGE_MS_MAX;
+  }
+
   return {
     at,
     async of(header) {
       const answer = await at(header.epoch);
+      if (!answer.ok) return answer;
       const closing = ends[header.epoch - first]?.closing;
       const isAfterEnd = closing !== undefined && (header.height > closing.height || header.timeMs > closing.timeMs);
-      return answer.ok && (isAfterEnd || isTail(header)) ? { ok: false, reason: "wrongEpoch" } : answer;
+      if (isAfterEnd || isTail(header)) return { ok: false, reason: "wrongEpoch" };
+      return isRetired(header.epoch) ? { ok: false, reason: "retiredSet" } : answer;
+    },
+    async hasEndedWith(header) {
+      const next = await at(Epoch.next(header.epoch));
+      const closing = ends[header.epoch - first]?.closing;
+      return next.ok && closing !== undefined && !isRetired(header.epoch) && hashHeader(closing) === hashHeader(header);
     },
   };
 }

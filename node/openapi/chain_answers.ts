@@ -160,6 +160,7 @@ const time = (description: string) => ms(`${description}, since 1970; null: this
 
 export const detailsAnswer = listed
   .extend({
+    encoded: hex("the transaction as it was submitted, whose SHA-256 is its hash; null: it came in a bundle").nullable(),
     times: z.object({
       accepted: time("when a client gave it to this node"),
       listed: time("of a sealed one: when this node first named it to a leader"),

@@ -4,9 +4,9 @@ import type { Hono } from "hono";
 import { z } from "zod";
 import type { TransactionLocation } from "../../storage/interface.ts";
 import { receiptAt } from "../../storage/receipt_places.ts";
-import { type AccountId, type Height, ZERO_HASH } from "../../types/ids.ts";
-import { decodeMarketOperation, hasAccountField } from "../../types/market_operation.ts";
-import { OPERATION_BYTES, OPERATION_KINDS, type Operation, operationFromSsz, operationType } from "../../types/transaction.ts";
+import type { AccountId, Height } from "../../types/ids.ts";
+import { operationJson } from "../../types/operation_json.ts";
+import { OPERATION_BYTES, operationFromSsz, operationType } from "../../types/transaction.ts";
 import type { TransactionContent } from "../history/contents.ts";
 import type { NodeCore } from "./core.ts";
 import { failureResponse, notFound } from "./errors.ts";
@@ -80,17 +80,6 @@ export function transactionJson(
     operationCount: content?.operations === undefined ? null : content.operations.length / OPERATION_BYTES,
   };
 }
-
-function operationJson(operation: Operation): Readonly<Record<string, unknown>> {
-  const { kind, flags, asset, account, amount } = operation;
-  const ofMarkets = decodeMarketOperation(operation);
-  if (ofMarkets === undefined) return { ...operation, kind: KIND_NAMES.get(kind) ?? String(kind), amount: amount.toString() };
-  const { type, ...terms } = ofMarkets;
-  const named = hasAccountField(kind) ? account : ZERO_HASH;
-  return { kind: type, flags, index: 0, asset: "asset" in terms ? asset : 0, account: named, amount: "0", reference: 0, terms };
-}
-
-const KIND_NAMES = new Map<number, string>(Object.entries(OPERATION_KINDS).map(([name, kind]) => [kind, name]));
 
 function operationsJson(
   core: NodeCore,

@@ -2,6 +2,7 @@
 
 import type { Hono } from "hono";
 import { z } from "zod";
+import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { NodeCore, TransactionStatus } from "./core.ts";
 import { failureResponse, notFound } from "./errors.ts";
@@ -20,7 +21,8 @@ export function addDetailsRoute(app: Hono, core: NodeCore): void {
     const details = status.status === "final" ? transactionJson(core, { place: status, account: undefined }) : undefined;
     if (status.status !== "final" || details === undefined)
       return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
-    return context.json({ ...details, times: timesOf(core, hash, status) });
+    const bytes = core.blockAt(status.height)?.block.transactions[status.index];
+    return context.json({ ...details, encoded: bytes === undefined ? null : toHex(bytes), times: timesOf(core, hash, status) });
   });
 }
 

@@ -74,7 +74,8 @@ t.test("E25: old keys end their epoch with the time of today, or never: a checkp
 t.test(
   "E6, E25: createValidatorSets: a set certifies nothing that is higher or later than the end of its epoch, and no tail block",
   async (t) => {
-    const sets = setsWith([proof([0, 1, 2])], CHECKPOINT);
+    const sets = setsWith([proof([0, 1, 2])], undefined);
+    await sets.at(nextSet.epoch);
     const before = header({ height: Height.of(11), timeMs: TimestampMs.of(NOW_MS - 2_000) });
     t.match(await sets.of(before), { ok: true });
     t.match(await sets.of({ ...before, height: Height.of(13) }), { reason: "wrongEpoch" });
@@ -83,3 +84,27 @@ t.test(
     t.match(await setsWith([], undefined).of(tail), { reason: "wrongEpoch" });
   },
 );
+
+t.test("E25: old keys sign another end that leads to the checkpoint: they certify nothing below it", async (t) => {
+  const forged = header({ height: Height.of(11), timeMs: TimestampMs.of(NOW_MS - 2_000) });
+  const sets = setsWith([proof([0, 1, 2])], CHECKPOINT);
+  t.match(await sets.of(forged), { reason: "retiredSet" });
+  t.match(await sets.of({ ...forged, epoch: nextSet.epoch }), { ok: true });
+});
+
+t.test("E25: a client that runs for long stops believing a set ten days after its end, unless it believes all", async (t) => {
+  const old = header({ height: Height.of(11), timeMs: TimestampMs.of(NOW_MS - 2_000) });
+  for (const [checkpoint, later] of [
+    [undefined, { reason: "retiredSet" }],
+    ["genesis", { ok: true }],
+  ] as const) {
+    let nowMs = NOW_MS;
+    const ask = async () => ({ ok: true, value: [proof([0, 1, 2])] }) as const;
+    const sets = createValidatorSets({ genesis: trust, checkpoint, ask, nowMs: () => nowMs });
+    await sets.at(nextSet.epoch);
+    t.match(await sets.of(old), { ok: true });
+    nowMs += 11 * 86_400_000;
+    t.match(await sets.of(old), later);
+    t.match(await sets.of({ ...old, epoch: nextSet.epoch }), { ok: true }, "the present set is believed as before");
+  }
+});

@@ -1,0 +1,79 @@
+/** Which headers are final, asked of a node that need not be trusted. A block has a commit certificate of its own, or it became final under a later one's: after a
+ *  lost view, when a node caught up, or at the end of an epoch. Then the headers that lead from it to that one prove it. */
+
+import "./codecs.ts";
+
+import { hashHeader } from "../crypto/hashes.ts";
+import { type BlockHeader, blockHeaderCodec, isClosing } from "../types/block.ts";
+import { type BlockHash, Height } from "../types/ids.ts";
+import { type Certificate, certificateCodec } from "../types/vote.ts";
+import type { CertifiedBlock } from "./answers.ts";
+import { flawOfCertificate } from "./certified_header.ts";
+import type { RpcFailure } from "./http.ts";
+import type { Rpc } from "./rpc.ts";
+import type { BoundaryFlaw, ValidatorSets } from "./validator_sets.ts";
+
+export type HeaderRefusal =
+  | { readonly ok: false; readonly reason: BoundaryFlaw | "malformedHeader" | "malformedCertificate" | "notCertified" }
+  | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
+
+/** Each costs a question. A node that has caught up may have its next certificate further on: ask another one. */
+const DESCENDANTS_MAX = 256;
+
+/** `height`: what was asked for, if anything. */
+export type ProveHeader = (shown: CertifiedBlock, height?: Height) => Promise<BlockHeader | HeaderRefusal>;
+
+export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: ValidatorSets): ProveHeader {
+  /** Those on the last way that led to a certificate: who follows a chain asks for them next. */
+  let proven: ReadonlySet<BlockHash> = new Set();
+
+  async function isCertified({ header, certificate }: Decoded): Promise<true | HeaderRefusal> {
+    const known = await sets.of(header);
+    if (!known.ok) return known;
+    const flaw = flawOfCertificate(certificate, header, known.trust);
+    return flaw === undefined ? true : { ok: false, reason: flaw };
+  }
+
+  async function childOf(parent: BlockHeader): Promise<Decoded | HeaderRefusal> {
+    const height = Height.next(parent.height);
+    const answer = await rpc.certificate(height);
+    if (!answer.ok) {
+      // Final blocks are shown one by one, as they are executed.
+      const isAwaited = answer.failure.type === "refused" && answer.failure.code === "notFound";
+      return isAwaited ? { ok: false, reason: "notCertified" } : { ok: false, reason: "unanswered", failure: answer.failure };
+    }
+    const child = decode(answer.value, height);
+    return "ok" in child || child.header.parentHash === hashHeader(parent) ? child : { ok: false, reason: "otherBlock" };
+  }
+
+  return async (shown, height) => {
+    const first = decode(shown, height);
+    if ("ok" in first) return first;
+    const way = new Set<BlockHash>();
+    for (let at: Decoded | HeaderRefusal = first; ; at = await childOf(at.header)) {
+      if ("ok" in at) return at;
+      const { header, certificate } = at;
+      const isOwn = certificate.ballot.height <= header.height;
+      if (!isOwn && proven.has(hashHeader(header))) return first.header;
+      if (certificate.ballot.height > first.header.height + DESCENDANTS_MAX) return { ok: false, reason: "notCertified" };
+      way.add(hashHeader(header));
+      const verdict = isOwn ? await isCertified(at) : isClosing(header) && (await sets.hasEndedWith(header));
+      if (verdict === false) continue;
+      if (verdict !== true) return verdict;
+      if (way.size > 1) proven = way;
+      return first.header;
+    }
+  };
+}
+
+interface Decoded {
+  readonly header: BlockHeader;
+  readonly certificate: Certificate;
+}
+
+function decode(shown: CertifiedBlock, height: Height | undefined): Decoded | HeaderRefusal {
+  const [header, certificate] = [blockHeaderCodec.decode(shown.header), certificateCodec.decode(shown.certificate)];
+  if (!header.ok) return { ok: false, reason: "malformedHeader" };
+  if (height !== undefined && header.value.height !== height) return { ok: false, reason: "otherBlock" };
+  return certificate.ok ? { header: header.value, certificate: certificate.value } : { ok: false, reason: "malformedCertificate" };
+}
