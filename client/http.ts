@@ -1,6 +1,7 @@
 /** One request to a node and its JSON answer, over `fetch`, with a deadline, a bound on the answer and every failure as a value. */
 
 import { unreachable } from "../types/assert.ts";
+import { concatBytes } from "../types/bytes.ts";
 import { Height } from "../types/ids.ts";
 import { integerOf, objectOf, textOf } from "./json.ts";
 
@@ -46,7 +47,8 @@ export interface HttpAnswer {
 }
 
 export interface RequestBody {
-  readonly contentType: "application/octet-stream" | "application/json";
+  /** "application/octet-stream" or "application/json", for a node to take it. */
+  readonly contentType: string;
   readonly bytes: Uint8Array;
 }
 
@@ -103,7 +105,7 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
       signal: ending.signal,
       redirect: "error",
     });
-    const text = await readText(response);
+    const text = await readText(response, ANSWER_BYTES_MAX);
     if (text === undefined) return malformed(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
     const json = parseJson(text);
     if (json === undefined && response.ok) return malformed(`HTTP ${response.status} without JSON`);
@@ -151,21 +153,26 @@ function historyHintOf(json: unknown): { readonly history?: HistoryHint } {
   return { history: { oldestHeight: Height.of(oldest), holders: known } };
 }
 
-async function readText(response: Response): Promise<string | undefined> {
-  if (response.body === null) return "";
-  const decoder = new TextDecoder();
-  const reader = response.body.getReader();
-  let text = "";
+async function readText(response: Response, bytesMax: number): Promise<string | undefined> {
+  const bytes = await readBody(response, bytesMax);
+  return bytes && new TextDecoder().decode(bytes);
+}
+
+/** Undefined: it is longer, and the rest was not read. */
+export async function readBody({ body }: Request | Response, bytesMax: number): Promise<Uint8Array | undefined> {
+  if (body === null) return new Uint8Array(0);
+  const reader = body.getReader();
+  const parts: Uint8Array[] = [];
   let byteCount = 0;
   for (;;) {
     const { done, value } = await reader.read();
-    if (done) return text + decoder.decode();
+    if (done) return concatBytes(parts);
     byteCount += value.length;
-    if (byteCount > ANSWER_BYTES_MAX) {
+    if (byteCount > bytesMax) {
       await reader.cancel();
       return undefined;
     }
-    text += decoder.decode(value, { stream: true });
+    parts.push(value);
   }
 }
 

@@ -1,0 +1,74 @@
+/** What the validators certified of one answer of a node, for the gateway. An answer that contradicts its own proof is refused as "otherAnswer". */
+
+import "./codecs.ts";
+
+import type { AccountId, ChainId, TransactionHash } from "../types/ids.ts";
+import { verifyAccount } from "./account_proof.ts";
+import { accountStatusOf, nodeStatusOf, sealingOf, transactionStatusOf } from "./answers.ts";
+import { genesisAnswerOf } from "./genesis.ts";
+import type { JsonObject } from "./json.ts";
+import { verifyKeyProof } from "./key_proof.ts";
+import type { LightClient } from "./light_client.ts";
+
+/** What is added as `proven`, or why the answer is not passed on. */
+export type Verdict = JsonObject | string;
+
+export interface Judge {
+  readonly light: LightClient;
+  readonly chainId: ChainId;
+  /** A block of an earlier time is stale. */
+  readonly oldestMs: number;
+}
+
+export async function proveAnswer(url: URL, json: JsonObject, judge: Judge): Promise<Verdict> {
+  const [, , kind, name = ""] = url.pathname.split("/");
+  const { chainId } = judge;
+  if (kind === "genesis") return genesisAnswerOf(json)?.chainId === chainId ? { chainId } : "otherChain";
+  if (kind === "status") return proveStatus(json, judge);
+  if (kind === "sealing") return proveSealing(json, judge);
+  if (kind === "transactions") return proveTransaction(name as TransactionHash, json, judge);
+  return proveAccount({ account: name as AccountId, asset: Number(url.searchParams.get("asset") ?? "0") }, json, judge);
+}
+
+async function proveStatus(json: JsonObject, { light, chainId }: Judge): Promise<Verdict> {
+  const told = nodeStatusOf(json);
+  if (told?.chainId !== chainId) return told === undefined ? "malformed" : "otherChain";
+  const head = await light.head();
+  if (!head.ok) return head.reason;
+  return told.finalHeight > head.value ? "otherAnswer" : { height: head.value, timeMs: head.header.timeMs };
+}
+
+async function proveAccount(query: { readonly account: AccountId; readonly asset: number }, json: JsonObject, judge: Judge) {
+  const told = accountStatusOf(json);
+  if (told === undefined) return "malformed";
+  if (told.account !== query.account || told.asset !== query.asset) return "otherAnswer";
+  const signers = await judge.light.trustOf(told.certified);
+  const verdict = signers.ok ? verifyAccount(told, signers.trust) : signers;
+  if (!verdict.ok) return verdict.reason;
+  const { executedHeight: height, timeMs } = verdict.header;
+  return timeMs < judge.oldestMs ? "stale" : { available: verdict.available?.toString() ?? null, height, timeMs };
+}
+
+async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict> {
+  const answer = sealingOf(json);
+  if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
+  const signers = await light.trustOf(answer.proof);
+  const verdict = signers.ok ? verifyKeyProof(answer.proof, signers.trust) : signers;
+  return verdict.ok ? { keyId: verdict.key.keyId } : verdict.reason;
+}
+
+/** What is not final yet is named by nothing, what a bundle executed by no header, and results only by some chains, a few blocks later. */
+async function proveTransaction(hash: TransactionHash, json: JsonObject, { light }: Judge): Promise<Verdict> {
+  const told = transactionStatusOf(json);
+  if (told?.type !== "executed") return told === undefined ? "malformed" : {};
+  const place = told.lane === "bundle" ? undefined : await light.place(hash);
+  if (place?.ok === false) return place.reason;
+  if (place !== undefined && (place.value.height !== told.height || place.value.index !== json.index)) return "otherAnswer";
+  const placed = place === undefined ? {} : { ...place.value, timeMs: place.header.timeMs };
+  const receipt = await light.receipt(hash);
+  if (!receipt.ok) return ["notCertified", "inBundle", "unanswered"].includes(receipt.reason) ? placed : receipt.reason;
+  const { height, codes } = receipt.value;
+  if (codes === undefined) return placed;
+  const isAsTold = height === told.height && codes.code === told.code && codes.operationCodes.join() === told.operationCodes.join();
+  return isAsTold ? { ...placed, height, ...codes } : "otherAnswer";
+}

@@ -1,0 +1,88 @@
+/** The gateway in front of nodes that lie, are busy or wait. Real certificates and proofs, no network. */
+
+import t from "tap";
+import { createGateway, type GatewayOptions } from "../../client/gateway.ts";
+import { FEE_ASSET } from "./fake_node.ts";
+import * as shown from "./shown_chain.ts";
+
+const { chainId, childOf, FIRST, NOW_MS, PAYMENT, payer, receiptProof, refusal, showChain } = shown;
+const ACCOUNT = `accounts/${payer.id}?asset=${FEE_ASSET}`;
+const TRANSACTION = `transactions/${PAYMENT.hash}`;
+
+function gatewayOf(chains: readonly shown.ShownChain[], options: Partial<GatewayOptions> = {}) {
+  const nodes = new Map(chains.map((chain, index) => [`http://n${index}.invalid`, showChain(chain)]));
+  const gateway = createGateway({
+    ...{ nodes: [...nodes.keys()], chainId, nowMs: () => NOW_MS, deadlineMs: 60_000, ...options },
+    fetch: (url, init) => nodes.get(new URL(url).origin)?.(url, init) ?? Promise.reject(new Error("no such node")),
+  });
+  return async (path: string, init?: RequestInit) => {
+    const response = await gateway.fetch(new Request(`http://edge.invalid/v1/${path}`, init));
+    return { ...((await response.json()) as shown.Json), http: response.status };
+  };
+}
+
+const refusedFor = (reason: string) => ({ http: 502, error: { code: "noProvenAnswer", nodes: [{ reason }] } });
+const changing = (path: string, change: shown.Json): shown.ShownChain => ({
+  say: (asked, truth) => (asked === path.split("?")[0] ? { ...truth, ...change } : undefined),
+});
+
+t.test("createGateway: a block that became final under a later certificate is proven", async (t) => {
+  const second = childOf(FIRST);
+  t.match(await gatewayOf([{ headers: [FIRST, second], over: second }])(TRANSACTION), { http: 200, proven: { height: 12, index: 0 } });
+});
+
+t.test("createGateway: a balance that was certified long ago is stale", async (t) => {
+  t.match(await gatewayOf([{}])(ACCOUNT), { http: 200, proven: { available: "10000" } });
+  t.match(await gatewayOf([{}], { nowMs: () => NOW_MS + 30_000 })(ACCOUNT), refusedFor("stale"));
+});
+
+t.test("createGateway: an answer that contradicts its proof is not passed on", async (t) => {
+  for (const [path, change] of [
+    [ACCOUNT, { asset: FEE_ASSET + 1 }],
+    [TRANSACTION, { index: 1 }],
+  ] as const) {
+    t.match(await gatewayOf([changing(path, change)])(path), refusedFor("otherAnswer"), path);
+    t.match(await gatewayOf([changing(path, change), {}])(path), { http: 200 }, "the next node is asked");
+  }
+  const boasts = [{ chainId, finalHeight: 99, executedHeight: 99 }];
+  t.match(await gatewayOf([{ say: () => boasts.pop() }])("status"), refusedFor("otherAnswer"));
+  t.match(await gatewayOf([changing("status", { chainId: "11".repeat(32) })])("status"), refusedFor("otherChain"));
+});
+
+t.test("createGateway: results are proven where the chain has a root over them, and only there", async (t) => {
+  const withCode = (code: number) => gatewayOf([changing(`${TRANSACTION}/proof`, receiptProof(code))])(TRANSACTION);
+  t.match(await withCode(0), { proven: { height: 12, index: 0, code: 0, operationCodes: [0] } });
+  t.match(await withCode(7), refusedFor("otherAnswer"), "a failure that is told as a success");
+  t.hasStrict(await gatewayOf([{}])(TRANSACTION), { http: 200, code: 0, proven: { height: 12, code: undefined } });
+});
+
+t.test("createGateway: no node writes `proven`, neither into a refusal nor into the answer to a submission", async (t) => {
+  const proven = { available: "1" };
+  t.strictSame(await gatewayOf([{ say: () => refusal(404, "notFound", { proven }) }])(ACCOUNT), { error: { code: "notFound" }, http: 404 });
+  const submitted = await gatewayOf([changing("transactions", { proven })])("transactions", { method: "POST", body: "x" });
+  t.strictSame(submitted, { hash: PAYMENT.hash, status: "accepted", http: 200 });
+});
+
+t.test("createGateway: what a busy node refuses goes to the next one; its refusal is told when all are busy", async (t) => {
+  const busy = { say: () => refusal(503, "busy") };
+  t.match(await gatewayOf([busy, {}])(ACCOUNT), { http: 200 });
+  t.match(await gatewayOf([busy, {}])("transactions", { method: "POST", body: "x" }), { status: "accepted" });
+  t.match(await gatewayOf([busy, busy])(ACCOUNT), { http: 503, error: { code: "busy" } });
+});
+
+t.test("createGateway: a node may take as long as it was asked to wait", async (t) => {
+  const say: shown.ShownChain["say"] = async (_path, _truth, signal) => {
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    signal.throwIfAborted();
+    return { status: "pending" };
+  };
+  const ask = gatewayOf([{ say }], { deadlineMs: 1 });
+  t.match(await ask(`${TRANSACTION}?waitMs=60000`), { http: 200, status: "pending" });
+  t.match(await ask(TRANSACTION), refusedFor("deadline"));
+});
+
+t.test("createGateway: bodies without an end are given up, of pages and of nodes", async (t) => {
+  const endless = () => new ReadableStream<Uint8Array>({ pull: (controller) => controller.enqueue(new Uint8Array(2 ** 20)) });
+  t.match(await gatewayOf([{}])("transactions", { method: "POST", body: endless(), duplex: "half" } as RequestInit), { http: 413 });
+  t.match(await gatewayOf([{ say: () => new Response(endless()) }])("status"), { http: 502, error: { nodes: [{ reason: /exceeds/ }] } });
+});
