@@ -22,6 +22,7 @@ export interface KeptNetwork {
   readonly builders: number;
   /** That a testnet of this release opens on it. */
   readonly markets: number;
+  readonly hasReceipts: boolean;
   readonly application: "ledger" | "null";
 }
 
@@ -43,6 +44,7 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   const { application, assets, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
     ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
+    hasReceipts: markets !== undefined,
     markets: markets === undefined || !Array.isArray(assets) ? 0 : assets.length - 1,
   };
 }

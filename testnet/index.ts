@@ -19,6 +19,8 @@ export interface TestnetOptions {
   readonly validators?: number;
   /** Transfers per second that the testnet itself submits; none when left out. */
   readonly load?: number;
+  /** The validators certify the results of transactions, so that `receipt` of a light client proves their codes. */
+  readonly receipts?: boolean;
   readonly runtime?: RuntimeChoice;
   /** Hears how the start goes. */
   readonly onProgress?: (text: string) => void;
@@ -59,7 +61,7 @@ let started = 0;
 
 /** Resolves when the first block is final. Throws CommandFailure with advice. */
 export async function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
-  const { validators = VALIDATORS_DEFAULT, load = 0, runtime = OWN_RUNTIME, onProgress = () => undefined } = options;
+  const { validators = VALIDATORS_DEFAULT, load = 0, receipts, runtime = OWN_RUNTIME, onProgress = () => undefined } = options;
   if (!Number.isInteger(validators) || validators < 1 || validators > VALIDATORS_MAX) {
     throw new CommandFailure("usage", `validators must be a whole number from 1 to ${VALIDATORS_MAX}, not ${validators}`);
   }
@@ -71,7 +73,16 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     ending ??= kept.end();
     return ending;
   };
-  const kept = await keepTestnet({ name, validators, application: "ledger", load, runtime, onProgress, onDown: () => void stop() });
+  const kept = await keepTestnet({
+    name,
+    validators,
+    application: "ledger",
+    load,
+    receipts,
+    runtime,
+    onProgress,
+    onDown: () => void stop(),
+  });
   const { testnet } = kept;
   const act = (type: ProcessAct) => async (validator: number) => {
     await testnet.perform({ type: "process", act: type, validator });

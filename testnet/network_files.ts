@@ -225,7 +225,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owner
   const own = {
     assets: assets.map((asset) => ({ asset, decimals: 6, issuer: issuer.account })),
     balances: assets.flatMap((asset) => ownersOf(asset).map(({ account }) => ({ account, asset, amount: PREFUNDED_AMOUNT }))),
-    markets: traded.length === 0 ? undefined : marketParametersOf(issuer.account),
+    markets: plan.markets === undefined ? undefined : marketParametersOf(issuer.account),
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
   return {

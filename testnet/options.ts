@@ -19,6 +19,8 @@ export interface TestnetOptions {
   readonly bundles: number;
   /** Markets on which automatic makers and takers trade; 0: none. */
   readonly markets: number;
+  /** X59: the state has a root over results even without a market. */
+  readonly receipts: boolean;
   /** Two-sided quotes of all makers in a second; 0: at their own pace. */
   readonly quotes: number;
   readonly makers: number;
@@ -88,6 +90,7 @@ export const TESTNET_OPTIONS = {
     value: "N",
     about: `markets with automatic traders, up to ${MARKETS_MAX}; 0 for none (0). There is no other load then unless --load asks for it`,
   },
+  receipts: { type: "boolean", about: "the validators certify the results of transactions, as they do with --markets" },
   makers: { type: "string", value: "N", about: "traders that quote on both sides of every market (4); needs --markets" },
   quotes: {
     type: "string",
@@ -171,7 +174,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       max: BUNDLES_MAX,
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
-    ...{ markets, makers: tradersOf("makers", 4), takers: tradersOf("takers", 20) },
+    ...{ markets, receipts: values.receipts === true, makers: tradersOf("makers", 4), takers: tradersOf("takers", 20) },
     quotes: integerOf(values.quotes, { name: "--quotes", min: 1, max: QUOTES_MAX, fallback: 0 }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",
@@ -203,11 +206,12 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
 type Values = OptionValues<typeof TESTNET_OPTIONS>;
 
 /** What genesis has fixed can only be named as it is; builders may stay at home. */
-function requireKept({ validators, builders, markets, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
+function requireKept({ validators, builders, markets, receipts, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
   const contradictions = [
     validators === kept.validators ? [] : [`--validators ${validators} (it has ${kept.validators})`],
     builders <= kept.builders ? [] : [`--builders ${builders} (it has ${kept.builders === 0 ? "none" : kept.builders})`],
     markets <= kept.markets ? [] : [`--markets ${markets} (it has ${kept.markets === 0 ? "none" : kept.markets})`],
+    !receipts || kept.hasReceipts ? [] : ["--receipts (its genesis has no root over results)"],
     application === kept.application ? [] : [`--application ${application} (it runs ${kept.application})`],
   ].flat();
   if (contradictions.length === 0) return;
@@ -244,6 +248,9 @@ function requireSense(options: TestnetOptions, values: Values): void {
   if (options.quotes > 0 && options.makers === 0) throw new CommandFailure("usage", "--quotes needs --markets and at least one maker");
   if (options.application === "null" && options.markets > 0) {
     throw new CommandFailure("usage", "--markets needs --application ledger: the null application has no money");
+  }
+  if (options.application === "null" && options.receipts) {
+    throw new CommandFailure("usage", "--receipts needs --application ledger: the null application has no results");
   }
   if (options.application === "null" && options.builders > 0) {
     throw new CommandFailure("usage", "--builders needs --application ledger: the null application has no bonds to bid with");

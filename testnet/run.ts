@@ -153,7 +153,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     runtime: options.runtime,
     application: options.application,
     accounts: accountRangesOf(options).count,
-    markets: options.markets === 0 ? undefined : { count: options.markets, traders: options.makers + options.takers },
+    markets: options.markets === 0 && !options.receipts ? undefined : { count: options.markets, traders: options.makers + options.takers },
     onReady: (name, ready, pid) =>
       context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
     onCrash: (exit) => onFailure(new ProcessEnded(exit)),

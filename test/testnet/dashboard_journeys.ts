@@ -37,9 +37,15 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
   await page.locator(".balance .seal.proven").waitFor();
   t.match(await page.locator(".balance .large").textContent(), /^[\d,]+\.\d{6}$/);
   await page.getByRole("link", { name: /^got / }).first().click();
-  await page.locator(".seal.proven").waitFor();
+  await page.locator(".place .seal.proven").waitFor();
+  await page.locator(".content .seal.proven").waitFor();
+  t.match(await page.locator(".result").textContent(), /^ok the word of this node: this chain certifies balances, not results/);
   t.match(await page.locator(".journey").textContent(), /submitted.*certified.*final.*executed/, "with the time at which any node took it");
   await keepPictures(page, "transaction");
+  await lieAbout(page, /\/details$/, ['"amount":"', '"amount":"1']);
+  await page.reload();
+  t.match(await page.locator(".content [role=alert]").textContent(), /The node lies/, "about the amount");
+  await page.unrouteAll({ behavior: "wait" });
 
   await breakAndHeal(t, page);
   for (const part of ["", "blocks", "chaos"]) {

@@ -61,6 +61,7 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
     builders: 3,
     bundles: 50,
     markets: 3,
+    receipts: false,
     makers: 4,
     takers: 9,
     quotes: 700,
@@ -85,6 +86,8 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
   t.match(optionsOf(..."--builders 2 --load 0".split(" ")), { bundles: 0 }, "no load, no bundles");
   t.match(optionsOf(..."--builders 2 --load 5".split(" ")), { bundles: 0.5 });
   t.match(optionsOf(..."--builders 2 --load 0 --bundles 7".split(" ")), { bundles: 7 }, "but where they are asked for");
+  t.match(optionsOf("--receipts"), { receipts: true, markets: 0, makers: 0, load: 20 });
+  t.throws(() => optionsOf("--receipts", "--application", "null"), /--receipts needs --application ledger/);
   t.match(optionsOf("--markets", "1"), { markets: 1, makers: 4, takers: 20, load: 0 }, "traders are the load");
   t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=0"), { application: "null", payloadBytes: 2048, load: 0 });
 });

@@ -27,7 +27,7 @@ export const LIVE_USAGE = `Usage: npm run testnet -- COMMAND [words] [--name NAM
 Keeps a testnet running, and does things to it from any terminal.
 
   up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null, --name NAME (local)
+                         --application ledger|null, --name NAME (local), --receipts (validators certify the results of transactions)
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
   stop 2, kill 2         end a validator in order; at once
@@ -71,10 +71,11 @@ const OPTIONS = {
   load: { type: "string" },
   runtime: { type: "string" },
   application: { type: "string" },
+  receipts: { type: "boolean" },
 } as const;
 type Values = OptionValues<typeof OPTIONS>;
 
-const UP_OPTIONS = ["validators", "load", "runtime", "application"] as const;
+const UP_OPTIONS = ["validators", "load", "runtime", "application", "receipts"] as const;
 const DEFAULT_NAME = "local";
 /** A validator that restarts has a minute; `down` has the deadlines of all parts. */
 const ANSWER_MS_MAX = 75_000;
@@ -133,7 +134,10 @@ async function up(words: readonly string[], values: Values, output: Output): Pro
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: 20 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     application: choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" }),
+    receipts: values.receipts === true,
   };
+  if (plan.receipts && plan.application === "null")
+    throw usage("--receipts needs --application ledger: the null application has no results");
   const place = placeOf(plan.name);
   takePlace(place);
   let dashboard: string | undefined;

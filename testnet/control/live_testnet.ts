@@ -35,6 +35,8 @@ export interface LiveOptions {
   readonly application: ApplicationName;
   readonly runtime: RuntimeChoice;
   readonly load: number;
+  /** X59: the state has a root over results. */
+  readonly receipts?: boolean | undefined;
   readonly control: { readonly socket: string; readonly token: string };
   /** What a scenario asks for besides; left out: as every testnet has it. */
   readonly drill?: Drill;
@@ -118,7 +120,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     runtime: options.runtime,
     application: options.application,
     accounts: accountsFor(LIVE_LOAD_MAX, count),
-    control: options.control,
+    ...{ control: options.control, markets: options.receipts === true ? { count: 0, traders: 0 } : undefined },
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
     onReady(name, _, pid) {
       states["validator" in name ? name.validator : count + name.builder] = "up";

@@ -121,7 +121,7 @@ export function detailsOf(value: unknown): Details | undefined {
   };
 }
 
-function operationOf(value: unknown): Operation | undefined {
+export function operationOf(value: unknown): Operation | undefined {
   const json = objectOf(value);
   const [kind, asset, account, amount] = [textOf(json?.kind), integerOf(json?.asset), textOf(json?.account), amountOf(json?.amount)];
   if (kind === undefined || asset === undefined || account === undefined || amount === undefined) return undefined;

@@ -57,7 +57,9 @@ function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: tru
   return (
     value.hash === block.hash &&
     value.transactions.join() === block.transactions.join() &&
-    (["parentHash", "timeMs", "proposer", "view", "sealedCount"] as const).every((name) => header[name] === block[name]) &&
+    (["parentHash", "timeMs", "proposer", "view", "transactionCount", "sealedCount"] as const).every(
+      (name) => header[name] === block[name],
+    ) &&
     block.results.every(({ hash, lane }) => lane === "bundle" || named.has(hash))
   );
 }

@@ -7,8 +7,9 @@ import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
 import { useProof } from "../proof/prove.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
+import { useStore } from "../store.ts";
 import { amountText, clockText, countOf, msText, numberText, shortHash } from "../words.ts";
-import { assetsOf, type Details, detailsOf, STEPS } from "./answers.ts";
+import { assetsOf, type Details, detailsOf, type Operation, operationOf, STEPS } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { useAnswer } from "./use_answer.ts";
 
@@ -26,8 +27,7 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
   const isFinal = status?.name === "final";
   const details = useAnswer(isFinal ? `${node}${path}/details` : undefined, detailsOf);
   const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
-  const isProvable = details !== null && details !== undefined && details.lane !== "bundle";
-  const proof = useProof<"place">(node, isProvable ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isProvable}`);
+  const proof = useProof<"place">(node, isFinal ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isFinal}`);
   if (!status) return <Nothing answer={status} what="such transaction" />;
   return (
     <section class="panel">
@@ -41,26 +41,19 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
           <Journey times={{ ...details.times, ...firstSteps }} isSealed={details.lane === "sealed"} />
           <Facts
             facts={[
-              ["Result", <Result key="result" {...{ node, hash, details }} isProvable={feed.state.value.hasMarkets} />],
+              ["Result", <Result key="result" {...{ feed, node, hash, details }} />],
               [
                 "Place",
-                <span key="place">
+                <span key="place" class="place">
                   <a href={`#/block/${details.height}`}>Block {numberText(details.height)}</a>, {details.lane} lane, number{" "}
                   {details.index + 1}{" "}
-                  {isProvable ? (
-                    <Seal
-                      checked={asShown<"place">(proof, ({ value }) => value.height === details.height && value.index === details.index)}
-                      what="Its place in the chain"
-                    />
-                  ) : (
-                    <span class="seal open">the word of this node: no header names what is in a bundle</span>
-                  )}
+                  <Seal
+                    checked={asShown<"place">(proof, ({ value }) => value.height === details.height && value.index === details.index)}
+                    what="Its place in the chain"
+                  />
                 </span>,
               ],
-              [
-                "Sent by",
-                details.sender === undefined ? "nobody can tell" : <a href={`#/account/${details.sender}`}>{shortHash(details.sender)}</a>,
-              ],
+              ["Content", <Content key="content" {...{ feed, node, hash, details }} />],
             ]}
           />
           <Operations details={details} node={node} />
@@ -85,25 +78,14 @@ function describe({ name, height, expiryHeight, advice }: NonNullable<ReturnType
   return advice === undefined ? "This node does not know it." : `It was dropped: ${advice}.`;
 }
 
-/** X60: only chains with markets have results in their state. */
-function Result({
-  node,
-  hash,
-  details,
-  isProvable,
-}: {
-  readonly node: string;
-  readonly hash: string;
-  readonly details: Details;
-  readonly isProvable: boolean;
-}) {
-  const proof = useProof<"receipt">(
-    node,
-    isProvable ? { type: "receipt", hash: hash as TransactionHash } : undefined,
-    `${hash} ${isProvable}`,
-  );
+type FinalProps = TransactionProps & { readonly details: Details };
+
+/** X59: only some chains have results in their state. */
+function Result({ feed, node, hash, details }: FinalProps) {
+  const { hasMarkets: isProvable } = useStore(feed.state);
+  const question = { type: "receipt", hash: hash as TransactionHash } as const;
   const checked = asShown<"receipt">(
-    proof,
+    useProof<"receipt">(node, isProvable ? question : undefined, `${hash} ${isProvable}`),
     ({ value }) =>
       value.height === details.height &&
       value.code === details.code &&
@@ -115,8 +97,34 @@ function Result({
       {isProvable ? (
         <Seal checked={checked} what="Its result" />
       ) : (
-        <span class="seal open">the word of this node: this chain certifies balances, not results</span>
+        <span class="seal open">
+          the word of this node: this chain certifies balances, not results
+          {feed.site.testnet !== undefined && "; a testnet with --receipts does both"}
+        </span>
       )}
+    </span>
+  );
+}
+
+const textOfAll = (operations: readonly (Operation | undefined)[]): string =>
+  JSON.stringify(operations.map((each) => [each?.kind, each?.asset, each?.account, `${each?.amount}`, each?.terms]));
+
+/** The hash of an open transaction names all that it says. */
+function Content({ node, hash, details: { sender, operations = [], operationCount, lane } }: FinalProps) {
+  const question = { type: "content", hash: hash as TransactionHash } as const;
+  const checked = asShown<"content">(
+    useProof<"content">(node, sender === undefined ? undefined : question, hash),
+    ({ value }) =>
+      lane === "open" &&
+      value.sender === sender &&
+      value.operations.length === operationCount &&
+      textOfAll(value.operations.slice(0, operations.length).map(operationOf)) === textOfAll(operations),
+  );
+  if (sender === undefined) return <>nobody can tell who sent it</>;
+  return (
+    <span class="content">
+      {operationCount !== undefined && `${countOf(operationCount, "operation")} `}from{" "}
+      <a href={`#/account/${sender}`}>{shortHash(sender)}</a> <Seal checked={checked} what="Its sender and what its operations say" />
     </span>
   );
 }

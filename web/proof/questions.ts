@@ -1,8 +1,8 @@
 /** What the page asks the thread that checks proofs, and what it hears. */
 
-import type { LightFlaw } from "../../client/light_client.ts";
+import type { LightFlaw, ProvenOutcome } from "../../client/light_client.ts";
 import type { NewOrder } from "../../client/market_operations.ts";
-import type { MarketProofFlaw, ProvenEvent, ProvenHolding, ProvenReceipt } from "../../client/market_proof.ts";
+import type { MarketProofFlaw, ProvenEvent, ProvenHolding } from "../../client/market_proof.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import type { AccountId, Height, TransactionHash } from "../../types/ids.ts";
 
@@ -12,6 +12,7 @@ export type Question =
   | { readonly type: "place"; readonly hash: TransactionHash }
   | { readonly type: "balance"; readonly account: AccountId; readonly asset: number }
   | { readonly type: "receipt"; readonly hash: TransactionHash }
+  | { readonly type: "content"; readonly hash: TransactionHash }
   /** Of subaccount 0. */
   | { readonly type: "holdings"; readonly owner: AccountId }
   /** A trade by its place, in which this subaccount is said to have bought or sold. */
@@ -29,7 +30,9 @@ export interface Values {
   readonly block: { readonly hash: string; readonly transactions: readonly TransactionHash[] };
   readonly place: { readonly height: Height; readonly index: number };
   readonly balance: bigint | undefined;
-  readonly receipt: ProvenReceipt;
+  readonly receipt: { readonly height: Height } & NonNullable<ProvenOutcome["codes"]>;
+  /** Operations as a node tells them. */
+  readonly content: { readonly sender: AccountId; readonly operations: readonly unknown[] };
   readonly holdings: readonly ProvenHolding[];
   readonly fill: ProvenEvent;
 }

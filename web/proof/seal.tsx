@@ -6,7 +6,7 @@ import type { Checked, Question } from "./questions.ts";
 type Reason = Extract<Checked<Question["type"]>, { readonly ok: false }>["reason"];
 
 /** What honest nodes say, too. */
-const NOT_YET: Partial<Record<Reason, string>> = {
+const NOT_YET = {
   unanswered: "not checked: the node does not answer",
   notCertified: "not proven yet: the next blocks bring the proof",
   notFinal: "not final yet",
@@ -14,11 +14,11 @@ const NOT_YET: Partial<Record<Reason, string>> = {
   checkpointNeeded: "not proven: the validators have changed since",
   noProof: "the word of this node: it has no proof",
   otherOwner: "not proven to be yours: the trade is of another subaccount, or of one that was closed",
-};
+  retiredSet: "not proven: its validators have left long ago",
+  inBundle: "the word of this node: no header names what is in a bundle",
+} satisfies Partial<Record<Reason, string>>;
 
-const FALSE: Readonly<
-  Record<Exclude<Reason, "unanswered" | "notCertified" | "notFinal" | "stale" | "checkpointNeeded" | "noProof" | "otherOwner">, string>
-> = {
+const FALSE: Readonly<Record<Exclude<Reason, keyof typeof NOT_YET>, string>> = {
   otherChain: "this node shows another chain",
   otherBody: "these are not the transactions of the block",
   notCommit: "its certificate does not say that the block is final",
@@ -59,7 +59,7 @@ export function Seal({ checked, what }: { readonly checked: Checked<Question["ty
       </span>
     );
   }
-  const later = NOT_YET[checked.reason];
+  const later = (NOT_YET as Partial<Record<Reason, string>>)[checked.reason];
   if (later !== undefined) return <span class="seal open">{later}</span>;
   return (
     <strong class="seal false" role="alert">

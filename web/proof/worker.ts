@@ -5,10 +5,11 @@ import type { CertifiedAccount } from "../../client/answers.ts";
 import { type ChainTrust, hashHeader } from "../../client/certified_header.ts";
 import type { Answer } from "../../client/http.ts";
 import { createLightClient, type LightClient } from "../../client/light_client.ts";
-import { type ProvenMarket, verifyHoldings, verifyMarketEvent, verifyReceipt, verifySlot } from "../../client/market_proof.ts";
+import { type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../client/market_proof.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { SubaccountId } from "../../types/markets.ts";
+import { operationJson } from "../../types/operation_json.ts";
 import type { Asked, Checked, Done, Question, Told } from "./questions.ts";
 import { perform } from "./trading.ts";
 
@@ -24,6 +25,7 @@ export interface Node {
   readonly light: LightClient;
 }
 
+const NO_PROOF = { ok: false, reason: "noProof" } as const;
 const DEADLINE_MS = 10_000;
 const nodes = new Map<string, Promise<Node | undefined>>();
 let chainId: ChainId | undefined;
@@ -59,8 +61,18 @@ async function check(question: Question, node: Node): Promise<Checked<Question["
       return light.place(question.hash);
     case "balance":
       return light.balance(question);
-    case "receipt":
-      return verified(node, await rpc.receiptProof(question.hash), (shown, trust) => verifyReceipt(question.hash, shown, trust));
+    case "receipt": {
+      const proven = await light.receipt(question.hash);
+      if (!proven.ok) return proven;
+      const { height, codes } = proven.value;
+      return codes === undefined ? NO_PROOF : { ...proven, value: { height, ...codes } };
+    }
+    case "content": {
+      const proven = await light.content(question.hash);
+      if (!proven.ok) return proven;
+      const { value } = proven;
+      return value === undefined ? NO_PROOF : { ...proven, value: { ...value, operations: value.operations.map(operationJson) } };
+    }
     case "holdings": {
       const id = { owner: question.owner, number: 0 };
       return verified(node, await subaccountProof(rpc, id), (certified, trust) => verifyHoldings({ ...id, certified }, trust));
