@@ -1,6 +1,7 @@
 /** The network as `node/` sees it: frames to validators and builders, gossip to all, requests with deadlines. Moves bytes, decides nothing. */
 
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
+import type { ToldMarketsPlan } from "../types/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync.ts";
@@ -20,6 +21,8 @@ export interface PeerInfo {
   readonly roundTripMs: number | undefined;
   /** How far a validator's wall clock is ahead of ours; undefined while it has not said. */
   readonly clockAheadMs: number | undefined;
+  /** X8: what a validator says of its markets; undefined while it has not said. */
+  readonly markets?: ToldMarketsPlan | undefined;
   readonly queuedBytes: number;
   readonly status: PeerStatus | undefined;
 }

@@ -9,13 +9,13 @@ import { encodeMessage, type Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import { createAdmission } from "./admission.ts";
 import { type BuilderRelay, createBuilderRelay } from "./builder_relay.ts";
-import { CLOCK_PROTOCOL, type ClockExchange, createClockExchange } from "./clock_exchange.ts";
 import { type Contacts, createContacts } from "./contacts.ts";
 import { createDialer, type Dialer } from "./dialer.ts";
 import { describeError, NetworkError } from "./errors.ts";
 import { createGossip, type Gossip } from "./gossip.ts";
 import { describeIdentity, hasMoved, type ProvenIdentity } from "./handshake.ts";
 import { createHost, type Host } from "./host.ts";
+import { createInquiries, INQUIRY_PROTOCOLS, type Inquiries } from "./inquiries.ts";
 import type { Network, NetworkEvent, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { corkSocketPerTurn, frameCountOf } from "./internals.ts";
 import { assertLimits } from "./limits.ts";
@@ -69,7 +69,7 @@ class LibP2pNetwork implements Network {
   readonly #requests: Requests;
   readonly #batcher: TransactionBatcher;
   readonly #statuses: StatusExchange;
-  readonly #clocks: ClockExchange;
+  readonly #inquiries: Inquiries;
   readonly #builderRelay: BuilderRelay;
   /** The last peer id that proved each validator's key: penalties reach validators even while they are away. */
   readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
@@ -113,7 +113,7 @@ class LibP2pNetwork implements Network {
       gossip: this.#gossip,
       request: (peer, request, bounds) => this.request(peer, request, bounds),
     });
-    this.#clocks = createClockExchange({ ...shared, wallMs: options.wallMs ?? Date.now });
+    this.#inquiries = createInquiries({ ...shared, wallMs: options.wallMs ?? Date.now, marketsPlan: options.marketsPlan });
     this.#builderRelay = createBuilderRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     const admission = createAdmission({ ...shared, scores, isBuilder });
     this.#sessions = createSessions({
@@ -163,7 +163,7 @@ class LibP2pNetwork implements Network {
       addresses: [peer.connection.remoteAddr.toString()],
       score: this.#scores.scoreOf(peer.key, nowMs),
       roundTripMs: peer.link?.roundTripMs,
-      clockAheadMs: this.#clocks.aheadMs(peer),
+      ...this.#inquiries.answersOf(peer),
       queuedBytes: peer.link === undefined ? 0 : peer.link.queue.bytes + peer.link.batches.bytes,
       status: peer.status,
     }));
@@ -178,7 +178,7 @@ class LibP2pNetwork implements Network {
     const { limits } = this.#options;
     // Own limits say no with a reason; those of libp2p stand just above them.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
-    await host.handle(CLOCK_PROTOCOL, (stream, connection) => this.#clocks.serve(stream, connection), { maxInboundStreams: 1 });
+    await host.handle([...INQUIRY_PROTOCOLS], (stream, connection) => this.#inquiries.serve(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), {
       maxInboundStreams: 1,
     });
@@ -373,7 +373,7 @@ class LibP2pNetwork implements Network {
     if (unsent > 0) this.#report("frameDropped", `${unsent} transactions: peers are slow`, undefined);
     this.#links.tick(nowMs);
     this.#statuses.tick(nowMs);
-    this.#clocks.tick(nowMs);
+    this.#inquiries.tick(nowMs);
     this.#contacts.tick(nowMs);
     this.#reportNoPeers(nowMs);
   }

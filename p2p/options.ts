@@ -1,6 +1,7 @@
 /** What `createNetwork` needs. */
 
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
+import type { MarketsPlan } from "../types/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
@@ -43,6 +44,8 @@ export interface NetworkOptions {
   readonly peers: readonly PeerAddresses[];
   /** Addresses at which anybody of the chain may answer, for a node that reaches no validator; left out: none. */
   readonly contacts?: readonly string[] | undefined;
+  /** X8: told to whoever asks. Left out: this node has no markets, now or later. */
+  readonly marketsPlan?: MarketsPlan | undefined;
   readonly handlers: NetworkHandlers;
   readonly limits: NetworkLimits;
   readonly randomBytes: (length: number) => Uint8Array;

@@ -29,6 +29,7 @@ import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import type { MarketsReader } from "../../types/markets.ts";
+import type { MarketsPlan } from "../../types/markets_plan.ts";
 import { certificateCodec } from "../../types/vote.ts";
 import { withMembers } from "../operator/chain_members.ts";
 import type { NodeConfig } from "../operator/config.ts";
@@ -58,13 +59,6 @@ export interface NodeApplication {
   readonly markets: CertifiedMarkets | undefined;
   /** Tells of each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
-}
-
-/** X8: what all nodes of a chain must agree on. */
-export interface MarketsPlan {
-  /** 0: from genesis. */
-  readonly fromHeight: number;
-  readonly parametersHash: string;
 }
 
 export interface CertifiedMarkets {

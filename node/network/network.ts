@@ -97,6 +97,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       peers: peers.filter(({ validator }) => validator !== self),
       // Today's validators may be others than those that the configuration was written for.
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
+      marketsPlan: application.marketsPlan,
       handlers: {
         ...arrivals,
         isBuilder: createBuilderJudge(application.application, genesis),

@@ -3,6 +3,11 @@
 import { z } from "zod";
 import { amount, builder, count, durations, failure, flag, hash, height, hex, ms, paid, sentence, validator } from "./values.ts";
 
+const marketsPlan = z.object({ fromHeight: count("0: from genesis"), parametersHash: hash("equal on all nodes of a chain") });
+const toldMarkets = z
+  .union([marketsPlan, z.enum(["none", "olderRelease"])])
+  .meta({ description: "what a validator says of its markets; olderRelease: it cannot be asked" });
+
 const peer = z.object({
   peer: sentence("its libp2p id"),
   validator: validator().optional(),
@@ -12,6 +17,7 @@ const peer = z.object({
   score: z.number().meta({ description: "0 is neutral; far below it is banned for a time" }),
   roundTripMs: ms("there and back").optional(),
   clockAheadMs: ms("by how much its clock is ahead").optional(),
+  markets: toldMarkets.optional(),
   queuedBytes: count("waiting to be sent"),
   status: z
     .object({
@@ -77,10 +83,10 @@ export const statusAnswer = z
     finality: durations,
     sealing: sealing.nullable().meta({ description: "null: the chain takes no sealed transactions" }),
     builders: builders.nullable().meta({ description: "null: the chain takes none" }),
-    markets: z
-      .object({ fromHeight: count("0: from genesis"), parametersHash: hash("equal on all nodes of a chain") })
-      .nullable()
-      .meta({ description: "null: this node knows of none, now or later" }),
+    markets: marketsPlan.nullable().meta({ description: "null: this node knows of none, now or later" }),
+    otherMarkets: z
+      .array(z.object({ validator: validator(), markets: toldMarkets }))
+      .meta({ description: "connected validators that are configured with other markets than this node" }),
     ...{ memoryBytes: count("of the process"), cpuMs: ms("processor time"), uptimeMs: ms("since the start"), version: z.string() },
   })
   .meta({ id: "Status" });

@@ -2,6 +2,7 @@
  *  Names and units: METRICS.md. */
 
 import { Counter, collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
+import { otherPlansOf } from "../markets/other_plans.ts";
 import type { NodeCore } from "./core.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
 import { seatSentence } from "./seat_sentence.ts";
@@ -33,6 +34,7 @@ export function createRegistry(core: NodeCore): Registry {
   gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => marketsOf(core), [
     "parameters",
   ]);
+  gauge("other_markets", "1 for each validator that is configured with other markets.", () => otherMarketsOf(core), ["validator"]);
   for (const [name, help, read] of totalsOf(core)) {
     new Counter({
       ...{ name: `sealstone_${name}_total`, help, registers: [register] },
@@ -98,6 +100,8 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
 }
 
 const marketsOf = ({ marketsPlan: plan }: NodeCore): Reading => plan && [[{ parameters: plan.parametersHash }, plan.fromHeight]];
+
+const otherMarketsOf = (core: NodeCore): Reading => otherPlansOf(core).map(({ validator }) => [{ validator: String(validator) }, 1]);
 
 function roundTripsOf({ peers }: NodeCore): Reading {
   return peers.flatMap(({ validator, isLinked, roundTripMs }) =>

@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import type { Hono } from "hono";
+import { otherPlansOf } from "../markets/other_plans.ts";
 import type { NodeCore } from "./core.ts";
 import { sealingStatusJson } from "./sealing.ts";
 import { seatIn, whyNotFinalOf } from "./why_not_final.ts";
@@ -57,6 +58,7 @@ export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
     sealing: sealingStatusJson(core),
     builders: buildersJson(core),
     markets: core.marketsPlan ?? null,
+    otherMarkets: otherPlansOf(core),
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),
     uptimeMs: Math.round(performance.now() - identity.startedAtMs),

@@ -6,6 +6,8 @@ import { join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { createHistogram } from "../../../node/rpc/histogram.ts";
+import { ValidatorIndex } from "../../../types/ids.ts";
+import type { PeerKey } from "../../../types/sender.ts";
 import { appOf } from "./fake_core.ts";
 
 const OPERATE = join(PROJECT_ROOT, "docs", "operate");
@@ -26,6 +28,15 @@ t.test("GET /metrics: heights, peers by role, and histograms that add up", async
   t.match(text, /^sealstone_finality_seconds_bucket\{le="0\.064"\} 3$/m);
   t.match(text, /^sealstone_finality_seconds_bucket\{le="\+Inf"\} 4$/m);
   t.match(text, /^sealstone_finality_seconds_sum 10\.07$/m);
+});
+
+t.test("X8: GET /metrics and /v1/status: name a validator with other markets", async (t) => {
+  const markets = { fromHeight: 9, parametersHash: "ab".repeat(32) };
+  const connected = { peer: "other" as PeerKey, validator: ValidatorIndex.of(2), builder: undefined, isLinked: true, addresses: [] };
+  const peers = [{ ...connected, score: 0, roundTripMs: 1, clockAheadMs: 0, queuedBytes: 0, status: undefined, markets }];
+  t.match(await scrape({ peers }), /^sealstone_other_markets\{validator="2"\} 1$/m);
+  t.notMatch(await scrape({ peers, marketsPlan: markets }), /^sealstone_other_markets/m);
+  t.match(await (await appOf({ peers }).request("/v1/status")).json(), { markets: null, otherMarkets: [{ validator: 2, markets }] });
 });
 
 t.test("alerts and board: ask only for what a node tells", async (t) => {

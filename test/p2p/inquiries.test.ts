@@ -1,0 +1,76 @@
+/** Validators tell the time and their markets, so that an operator can be told whose clock is off and whose configuration differs. */
+
+import { multiaddr } from "@multiformats/multiaddr";
+import t from "tap";
+import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
+import { createHost } from "../../p2p/host.ts";
+import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
+import { addressesOf, hostOptions, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+
+const HOUR_MS = 3_600_000;
+
+t.test("clock exchange: a validator an hour ahead, each side knows by how much, and so does a full node", async (t) => {
+  const validators = validatorsOf(2);
+  const first = await startNode({ validators, self: ValidatorIndex.of(0) });
+  const ahead = await startNode({
+    validators,
+    self: ValidatorIndex.of(1),
+    peers: [addressesOf(first, 0)],
+    wallMs: () => Date.now() + HOUR_MS,
+  });
+  const observer = await startNode({ validators, self: undefined, peers: [addressesOf(first, 0), addressesOf(ahead, 1)] });
+  t.teardown(() => stopAll([first, ahead, observer]));
+  const clockOf = (node: TestNode, validator: number): number | undefined =>
+    node.network.peers.find((peer) => peer.validator === validator)?.clockAheadMs;
+  const isNear = (ms: number | undefined, expected: number): boolean => ms !== undefined && Math.abs(ms - expected) < HOUR_MS / 2;
+  await until("the first knows the second's clock", () => isNear(clockOf(first, 1), HOUR_MS));
+  await until("the second knows the first's clock", () => isNear(clockOf(ahead, 0), -HOUR_MS));
+  await until("the full node knows both", () => isNear(clockOf(observer, 0), 0) && isNear(clockOf(observer, 1), HOUR_MS));
+});
+
+t.test("X8: validators with another switch or none, each learns what the others have, and all links stay", async (t) => {
+  const validators = validatorsOf(3);
+  const plans = [{ fromHeight: 2 ** 40, parametersHash: "ab".repeat(32) }, { fromHeight: 7, parametersHash: "cd".repeat(32) }, undefined];
+  const nodes: TestNode[] = [];
+  t.teardown(() => stopAll(nodes));
+  for (const [index, marketsPlan] of plans.entries()) {
+    nodes.push(await startNode({ validators, self: ValidatorIndex.of(index), peers: nodes.map(addressesOf), marketsPlan }));
+  }
+  nodes.push(await startNode({ validators, self: undefined, peers: nodes.map(addressesOf) }));
+  for (const [index, { network }] of nodes.entries()) {
+    const told = () => plans.map((_, validator) => network.peers.find((peer) => peer.validator === validator)?.markets);
+    await until(`node ${index} has asked all`, () => told().every((plan, validator) => plan !== undefined || validator === index));
+    t.strictSame(
+      told(),
+      plans.map((plan, validator) => (validator === index ? undefined : (plan ?? "none"))),
+    );
+  }
+  await until("all links are up", () => nodes.slice(0, 3).every(({ links }) => [...links.values()].filter(Boolean).length === 2));
+  t.same(
+    nodes.flatMap(({ gone }) => gone),
+    [],
+  );
+});
+
+t.test("X8: a validator that does not know the question is an older release, and keeps its link and its score", async (t) => {
+  const marketsPlan = { fromHeight: 7, parametersHash: "ab".repeat(32) };
+  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), marketsPlan });
+  t.teardown(() => stopAll([node]));
+  const older = await createHost(hostOptions(1), () => false);
+  await older.start();
+  t.teardown(() => older.stop());
+  await older.handle(CONSENSUS_PROTOCOL, () => undefined);
+  const connection = await older.dial(multiaddr(node.network.addresses[0] ?? ""));
+  const context = {
+    ...hostOptions(1),
+    session: new Uint8Array(16).fill(1),
+    ownNodeKey: older.peerId.publicKey?.raw ?? new Uint8Array(),
+    remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
+    judge: () => undefined,
+  };
+  t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
+  await connection.newStream(CONSENSUS_PROTOCOL);
+  await until("it was asked", () => node.links.get(1) === true && node.network.peers[0]?.markets !== undefined);
+  t.match(node.network.peers, [{ markets: "olderRelease", isLinked: true, score: 0 }]);
+});
