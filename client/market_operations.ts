@@ -4,7 +4,7 @@
 import "./codecs.ts";
 
 import type { AccountId, Height } from "../types/ids.ts";
-import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../types/market_operation.ts";
+import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/market_operation.ts";
 import { type AgentRights, ALL_MARKETS, ORDER_ID_MAX, type Side } from "../types/markets.ts";
 import type { Operation } from "../types/transaction.ts";
 import { linked } from "./operations.ts";
@@ -114,32 +114,9 @@ export function serve(given: (OfSubaccount & { readonly owner: AccountId }) | un
 
 const NOBODY = "0".repeat(64) as AccountId;
 
-const BYTE = 2 ** 8;
-const WORD = 2 ** 32;
-const NUMBER = 2 ** 53;
-/** What each field is below. */
-const ENDS: Readonly<Record<string, number>> = {
-  ...{ subaccount: 2 ** 16, market: WORD, asset: WORD, price: WORD, size: WORD, openSize: WORD, layer: BYTE },
-  ...{
-    bid: WORD,
-    bidSize: WORD,
-    ask: WORD,
-    askSize: WORD,
-    grains: NUMBER,
-    tillMs: NUMBER,
-    height: NUMBER,
-    number: NUMBER,
-    id: ORDER_ID_MAX,
-  },
-};
-
 /** What no encoding could carry is refused when it is signed, as with all operations ("operationOutOfRange"). */
 function encode(operation: MarketOperation): Operation {
-  const isInRange = Object.keys(operation).every((name) => {
-    const value: unknown = operation[name as keyof MarketOperation];
-    const end = ENDS[name];
-    return end === undefined || (Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) < end);
-  });
+  const isInRange = isEncodable(operation) && !("id" in operation && operation.id >= ORDER_ID_MAX);
   return isInRange
     ? encodeMarketOperation(operation)
     : { ...encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }), reference: Number.NaN };

@@ -4,7 +4,7 @@
 import "./codecs.ts";
 
 import { type ChainId, Height } from "../types/ids.ts";
-import { decodeMarketOperation } from "../types/market_operation.ts";
+import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/market_operation.ts";
 import type { Side } from "../types/markets.ts";
 import type { SealingKey } from "../types/sealing.ts";
 import type { Operation } from "../types/transaction.ts";
@@ -26,9 +26,13 @@ import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
 export type TradeFlaw = "generating" | "emptyBook" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
 
 export type TradeResult =
-  | FollowResult
+  | Executed
+  /** `transaction`: to follow it further, or to send it again: its nonce lets it count once (X15). */
+  | (Exclude<FollowResult, Executed> & { readonly transaction: PreparedTransaction })
   | { readonly type: "notSent"; readonly reason: TradeFlaw }
   | { readonly type: "notSent"; readonly reason: "unanswered"; readonly failure: RpcFailure };
+
+type Executed = Extract<FollowResult, { readonly type: "executed" }>;
 
 export interface TraderOptions {
   readonly rpc: Rpc;
@@ -49,10 +53,13 @@ export interface SendOptions {
 }
 
 export interface Trader {
-  /** All in one transaction. Linked ones succeed together. */
+  /** All in one transaction. Linked ones succeed together. Calls may overlap, and are then executed in any order. */
   send(operations: readonly Operation[], options?: SendOptions): Promise<TradeResult>;
   /** Takes what the book has at once, up to `slippagePpm` millionths beyond its best price (left out: 10,000, which is 1 %). */
-  take(order: Omit<NewOrder, "price" | "mode" | "tillMs"> & { readonly slippagePpm?: number | undefined }): Promise<TradeResult>;
+  take(
+    order: Omit<NewOrder, "price" | "mode" | "tillMs"> & { readonly slippagePpm?: number | undefined },
+    options?: SendOptions,
+  ): Promise<TradeResult>;
 }
 
 const DEADLINE_MS = 30_000;
@@ -126,9 +133,15 @@ export function createTrader(options: TraderOptions): Trader {
     return sealTransaction({ ...common, key: live, gasLimit, fee, sizeClass, suite: options.suite });
   }
 
+  async function signAndFollow(operations: readonly Operation[], isSealed: boolean): Promise<TradeResult> {
+    const transaction = await prepare(operations, isSealed);
+    if ("type" in transaction) return transaction;
+    const result = await submitAndFollow(rpc, transaction, { deadlineMs, ...PAUSES });
+    return result.type === "executed" ? result : { ...result, transaction };
+  }
+
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
-    const prepared = await prepare(operations, isSealed);
-    const result = "type" in prepared ? prepared : await submitAndFollow(rpc, prepared, { deadlineMs, ...PAUSES });
+    const result = await signAndFollow(operations, isSealed);
     // The key may be the reason.
     if (isSealed && result.type !== "executed") key = undefined;
     return result;
@@ -136,18 +149,19 @@ export function createTrader(options: TraderOptions): Trader {
 
   return {
     send,
-    async take({ slippagePpm = SLIPPAGE_PPM, ...order }) {
+    async take({ slippagePpm = SLIPPAGE_PPM, ...order }, how) {
       const book = await rpc.book({ market: order.market, depth: 1 });
       if (!book.ok) return unanswered(book.failure);
       const [best] = order.side === "buy" ? book.value.asks : book.value.bids;
       if (best === undefined) return unsent("emptyBook");
-      return send([placeOrder({ ...order, mode: "immediateOrCancel", price: beyond(order.side, best.price, slippagePpm) })]);
+      return send([placeOrder({ ...order, mode: "immediateOrCancel", price: beyond(order.side, best.price, slippagePpm) })], how);
     },
   };
 }
 
 /** May others gain by knowing it before its place is final? */
 function mayTake(operation: Operation): boolean {
+  if (operation.kind !== MARKET_OPERATION_KINDS.place) return false;
   const decoded = decodeMarketOperation(operation);
   return decoded?.type === "place" && decoded.mode !== "postOnly";
 }

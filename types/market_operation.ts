@@ -93,6 +93,13 @@ export function hasAccountField(kind: number): boolean {
   return kind < subaccountOpen || kind > marketOpen || kind === agentSet || kind === agentServe;
 }
 
+/** Does every field have a value that its bytes can carry? Encoding does not ask: a side that is misspelt would become "buy". */
+export function isEncodable(operation: MarketOperation): boolean {
+  const values: Readonly<Record<string, unknown>> = { ...operation };
+  const fields = FIELDS[operation.type];
+  return Object.keys(fields).every((name) => (fields[name] as Field).canCarry(values[name]));
+}
+
 /** As an operation of a transaction; set its linked flag where it belongs to a chain. */
 export function encodeMarketOperation(operation: MarketOperation): Operation {
   const { view, bytes } = scratch;
@@ -138,24 +145,31 @@ function bytesOf({ kind, index, asset, account, amount, reference }: Operation):
 }
 
 interface Field {
+  canCarry(value: unknown): boolean;
   write(view: DataView, value: unknown): void;
   /** Undefined: no value has these bytes. */
   read(view: DataView): unknown;
 }
 
+const isBelow = (end: number) => (value: unknown) => Number.isInteger(value) && (value as number) >= 0 && (value as number) < end;
+
 const uint8 = (at: number): Field => ({
+  canCarry: isBelow(2 ** 8),
   write: (view, value) => view.setUint8(at, value as number),
   read: (view) => view.getUint8(at),
 });
 const uint16 = (at: number): Field => ({
+  canCarry: isBelow(2 ** 16),
   write: (view, value) => view.setUint16(at, value as number, true),
   read: (view) => view.getUint16(at, true),
 });
 const uint32 = (at: number): Field => ({
+  canCarry: isBelow(2 ** 32),
   write: (view, value) => view.setUint32(at, value as number, true),
   read: (view) => view.getUint32(at, true),
 });
 const uint53 = (at: number): Field => ({
+  canCarry: isBelow(2 ** 53),
   write: (view, value) => view.setBigUint64(at, BigInt(value as number), true),
   read(view) {
     const value = Number(view.getBigUint64(at, true));
@@ -163,11 +177,13 @@ const uint53 = (at: number): Field => ({
   },
 });
 const account = (at: number): Field => ({
+  canCarry: (value) => typeof value === "string" && /^[0-9a-f]{64}$/.test(value),
   write: (view, value) => new Uint8Array(view.buffer).set(fromHex((value ?? ZERO_HASH) as string), at),
   read: (view) => toHex(new Uint8Array(view.buffer, view.byteOffset + at, 32)),
 });
 /** One of `names` in the bits that `mask` leaves in a byte. */
 const choice = (at: number, mask: number, names: Readonly<Record<string, number>>): Field => ({
+  canCarry: (value) => typeof value === "string" && Object.hasOwn(names, value),
   write: (view, value) => view.setUint8(at, (view.getUint8(at) & ~mask) | (names[value as string] as number)),
   read: (view) => Object.keys(names).find((name) => names[name] === (view.getUint8(at) & mask)),
 });

@@ -1,8 +1,19 @@
 /** What a trader seals, and to whose key. */
 
 import t from "tap";
-import { accountFromSeed, cancelOrder, createRpc, createTrader, placeOrder, type Rpc } from "../../client/index.ts";
+import {
+  accountFromSeed,
+  cancelAllOrders,
+  cancelOrder,
+  createRpc,
+  createTrader,
+  placeOrder,
+  type Rpc,
+  setAgent,
+  submitAndFollow,
+} from "../../client/index.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
+import { assert } from "../../types/assert.ts";
 import { boundaryCodec } from "../../types/boundary.ts";
 import { sealedEnvelopeCodec } from "../../types/envelope.ts";
 import { Epoch, ZERO_HASH } from "../../types/ids.ts";
@@ -38,6 +49,50 @@ t.test("X28: createTrader: one, two and three sealed orders have the same length
   for (const length of [1, 2, 3])
     t.match(await trader.send(Array.from({ length }, () => placeOrder(ORDER))), { status: { lane: "sealed" } });
   t.equal(looks.size, 1);
+});
+
+t.test("X15: createTrader: orders that are sent at once have nonces of their own, and all are executed", async (t) => {
+  const trader = createTrader(options);
+  const orders = [1, 2, 3, 4].map((id) => placeOrder({ ...ORDER, id, mode: id % 2 === 0 ? "postOnly" : "limit" }));
+  for (const result of await Promise.all(orders.map((order) => trader.send([order])))) {
+    t.match(result, { type: "executed", status: { operationCodes: { length: 1 } } });
+  }
+});
+
+t.test("X15: createTrader: an order whose answer is lost is handed back, and counts once when it is sent again", async (t) => {
+  const submit: Rpc["submit"] = async (bytes) => {
+    await options.rpc.submit(bytes);
+    return { ok: false, failure: { type: "aborted" } };
+  };
+  const noncesUsed = async (): Promise<number> => {
+    const own = await options.rpc.account({ account: account.id, asset: genesis.parameters.feeAsset });
+    return (own.ok ? own.value.nonces?.used.length : undefined) ?? Number.NaN;
+  };
+  const before = await noncesUsed();
+  const lost = await createTrader({ ...options, rpc: { ...options.rpc, submit } }).send([placeOrder(ORDER)]);
+  assert(lost.type === "aborted", "no answer came");
+  const again = await submitAndFollow(options.rpc, lost.transaction, { deadlineMs: 30_000, pauseMsMin: 1, pauseMsMax: 10 });
+  t.equal(again.type, "executed");
+  t.equal(await noncesUsed(), before + 1);
+});
+
+t.test("createTrader: a word that is misspelt or a field that is missing, nothing is sent", async (t) => {
+  const trader = createTrader({ ...options, rpc: { ...options.rpc, submit: () => Promise.reject(new Error("it was sent")) } });
+  const { id: _, ...withoutId } = ORDER;
+  const mistakes = {
+    side: placeOrder({ ...ORDER, side: "Sell" as never }),
+    mode: placeOrder({ ...ORDER, mode: "postonly" as never }),
+    id: placeOrder(withoutId as never),
+    "id of a quote": placeOrder({ ...ORDER, id: 2 ** 52 }),
+    size: placeOrder({ ...ORDER, size: 1.5 }),
+    market: cancelOrder({ id: 1 } as never),
+    sides: cancelAllOrders({ sides: "all" as never }),
+    rights: setAgent({ key: account.id, rights: "Trade" as never }),
+    key: setAgent({ key: "0x12" as never, rights: "trade" }),
+  };
+  for (const [name, operation] of Object.entries(mistakes)) {
+    t.strictSame(await trader.send([operation]), { type: "notSent", reason: "operationOutOfRange" }, name);
+  }
 });
 
 t.test("E25: createTrader: seals to the key of later validators, where a quorum has handed over to them", async (t) => {
