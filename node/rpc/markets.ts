@@ -138,6 +138,7 @@ export function addMarketRoutes(app: Hono, core: NodeCore): void {
     if (asked instanceof Response) return asked;
     return respond(context, (markets, toHeight) =>
       withHistory(markets, (history) => {
+        if (markets.reader.market(asked.market) === undefined) return failureResponse(NO_MARKET);
         const fromHeight = Height.of(Math.max(0, asked.from, toHeight - HEIGHTS_MAX + 1));
         const told = history.latestFills({ market: asked.market, fromHeight, toHeight, count: LATEST_FILLS_MAX });
         return { toHeight, fills: told.map(eventJson) };

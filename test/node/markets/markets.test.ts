@@ -10,7 +10,7 @@ import { siblingsOfEntry } from "../../../node/markets/event_trees.ts";
 import { createMarketRecorder } from "../../../node/markets/recorder.ts";
 import { startMarkets } from "../../../node/markets/setup.ts";
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
-import { leastOrderIn } from "../../../scripts/sealstone/markets.ts";
+import { leastOrderIn } from "../../../scripts/sealstone/market_text.ts";
 import { type MarketBlock, MarketEvents } from "../../../storage/market_events.ts";
 import { Height } from "../../../types/ids.ts";
 import { ALICE, BOB, CAROL } from "../../ledger/ledger_world.ts";
@@ -70,7 +70,8 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   const { fills } = (await call(app, `/v1/markets/${MARKET}/fills`)).body as { fills: readonly { height: number }[] };
   t.match(fills, [{ price: 100, size: 10 }, { price: 104 }]);
   t.match((await call(app, `/v1/markets/${MARKET}/fills?from=${(fills[0]?.height ?? 0) + 1}`)).body, { toHeight: 5, fills: { length: 0 } });
-  isFailure(t, await call(app, "/v1/markets/9/book"), { status: 404, code: "notFound" });
+  for (const what of ["book", "candles", "fills"])
+    isFailure(t, await call(app, `/v1/markets/9/${what}`), { status: 404, code: "notFound" });
   isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), { status: 400, code: "badRequest", message: /1s, 1m, 1h, 1d/ });
   isFailure(t, await call(appOf(), "/v1/markets"), { status: 404, code: "notFound", message: /no markets/ });
   isFailure(t, await call(appOf({ markets: { ...node.core(), history: undefined } }), `/v1/accounts/${ALICE}/fills`), {
