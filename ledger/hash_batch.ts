@@ -104,7 +104,7 @@ export class HashBatch {
 
 /** Copies `count` words, a multiple of NODE_WORDS. Written out, it takes half the time of a loop over words. */
 export function copyNodes(target: Uint32Array, at: number, source: Uint32Array, from: number, count: number): void {
-  for (let to = at, word = from; to < at + count; to += NODE_WORDS, word += NODE_WORDS) {
+  for (let to = at, word = from, end = at + count; to < end; to += 8, word += 8) {
     target[to] = source[word] as number;
     target[to + 1] = source[word + 1] as number;
     target[to + 2] = source[word + 2] as number;

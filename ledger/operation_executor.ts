@@ -18,9 +18,7 @@ import { OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
 
 /** Receipts of transactions whose operations all succeeded share one list per length. */
-const ALL_OK: readonly (readonly number[])[] = Array.from({ length: TRANSACTION_OPERATIONS_MAX + 1 }, (_, length) =>
-  length <= 64 ? Object.freeze(new Array<number>(length).fill(CODES.ok)) : [],
-);
+const ALL_OK = new Array<readonly number[] | undefined>(TRANSACTION_OPERATIONS_MAX + 1).fill(undefined);
 
 /** The highest kind that blocks of these rules know. */
 const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.builderWithdraw, 2: OPERATION_KINDS.closeAsset };
@@ -282,6 +280,9 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
 const isBuildersKind = (kind: number): boolean => kind >= OPERATION_KINDS.builderRegister && kind <= OPERATION_KINDS.builderWithdraw;
 
 function allOk(count: number): readonly number[] {
-  const shared = ALL_OK[count] as readonly number[];
-  return shared.length === count ? shared : new Array<number>(count).fill(CODES.ok);
+  ALL_OK[count] ??= Object.freeze(new Array<number>(count).fill(CODES.ok));
+  return ALL_OK[count];
 }
+
+/** Of codes that `run` returned. */
+export const isAllOk = (codes: readonly number[]): boolean => codes === ALL_OK[codes.length];

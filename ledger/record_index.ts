@@ -10,15 +10,15 @@ import { type RecordTable, recordOffset } from "./record_table.ts";
 
 const PRIME = 0x7fff_ffff;
 const CELLS_MIN = 1_024;
+const CELL_WORDS = 2;
 
 export class RecordIndex {
   readonly #table: RecordTable;
   readonly #keyWords: number;
   /** Two multipliers for each key word: low half, high half. */
   readonly #multipliers: Float64Array;
-  /** 0: empty. */
-  #slots = new Uint32Array(CELLS_MIN);
-  #hashes = new Uint32Array(CELLS_MIN);
+  /** Slot (0: empty) and hash side by side: a look-up waits for memory once. */
+  #cells = new Int32Array(CELLS_MIN * CELL_WORDS);
   #count = 0;
 
   constructor(options: { readonly table: RecordTable; readonly keyWords: number; readonly seed: Uint8Array }) {
@@ -34,41 +34,40 @@ export class RecordIndex {
 
   /** Slot of the record with the key at the start of `key`; 0 when there is none. */
   find(key: Uint32Array): number {
-    const slots = this.#slots;
-    const mask = slots.length - 1;
+    const cells = this.#cells;
+    const mask = cells.length - 1;
     const hash = this.#hash(key, 0);
-    for (let cell = hash & mask; ; cell = (cell + 1) & mask) {
-      const slot = slots[cell] as number;
+    for (let cell = homeOf(hash, mask); ; cell = (cell + CELL_WORDS) & mask) {
+      const slot = cells[cell] as number;
       if (slot === 0) return 0;
-      if (this.#hashes[cell] === hash && this.#hasKey(slot, key)) return slot;
+      if (cells[cell + 1] === hash && this.#hasKey(slot, key)) return slot;
     }
   }
 
   /** Adds a record whose key is already written and not present. */
   insert(slot: number): void {
-    if (2 * (this.#count + 1) > this.#slots.length) this.#grow();
+    if (2 * CELL_WORDS * (this.#count + 1) > this.#cells.length) this.#grow();
     this.#place(slot, this.#hash(this.#table.words(slot), recordOffset(slot)));
     this.#count++;
   }
 
   /** Removes a record whose key is still written; closes the gap, so that no tombstones pile up. */
   remove(slot: number): void {
-    const slots = this.#slots;
-    const hashes = this.#hashes;
-    const mask = slots.length - 1;
-    let gap = this.#hash(this.#table.words(slot), recordOffset(slot)) & mask;
-    while (slots[gap] !== slot) {
-      assert(slots[gap] !== 0, "a record that is removed is in the index");
-      gap = (gap + 1) & mask;
+    const cells = this.#cells;
+    const mask = cells.length - 1;
+    let gap = homeOf(this.#hash(this.#table.words(slot), recordOffset(slot)), mask);
+    while (cells[gap] !== slot) {
+      assert(cells[gap] !== 0, "a record that is removed is in the index");
+      gap = (gap + CELL_WORDS) & mask;
     }
-    for (let cell = (gap + 1) & mask; slots[cell] !== 0; cell = (cell + 1) & mask) {
-      const home = (hashes[cell] as number) & mask;
+    for (let cell = (gap + CELL_WORDS) & mask; cells[cell] !== 0; cell = (cell + CELL_WORDS) & mask) {
+      const home = homeOf(cells[cell + 1] as number, mask);
       if (((cell - home) & mask) < ((cell - gap) & mask)) continue;
-      slots[gap] = slots[cell] as number;
-      hashes[gap] = hashes[cell] as number;
+      cells[gap] = cells[cell] as number;
+      cells[gap + 1] = cells[cell + 1] as number;
       gap = cell;
     }
-    slots[gap] = 0;
+    cells[gap] = 0;
     this.#count--;
   }
 
@@ -89,28 +88,30 @@ export class RecordIndex {
     }
     const high = Math.floor(sum / 0x8000_0000);
     const folded = high + (sum - high * 0x8000_0000);
-    return folded >= PRIME ? folded - PRIME : folded;
+    return (folded >= PRIME ? folded - PRIME : folded) | 0;
   }
 
   #place(slot: number, hash: number): void {
-    const mask = this.#slots.length - 1;
-    let cell = hash & mask;
-    while (this.#slots[cell] !== 0) cell = (cell + 1) & mask;
-    this.#slots[cell] = slot;
-    this.#hashes[cell] = hash;
+    const cells = this.#cells;
+    const mask = cells.length - 1;
+    let cell = homeOf(hash, mask);
+    while (cells[cell] !== 0) cell = (cell + CELL_WORDS) & mask;
+    cells[cell] = slot;
+    cells[cell + 1] = hash;
   }
 
   #grow(): void {
-    const slots = this.#slots;
-    const hashes = this.#hashes;
-    this.#slots = new Uint32Array(2 * slots.length);
-    this.#hashes = new Uint32Array(2 * slots.length);
-    for (let cell = 0; cell < slots.length; cell++) {
-      const slot = slots[cell] as number;
-      if (slot !== 0) this.#place(slot, hashes[cell] as number);
+    const cells = this.#cells;
+    this.#cells = new Int32Array(2 * cells.length);
+    for (let cell = 0; cell < cells.length; cell += CELL_WORDS) {
+      const slot = cells[cell] as number;
+      if (slot !== 0) this.#place(slot, cells[cell + 1] as number);
     }
   }
 }
+
+/** The cell at which the search begins. */
+const homeOf = (hash: number, mask: number): number => (hash << 1) & mask;
 
 /** Multipliers below 2^31 − 1, from SHA-256(seed ‖ counter). */
 function multipliersOf(seed: Uint8Array, count: number): Float64Array {

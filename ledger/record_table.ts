@@ -14,7 +14,11 @@ export const PAGE_RECORDS = 2 ** PAGE_DEPTH;
 const PAGE_SHIFT = PAGE_DEPTH + 1;
 /** The heap above the pages is heap 0 of its own; its nodes take the whole item. */
 const TOP_SHIFT = 31;
+/** The same figures for what runs at each access to a record. V8 folds a module's own constants into the code, and loads those that are exported or imported. */
+const SLOT_BITS = PAGE_DEPTH;
 const SLOT_MASK = PAGE_RECORDS - 1;
+const SLOT_WORDS = RECORD_WORDS;
+const FIRST_LEAF = PAGE_RECORDS;
 /** With so many changed records a page is hashed as a whole. */
 const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
 /** What is kept of a record before its first change: the last words, in which an account has its asset and its balances. */
@@ -38,7 +42,7 @@ export interface FrozenTable {
 
 /** Where a record's words begin inside `RecordTable.words(slot)`. */
 export function recordOffset(slot: number): number {
-  return (slot & SLOT_MASK) * RECORD_WORDS;
+  return (slot & SLOT_MASK) * SLOT_WORDS;
 }
 
 export class RecordTable {
@@ -65,14 +69,26 @@ export class RecordTable {
 
   /** The page that holds `slot`, for reading; invalid after the next write to the table. */
   words(slot: number): Uint32Array {
-    return (this.#pages[slot >>> PAGE_DEPTH] as Page).words;
+    return (this.#pages[slot >>> SLOT_BITS] as Page).words;
+  }
+
+  /** One word of a record. */
+  word(slot: number, word: number): number {
+    return (this.#pages[slot >>> SLOT_BITS] as Page).words[(slot & SLOT_MASK) * SLOT_WORDS + word] as number;
+  }
+
+  /** Two words of a record that are known to hold a safe integer. */
+  integer(slot: number, word: number): number {
+    const { words } = this.#pages[slot >>> SLOT_BITS] as Page;
+    const at = (slot & SLOT_MASK) * SLOT_WORDS + word;
+    return (words[at + 1] as number) * 0x1_0000_0000 + (words[at] as number);
   }
 
   /** Call before each change of a record; returns the page to write to. */
   prepare(slot: number): Uint32Array {
-    const page = this.#pages[slot >>> PAGE_DEPTH] as Page;
+    const page = this.#pages[slot >>> SLOT_BITS] as Page;
     if (page.isShared) unshare(page);
-    const leaf = PAGE_RECORDS + (slot & SLOT_MASK);
+    const leaf = FIRST_LEAF + (slot & SLOT_MASK);
     if (page.flags[leaf] === 0) this.#markDirty(page, leaf, slot);
     return page.words;
   }
@@ -184,9 +200,10 @@ export class RecordTable {
   }
 
   #addPage(): void {
-    const heap = emptyHeap(PAGE_DEPTH, 0);
+    const { nodes, flags } = emptyHeap(PAGE_DEPTH, 0);
     this.#pages.push({
-      ...heap,
+      nodes,
+      flags,
       words: new Uint32Array(PAGE_RECORDS * RECORD_WORDS),
       isShared: false,
       areNodesShared: false,

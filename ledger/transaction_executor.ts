@@ -19,7 +19,7 @@ import type { LedgerState } from "./ledger_state.ts";
 import { MarketExecutor } from "./markets/market_executor.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
-import { OperationExecutor } from "./operation_executor.ts";
+import { isAllOk, OperationExecutor } from "./operation_executor.ts";
 import { ACCOUNT, ID_WORDS, idWords, META } from "./record_layout.ts";
 import { TRANSACTION_CODES as CODES, type TransactionCodeName } from "./result_codes.ts";
 import { StorageExecutor } from "./storage_executor.ts";
@@ -182,7 +182,7 @@ export class TransactionExecutor {
 
   #run(hash: TransactionHash): TransactionReceipt {
     const operationCodes = this.#operations.run(this.#place);
-    return { hash, code: operationCodes.some(isFailure) ? CODES.operationsFailed : CODES.ok, operationCodes };
+    return { hash, code: isAllOk(operationCodes) ? CODES.ok : CODES.operationsFailed, operationCodes };
   }
 
   /** Everything that leaves the state untouched when it fails (L4), in order of the codes. Leaves the payer's slot behind. */
