@@ -20,7 +20,7 @@ interface Usage {
   readonly byte?: number;
 }
 
-const { subject, options, price, size, tillMs, ask, askSize, rights, last, account } = FIELD;
+const { subject, options, price, size, tillMs, ask, askSize, rights, last, account, words: WORDS } = FIELD;
 const ownerWords = Array.from({ length: 8 }, (_, word) => account + word);
 const long = (word: number): readonly number[] => [word, word + 1];
 const MONEY: Usage = { hasSubaccount: true, words: [subject, ...long(last)] };
@@ -47,11 +47,17 @@ const USAGES: Readonly<Record<keyof typeof KINDS, Usage>> = {
 };
 
 /** By kind and word: bits that must be zero. */
-const RESERVED = new Uint32Array((KINDS.marketOpen + 1) * FIELD.words).fill(0xffff_ffff);
+const RESERVED = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
 for (const [name, { hasSubaccount, words, byte }] of Object.entries(USAGES)) {
-  const from = KINDS[name as keyof typeof KINDS] * FIELD.words;
+  const from = KINDS[name as keyof typeof KINDS] * WORDS;
   for (const word of words) RESERVED[from + word] = word === byte ? 0xffff_ff00 : 0;
   RESERVED[from] = hasSubaccount ? 0 : 0xffff_0000;
+}
+
+function hasReservedBits(words: Uint32Array, at: number, kind: number): boolean {
+  let bits = 0;
+  for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (RESERVED[kind * WORDS + word] as number);
+  return bits !== 0;
 }
 
 export class MarketExecutor {
@@ -89,10 +95,7 @@ export class MarketExecutor {
 
   /** Executes the operation at this word of the reader; its kind is one of the markets', and its flags are good. */
   execute(kind: number, at: number): number {
-    const reserved = kind * FIELD.words;
-    for (let word = 0; word < FIELD.words; word++) {
-      if (((this.#words[at + word] as number) & (RESERVED[reserved + word] as number)) !== 0) return OPERATION_CODES.reservedField;
-    }
+    if (hasReservedBits(this.#words, at, kind)) return OPERATION_CODES.reservedField;
     if (kind === KINDS.quote) return this.#orders.quote(at);
     if (kind === KINDS.place) return this.#orders.place(at);
     if (kind === KINDS.cancel) return this.#orders.cancel(at);

@@ -8,34 +8,37 @@ import { type HashPair, listRoot } from "../state_root.ts";
 
 const HASH_BYTES = 32;
 
+/** Two levels of a tree at a time. Fresh arrays of this size would cost half as much as hashing them; longer lists get their own. */
+const SCRATCH_PAIRS = 2 ** 14;
+const SCRATCH = levelsFor(SCRATCH_PAIRS);
+
 /** hash_tree_root of a list of containers of 64 bytes: List[…, 2^depth]. */
 export function rootOfPairs(pairs: Uint8Array, { depth, hasher }: { readonly depth: number; readonly hasher: PairHasher }): Uint8Array {
   const count = pairs.length / (2 * HASH_BYTES);
   const hashPair: HashPair = (left, right) => {
-    const both = new Uint8Array(2 * HASH_BYTES);
-    both.set(left);
-    both.set(right, HASH_BYTES);
-    return parentsOf(both, hasher);
+    BOTH.set(left);
+    BOTH.set(right, HASH_BYTES);
+    hasher.hashPairs(BOTH, PARENT);
+    return PARENT.slice();
   };
   if (count === 0) return listRoot(ZERO_ROOTS[0] as Uint8Array, { fromDepth: 0, depth, count }, hashPair);
-  let level = parentsOf(pairs, hasher);
+  let [level, above] = count <= SCRATCH_PAIRS ? SCRATCH : levelsFor(count);
+  hasher.hashPairs(pairs, level.subarray(0, count * HASH_BYTES));
   let fromDepth = 0;
-  for (; level.length > HASH_BYTES; fromDepth++) {
-    if (level.length % (2 * HASH_BYTES) !== 0) {
-      const padded = new Uint8Array(level.length + HASH_BYTES);
-      padded.set(level);
-      padded.set(ZERO_ROOTS[fromDepth] as Uint8Array, level.length);
-      level = padded;
-    }
-    level = parentsOf(level, hasher);
+  for (let nodes = count; nodes > 1; nodes /= 2, fromDepth++) {
+    if (nodes % 2 === 1) level.set(ZERO_ROOTS[fromDepth] as Uint8Array, nodes++ * HASH_BYTES);
+    hasher.hashPairs(level.subarray(0, nodes * HASH_BYTES), above.subarray(0, (nodes / 2) * HASH_BYTES));
+    [level, above] = [above, level];
   }
-  return listRoot(level, { fromDepth, depth, count }, hashPair);
+  return listRoot(level.subarray(0, HASH_BYTES), { fromDepth, depth, count }, hashPair);
 }
 
-function parentsOf(pairs: Uint8Array, hasher: PairHasher): Uint8Array {
-  const parents = new Uint8Array(pairs.length / 2);
-  hasher.hashPairs(pairs, parents);
-  return parents;
+const BOTH = new Uint8Array(2 * HASH_BYTES);
+const PARENT = new Uint8Array(HASH_BYTES);
+
+/** For so many leaves and for their parents, each with room for a node that pads. */
+function levelsFor(leaves: number): readonly [Uint8Array, Uint8Array] {
+  return [new Uint8Array((leaves + 1) * HASH_BYTES), new Uint8Array((Math.ceil(leaves / 2) + 1) * HASH_BYTES)];
 }
 
 /** What `rootOfPairs` takes of receipts: the transaction's hash, and the hash of its codes, for each. */

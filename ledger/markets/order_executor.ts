@@ -206,13 +206,18 @@ export class OrderExecutor {
     slot: number,
     side: { readonly id: number; readonly flags: number; readonly price: number; readonly size: number; readonly tillMs: number },
   ): void {
-    const { orders } = this.#state;
+    const { orders, holdings } = this.#state;
     const { flags, price, tillMs } = side;
     if (side.size === 0) {
       if (slot !== 0) orders.end(slot, GONE_REASONS.cancelled);
       return;
     }
-    const size = Math.min(side.size, this.#coveredSize(slot, flags, price));
+    const { market, base, quote } = this.#terms;
+    const paying = (flags & ORDER_OPTIONS.sell) !== 0 ? base : quote;
+    const reserved = slot === 0 ? 0 : orders.needOf(slot);
+    const grains = (paying === 0 ? 0 : holdings.free(paying)) + reserved;
+    const wanted = orders.need(market, flags, price, side.size);
+    const size = wanted <= grains ? side.size : this.#sizeFor(grains, flags, price);
     const isTooSmall = this.#isTooSmall(flags, price, size);
     if (slot === 0) {
       const added = this.#add({ id: side.id, flags, price, size: isTooSmall ? 0 : size, tillMs, status: STATUS.entering });
@@ -222,18 +227,16 @@ export class OrderExecutor {
     if (isTooSmall) return orders.end(slot, GONE_REASONS.money);
     if (orders.records.getInteger(slot, ORDER.tillMs) !== tillMs) orders.records.setInteger(slot, ORDER.tillMs, tillMs);
     if (orders.records.get(slot, ORDER.price) === price && orders.records.get(slot, ORDER.size) === size) return;
-    orders.replace(slot, price, size);
+    const needed = size === side.size ? wanted : orders.need(market, flags, price, size);
+    orders.replace(slot, { price, size, more: needed - reserved });
     orders.records.set(slot, ORDER.status, STATUS.entering);
   }
 
-  /** Lots that the subaccount's money is enough for, what the order in `slot` has reserved included. */
-  #coveredSize(slot: number, flags: number, price: number): number {
-    const { orders, holdings, fees } = this.#state;
-    const { base, quote, lot, tickValue } = this.#terms;
-    const isSell = (flags & ORDER_OPTIONS.sell) !== 0;
-    const paying = isSell ? base : quote;
-    const grains = (paying === 0 ? 0 : holdings.free(paying)) + (slot === 0 ? 0 : orders.needOf(slot));
-    return isSell ? Math.floor(grains / lot) : Math.floor(mulDivFloor(grains, PPM, PPM + fees.ppmMax) / (price * tickValue));
+  /** Lots that so much money is enough for. */
+  #sizeFor(grains: number, flags: number, price: number): number {
+    const { lot, tickValue } = this.#terms;
+    if ((flags & ORDER_OPTIONS.sell) !== 0) return Math.floor(grains / lot);
+    return Math.floor(mulDivFloor(grains, PPM, PPM + this.#state.fees.ppmMax) / (price * tickValue));
   }
 
   #add(order: {

@@ -2,7 +2,7 @@
  *  Knows no book: where an order stands in line is the business of the block. */
 
 import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { readInteger, writeInteger } from "../amounts.ts";
+import { writeInteger } from "../amounts.ts";
 import { recordOffset } from "../record_table.ts";
 import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
@@ -74,14 +74,13 @@ export class OrderStore {
     return slot;
   }
 
-  /** Another price and size, and what they need instead. */
-  replace(slot: number, price: number, size: number): void {
-    const before = this.needOf(slot);
+  /** Another price and size. `more`: grains that they need beyond what is reserved; below zero: less. */
+  replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
     words[at + ORDER.price] = price;
     words[at + ORDER.size] = size;
-    this.#reserve(slot, this.needOf(slot) - before);
+    this.#reserve(slot, more);
   }
 
   /** The order is over; what was reserved for it is free. */
@@ -94,10 +93,10 @@ export class OrderStore {
 
   /** Grains that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee included. */
   need(market: number, flags: number, price: number, size: number): number {
-    const words = this.#markets.table.words(market);
-    const at = recordOffset(market);
-    if ((flags & ORDER_OPTIONS.sell) !== 0) return size * readInteger(words, at + MARKET.lot);
-    const value = price * size * readInteger(words, at + MARKET.tickValue);
+    if (size === 0) return 0;
+    const { table } = this.#markets;
+    if ((flags & ORDER_OPTIONS.sell) !== 0) return size * table.integer(market, MARKET.lot);
+    const value = price * size * table.integer(market, MARKET.tickValue);
     return value + mulDivCeil(value, this.#feePpmMax, PPM);
   }
 

@@ -1,7 +1,7 @@
 /** Records that come and go (X5): found by key, taken from the chain of free ones, and freed at the end of the block in which they end, so that within a
  *  block a slot is one thing's alone. Decides nothing: what a record means stands with its layout. */
 
-import { copyWords, readInteger, writeInteger } from "../amounts.ts";
+import { copyWords, writeInteger } from "../amounts.ts";
 import { type HashBatch, NodeList } from "../hash_batch.ts";
 import type { MetaRecord } from "../meta_record.ts";
 import { RecordIndex } from "../record_index.ts";
@@ -77,11 +77,11 @@ export class RecordStore implements Undoable {
   }
 
   get(slot: number, word: number): number {
-    return this.table.words(slot)[recordOffset(slot) + word] as number;
+    return this.table.word(slot, word);
   }
 
   getInteger(slot: number, word: number): number {
-    return readInteger(this.table.words(slot), recordOffset(slot) + word);
+    return this.table.integer(slot, word);
   }
 
   set(slot: number, word: number, value: number): void {
@@ -116,7 +116,8 @@ export class RecordStore implements Undoable {
     for (const slot of ended.items.subarray(0, ended.count).sort()) {
       const words = this.table.prepare(slot);
       const at = recordOffset(slot);
-      words.fill(0, at + keptWords, at + RECORD_WORDS);
+      // `fill` costs more to call than this loop to run.
+      for (let word = at + keptWords, end = at + RECORD_WORDS; word < end; word++) words[word] = 0;
       words[at + POOLED.nextFree] = this.#meta.get(freeHead);
       this.#meta.set(freeHead, slot);
     }

@@ -117,7 +117,9 @@ export class MarketTrading {
       const beside = isSell ? best + 1 : best - 1;
       const isQuote = (orders.records.get(order, ORDER.flags) & ORDER_FLAG_QUOTE) !== 0;
       if (!isQuote || beside === 0 || beside === PRICE_MAX) return this.#drop(order, GONE_REASONS.wouldTake);
-      orders.replace(order, beside, orders.records.get(order, ORDER.size));
+      const size = orders.records.get(order, ORDER.size);
+      const needed = orders.need(this.#market, orders.records.get(order, ORDER.flags), beside, size);
+      orders.replace(order, { price: beside, size, more: needed - orders.needOf(order) });
     }
     this.#rest(order);
   }
