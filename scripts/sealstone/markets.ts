@@ -36,6 +36,7 @@ import {
   describeSubaccount,
   failureOfTrade,
   leastOrderIn,
+  NO_SUBACCOUNT,
 } from "./market_text.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
 import type { Ending } from "./program.ts";
@@ -78,6 +79,7 @@ export function addMarkets(program: Command, ending: Ending): void {
     .action(fills);
   trading("orders", "show what you hold in the markets, and your open orders").action(async (options: Trading) => {
     const name = { owner: (await readAccount(options.seedFile)).id, number: subaccountOf(options) };
+    if (!(await hasSubaccount(options, name.number))) throw new CommandFailure("usage", NO_SUBACCOUNT);
     const { certified: _, ...shown } = answered(await rpcOf(options).subaccount(name), options);
     tell(options, shown, describeSubaccount);
   });
@@ -159,7 +161,14 @@ interface Sending {
 async function send(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
   const account = await readAccount(options.seedFile);
   const rpc = rpcOf(options);
-  const { chainId } = answered(await rpc.genesis(), options);
+  const { chainId, genesis } = answered(await rpc.genesis(), options);
+  const { feeAsset: asset } = genesis.parameters;
+  // The trader would try until its transaction expires, since the account may still be opened.
+  if (answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options).nonces === undefined)
+    throw new CommandFailure(
+      "usage",
+      `not sent: account ${account.id} is not open in asset ${asset}, in which fees are paid; check the seed, or fund it`,
+    );
   const result = await by(createTrader({ rpc, chainId, account, checkpoint: "genesis" }));
   if (result.type !== "executed") throw failureOfTrade(result, options.node);
   const { height, code, codeName, operationCodeNames } = result.status;

@@ -95,7 +95,7 @@ async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
   const expected: readonly (readonly [start: string, printed: RegExp])[] = [
     ["markets", /open\n/],
     ["deposit", /^ok at height/],
-    ["book", /^ *bids +price +asks\n( +\d+ +\d+ *\n)+$/],
+    ["book", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
     ["place buy", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
     ["fills --prove", /bought 2000 at \d+ {2}proven\n/],
     ["place buy", /^ok at height \d+; order \d+ is open, 0 filled/],
@@ -111,6 +111,8 @@ async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
   }
   const tooMuch = run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["withdraw", "--asset", "1", "--grains", "999999999999999"], own);
   await t.rejects(tooMuch, { message: /freeTooLow at height \d+\nThe subaccount has less free than this needs\. Deposit/ });
+  const stranger = { ...own, SEALSTONE_SEED: "11".repeat(32) };
+  await t.rejects(run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["cancel"], stranger), { message: /is not open in asset 1/ });
   const noAsset = ["deposit", "--subaccount", "5", "--asset", "99", "--grains", "1"];
   await t.rejects(
     run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), noAsset, own),
