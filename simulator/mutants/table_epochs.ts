@@ -4,6 +4,7 @@ import type { Mutant } from "./mutant.ts";
 
 const END = "replica/epochs/epoch_end.ts";
 const CHOICE = "replica/epochs/choose_set.ts";
+const TWINS = "test/simulator/twins/boundary.test.ts";
 
 export const EPOCH_MUTANTS: readonly Mutant[] = [
   {
@@ -47,6 +48,27 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "Who catches up takes a tail block under a valid certificate for the successor of the closing block.",
     scenario: "epochs/tail-shown-as-next",
+  },
+  {
+    name: "quorum-certificate-ends-the-epoch",
+    rule: "E6",
+    class: "epochs",
+    file: "consensus/finality.ts",
+    find: "  const commits = machine.certificates.commits();\n",
+    replace:
+      '  const commits = [...machine.certificates.commits(), ...machine.tree.all().flatMap(({ proposal: { header } }) => (isClosing(header) && machine.certificates.of("timeout", header.view) !== undefined ? (machine.certificates.of("vote", header.view) ?? []) : []))];\n',
+    what: "A closing block whose view was given up is final by its QC alone, though a rival may close the epoch.",
+    test: TWINS,
+  },
+  {
+    name: "tail-proof-refused",
+    rule: "E6",
+    class: "epochs",
+    file: "consensus/finality.ts",
+    find: "tail.end?.closingHash !== last.blockHash",
+    replace: "tail.parentHash !== last.blockHash",
+    what: "A proof counts only over the first tail block, so whoever missed a longer tail stays behind.",
+    test: TWINS,
   },
   {
     name: "boundary-not-saved",

@@ -1,20 +1,21 @@
 /** What must hold in every scenario, told by consequences and with arithmetic of its own. Honest is who runs once: agreement at every
  *  height and ancestry among them, nothing signed twice, no accusation or blame of them; and of all: one certificate per kind and
- *  view, never a commit certificate next to a timeout certificate of one view. Keeps the first violation of each invariant. */
+ *  view, never a commit certificate next to a timeout certificate of one view. Views and seats are those of an epoch, and nothing of an epoch is
+ *  final above its closing block (E6). Keeps the first violation of each invariant. */
 
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHash, View } from "../../types/ids.ts";
+import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Ballot, Certificate } from "../../types/vote.ts";
 import type { Violation } from "../checks/checker.ts";
-import { instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
+import { instanceCountOf, instanceName, seatsOf, type TwinsScenario, validatorOf } from "./scenario.ts";
 
 /** `detail` is for people; instances are named as in scenario files. */
 export type TwinsViolation = Pick<Violation, "invariant" | "kind" | "detail">;
 
 export interface TwinsChecker {
-  /** Each effect of an instance, before it is performed. */
-  effect(instance: number, effect: ConsensusEffect): void;
+  /** Each effect of an instance's core of this epoch (left out: the first), before it is performed. */
+  effect(instance: number, effect: ConsensusEffect, epoch?: number): void;
   /** An instance took blocks as final that a peer proved to it. */
   final(instance: number, blocks: readonly FinalBlock[]): void;
   report(violation: TwinsViolation): void;
@@ -22,6 +23,11 @@ export interface TwinsChecker {
   readonly violations: readonly TwinsViolation[];
   /** Pieces of evidence that honest instances found. */
   readonly evidenceCount: number;
+  /** Of the closing block, once it is final for an honest instance. */
+  readonly closingHeight: number | undefined;
+  readonly isEndedByTail: boolean;
+  /** Closing blocks that have a QC. */
+  readonly certifiedClosings: number;
   /** Final blocks of an instance. */
   heightOf(instance: number): number;
 }
@@ -29,7 +35,7 @@ export interface TwinsChecker {
 export type FinalBlock = Extract<ConsensusEffect, { type: "finalize" }>["blocks"][number];
 
 export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
-  const instances = scenario.validators + scenario.twins.length;
+  const instances = instanceCountOf(scenario);
   const violations: TwinsViolation[] = [];
   const honest = Array.from({ length: instances }, (_, instance) => !scenario.twins.includes(validatorOf(scenario, instance)));
   const finals: BlockHash[][] = Array.from({ length: instances }, () => []);
@@ -37,7 +43,11 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
   const agreed: { readonly instance: number; readonly blockHash: BlockHash }[] = [];
   const certified = new Map<number, BlockHash>();
   const signed = new Map<number, BlockHash>();
+  /** Whether each closing block that was proposed has a QC. */
+  const closings = new Map<BlockHash, boolean>();
   let evidenceCount = 0;
+  let closingHeight: number | undefined;
+  let isEndedByTail = false;
   const nameOf = (instance: number): string => instanceName(scenario, instance);
 
   function report(violation: TwinsViolation): void {
@@ -59,6 +69,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
         );
       chain.push(blockHash);
       if (honest[instance] !== true) continue;
+      judgeEpoch(instance, header);
       const first = agreed[header.height];
       agreed[header.height] ??= { instance, blockHash };
       if (first === undefined || first.blockHash === blockHash) continue;
@@ -69,20 +80,31 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     }
   }
 
+  function judgeEpoch(instance: number, { height, epoch, end }: FinalBlock["header"]): void {
+    const wanted = closingHeight !== undefined && height > closingHeight ? 1 : 0;
+    if (epoch !== wanted)
+      unsafe(
+        "ancestry",
+        `instance ${nameOf(instance)} finalized a block of epoch ${epoch} at height ${height}, which is of epoch ${wanted}`,
+      );
+    if (end !== undefined) closingHeight ??= height;
+  }
+
   function certificate({ ballot }: Certificate): void {
-    const { kind, view, blockHash } = ballot;
+    const { kind, view, epoch, blockHash } = ballot;
+    if (closings.has(blockHash)) closings.set(blockHash, true);
     const first = certified.get(slotOf(ballot));
     if (first === undefined) certified.set(slotOf(ballot), blockHash);
     else if (first !== blockHash)
       unsafe("oneCertificate", `view ${view} has two ${CERTIFICATES[kind]}s: of ${short(first)} and of ${short(blockHash)}`);
     const opposite = kind === "commit" ? "timeout" : "commit";
-    if (kind !== "vote" && certified.has(slotOf({ kind: opposite, view })))
+    if (kind !== "vote" && certified.has(slotOf({ kind: opposite, view, epoch })))
       unsafe("commitExcludesTimeout", `view ${view} has both a commit certificate and a timeout certificate`);
   }
 
   function signature(instance: number, ballot: Ballot): void {
-    const { kind, view, blockHash } = ballot;
-    const known = (other: Ballot["kind"]): BlockHash | undefined => signed.get(slotOf({ kind: other, view }) * instances + instance);
+    const { kind, view, epoch, blockHash } = ballot;
+    const known = (other: Ballot["kind"]): BlockHash | undefined => signed.get(slotOf({ kind: other, view, epoch }) * instances + instance);
     const own = known(kind);
     if (own !== undefined && own !== blockHash)
       unsafe("signedOnce", `instance ${nameOf(instance)} signed two ${kind} ballots in view ${view}`);
@@ -96,8 +118,8 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     signed.set(slotOf(ballot) * instances + instance, blockHash);
   }
 
-  function proposal(instance: number, view: View, blockHash: BlockHash): void {
-    const slot = slotOf({ kind: "proposal", view }) * instances + instance;
+  function proposal(instance: number, { view, epoch }: FinalBlock["header"], blockHash: BlockHash): void {
+    const slot = slotOf({ kind: "proposal", view, epoch }) * instances + instance;
     const own = signed.get(slot);
     if (own !== undefined && own !== blockHash) unsafe("signedOnce", `instance ${nameOf(instance)} proposed two blocks in view ${view}`);
     signed.set(slot, blockHash);
@@ -109,18 +131,22 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
   }
 
   return {
-    effect(instance, effect) {
+    effect(instance, effect, epoch = 0) {
+      const holderOf = (seat: number): number => seatsOf(scenario.validators, epoch)[seat] ?? seat;
+      if (effect.type === "castProposal" && effect.header.end?.closingHash === ZERO_HASH)
+        closings.set(effect.blockHash, closings.get(effect.blockHash) ?? false);
+      if (effect.type === "finalize") isEndedByTail ||= effect.tail !== undefined;
       if (effect.type === "forwardCertificate") return certificate(effect.certificate);
       if (honest[instance] !== true) return;
       if (effect.type === "castVote") signature(instance, effect.ballot);
-      if (effect.type === "castProposal") proposal(instance, effect.header.view, effect.blockHash);
+      if (effect.type === "castProposal") proposal(instance, effect.header, effect.blockHash);
       if (effect.type === "persistEvidence") {
         evidenceCount++;
         const { first } = effect.evidence;
-        accusation(instance, "validator" in first ? first.validator : first.header.proposer, "keeps evidence against");
+        accusation(instance, holderOf("validator" in first ? first.validator : first.header.proposer), "keeps evidence against");
       }
       if (effect.type === "penalize" && effect.sender.type === "validator")
-        accusation(instance, effect.sender.validator, `blames (${effect.reason})`);
+        accusation(instance, holderOf(effect.sender.validator), `blames (${effect.reason})`);
     },
     final,
     report,
@@ -128,6 +154,15 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     violations,
     get evidenceCount() {
       return evidenceCount;
+    },
+    get closingHeight() {
+      return closingHeight;
+    },
+    get isEndedByTail() {
+      return isEndedByTail;
+    },
+    get certifiedClosings() {
+      return [...closings.values()].filter(Boolean).length;
     },
     heightOf: (instance) => (finals[instance] as BlockHash[]).length,
   };
@@ -140,7 +175,8 @@ export const finalBlocksOf = (headers: readonly FinalBlock["header"][]): FinalBl
 const CERTIFICATES = { vote: "quorum certificate", commit: "commit certificate", timeout: "timeout certificate" } as const;
 const KIND_NUMBERS = { vote: 0, commit: 1, timeout: 2, proposal: 3 } as const;
 
-/** One number for each kind and view. */
-const slotOf = ({ kind, view }: { readonly kind: keyof typeof KIND_NUMBERS; readonly view: View }): number => view * 4 + KIND_NUMBERS[kind];
+/** One number for each kind and view of the two epochs. */
+const slotOf = ({ kind, view, epoch }: Pick<Ballot, "view" | "epoch"> & { readonly kind: keyof typeof KIND_NUMBERS }): number =>
+  (view * 2 + epoch) * 4 + KIND_NUMBERS[kind];
 
 const short = (hash: BlockHash): string => hash.slice(0, 8);

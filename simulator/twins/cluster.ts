@@ -3,18 +3,21 @@
  *
  *  Time goes in slots. A slot opens with what was due to be repeated and ends with the deadlines of who is stuck; messages flow
  *  until nobody has anything to say. A block for view v is built only in a slot whose gate is v or higher, so that the chain
- *  does not run away within one slot. Messages exist only within their slot: who was not reachable hears repetitions later. */
+ *  does not run away within one slot. Messages exist only within their slot: who was not reachable hears repetitions later.
+ *
+ *  How an epoch ended travels like a commit certificate: it is spread once, and told when a message passes between two epochs (E10). */
 
-import { createConsensus } from "../../consensus/core.ts";
-import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
+import type { ConsensusEffect, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
+import { hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import type { BlockHeader, Proposal } from "../../types/block.ts";
-import { type BlockHash, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
+import { isClosing, type Proposal } from "../../types/block.ts";
+import { type BlockHash, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 import { RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/vote.ts";
 import { createTwinsChecker, finalBlocksOf, type TwinsChecker } from "./checker.ts";
 import { GENESIS_TIME, SLOT_MS, type TwinsFixture } from "./fixture.ts";
-import { type TwinsScenario, validatorOf } from "./scenario.ts";
+import { type Build, connect, createInstances, enterNextEpoch, headerOf, type Instance, type Synced } from "./instance.ts";
+import type { TwinsScenario } from "./scenario.ts";
 
 type Groups = readonly (readonly number[])[];
 
@@ -23,6 +26,8 @@ export interface Slot {
   readonly groups: Groups;
   /** For commit votes, timeouts and their certificates. */
   readonly commitGroups: Groups;
+  /** Who hears no votes and no QCs. */
+  readonly deaf: readonly number[];
   /** The highest view that may be proposed for, and given up at the slot's end. */
   readonly gate: number;
 }
@@ -36,24 +41,6 @@ export interface TwinsCluster {
   readonly stepCount: number;
 }
 
-interface Instance {
-  readonly number: number;
-  readonly validator: number;
-  readonly consensus: Consensus;
-  readonly timers: Map<ConsensusTimer, number>;
-  readonly blocks: Map<BlockHash, Proposal>;
-  readonly finalHeaders: BlockHeader[];
-  finalCertificate: Certificate | undefined;
-  /** Certificates it was given or gave, by kind and view: a known one changes nothing, so it is not delivered again. */
-  readonly known: Map<string, BlockHash>;
-  view: number;
-  heldBuild: Build | undefined;
-  peers: readonly Instance[];
-  commitPeers: readonly Instance[];
-}
-
-type Build = Extract<ConsensusEffect, { type: "build" }>;
-
 const SELF = { type: "self" } as const;
 /** Inputs of one slot by the square of the number of instances: some ten times what any needs. Reaching it means that instances
  *  answer each other, or themselves, without end. */
@@ -62,37 +49,63 @@ const SLOT_STEPS_PER_PAIR_MAX = 64;
 export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenario): TwinsCluster {
   fixture.forget();
   const checker = createTwinsChecker(scenario);
-  const instances = createInstances(fixture, scenario);
-  let receivers: Instance[] = [];
-  let inputs: ConsensusInput[] = [];
+  const stage = { fixture, scenario };
+  const instances = createInstances(stage);
+  /** Each is for the core that its receiver had when it was posted. */
+  let posted: { readonly to: Instance; readonly epoch: number; readonly input: ConsensusInput }[] = [];
   let nowMs: TimestampMs = GENESIS_TIME;
   let gate = 0;
+  let deaf: Slot["deaf"] = [];
   let stepCount = 0;
 
   function post(to: Instance, input: ConsensusInput): void {
-    receivers.push(to);
-    inputs.push(input);
+    posted.push({ to, epoch: to.epoch, input });
+  }
+
+  function send(from: Instance, to: Instance, input: ConsensusInput): void {
+    if (from.epoch === to.epoch) post(to, input);
+    else if (from.commitPeers.includes(to)) tellEnd(from.epoch > to.epoch ? { from, to } : { from: to, to: from });
+  }
+
+  function tellEnd({ from, to }: Record<"from" | "to", Instance>): void {
+    if (from.proof !== undefined && to.proof === undefined) post(to, from.proof);
+  }
+
+  /** E8. */
+  function crossIfEnded(by: Instance, { certificate, tail }: Pick<Synced, "certificate" | "tail">): void {
+    const closing = by.finalHeaders.at(-1);
+    if (by.proof !== undefined || closing === undefined || !isClosing(closing)) return;
+    by.proof = { type: "synced", headers: [...by.finalHeaders], certificate, tail };
+    enterNextEpoch(stage, by, { ...closing, blockHash: hashHeader(closing) });
+    for (const to of by.commitPeers) tellEnd({ from: by, to });
+    start(by);
+  }
+
+  function start(instance: Instance): void {
+    feed(instance, { type: "start" });
+    feed(instance, { type: "work", isAvailable: true });
   }
 
   /** Handles what is posted until nothing is. */
   function settle(): void {
     const stepsMax = SLOT_STEPS_PER_PAIR_MAX * instances.length ** 2;
-    for (let next = 0; next < receivers.length; next++) {
-      assert(next < stepsMax, "a slot comes to rest");
-      feed(receivers[next] as Instance, inputs[next] as ConsensusInput);
+    for (const [count, { to, epoch, input }] of posted.entries()) {
+      assert(count < stepsMax, "a slot comes to rest");
+      if (to.epoch === epoch) feed(to, input);
     }
-    receivers = [];
-    inputs = [];
+    posted = [];
   }
 
   function feed(to: Instance, input: ConsensusInput): void {
     stepCount++;
     const effects = to.consensus.step(input, { nowMs: MonotonicMs.of(nowMs), wallMs: nowMs });
-    if (input.type === "synced") noteSynced(to, input.headers, input.certificate);
+    if (input.type === "synced") noteSynced(to, input);
     for (const effect of effects) {
-      checker.effect(to.number, effect);
+      checker.effect(to.number, effect, to.epoch);
       perform(to, effect);
     }
+    const finality = effects.findLast((effect) => effect.type === "finalize") ?? (input.type === "synced" ? input : undefined);
+    if (finality !== undefined) crossIfEnded(to, finality);
   }
 
   function perform(by: Instance, effect: ConsensusEffect): void {
@@ -102,8 +115,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         post(by, { type: "vote", from: SELF, vote });
         const input: ConsensusInput = { type: "vote", from: senderOf(by), vote };
         // The other copy takes a vote of its own key for an echo.
-        for (const peer of effect.ballot.kind === "vote" ? by.peers : by.commitPeers)
-          if (peer.validator !== by.validator) post(peer, input);
+        for (const peer of hearersOf(by, effect.ballot)) if (peer.validator !== by.validator) send(by, peer, input);
         return;
       }
       case "castProposal": {
@@ -111,7 +123,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         const proposal: Proposal = { header, ...justification, transactionHashes, lists, signature: fixture.sign(header, blockHash) };
         post(by, { type: "proposal", from: SELF, proposal });
         const input: ConsensusInput = { type: "proposal", from: senderOf(by), proposal };
-        for (const peer of by.peers) post(peer, input);
+        for (const peer of by.peers) send(by, peer, input);
         return;
       }
       case "forwardCertificate":
@@ -148,40 +160,43 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     }
   }
 
-  const senderOf = (instance: Instance) => fixture.senders[instance.validator] as (typeof fixture.senders)[number];
+  const senderOf = ({ validator, epoch }: Instance) => fixture.senderOf(validator, epoch);
+
+  function hearersOf(by: Instance, { kind }: Ballot): readonly Instance[] {
+    if (kind !== "vote") return by.commitPeers;
+    return deaf.length === 0 ? by.peers : by.peers.filter(({ number }) => !deaf.includes(number));
+  }
 
   function forward(by: Instance, certificate: Certificate): void {
     const { kind, view, blockHash } = certificate.ballot;
     const key = `${kind}${view}`;
     by.known.set(key, blockHash);
     let input: ConsensusInput | undefined;
-    for (const peer of kind === "vote" ? by.peers : by.commitPeers) {
-      if (peer.known.get(key) === blockHash) continue;
-      peer.known.set(key, blockHash);
+    for (const peer of hearersOf(by, certificate.ballot)) {
+      if (peer.epoch === by.epoch) {
+        if (peer.known.get(key) === blockHash) continue;
+        peer.known.set(key, blockHash);
+      }
       input ??= { type: "certificate", from: senderOf(by), certificate };
-      post(peer, input);
+      send(by, peer, input);
     }
   }
 
   function answerBuild(by: Instance, build: Build): void {
-    const { view, height, parentHash, parentView, timeMs } = build;
-    const parent = by.blocks.get(parentHash)?.header ?? by.finalHeaders.at(-1);
-    const executed = Math.min(height - 1, Math.max(parent?.executedHeight ?? 0, by.finalHeaders.length));
-    const facts = { height, view, parentHash, parentView, timeMs, executedHeight: Height.of(executed) };
-    const header = fixture.header({ ...facts, proposer: by.validator, instance: by.number });
-    post(by, { type: "built", view, header, transactionHashes: [], lists: [] });
+    post(by, { type: "built", view: build.view, header: headerOf(stage, by, build), transactionHashes: [], lists: [] });
   }
 
   function fetchBlock(by: Instance, blockHash: BlockHash): void {
     for (const peer of by.peers) {
       const proposal = peer.blocks.get(blockHash);
       if (proposal === undefined) continue;
-      return post(by, { type: "fetchedBlock", from: senderOf(peer), proposal });
+      return post(by, { type: "fetchedBlock", from: fixture.senderOf(peer.validator, by.epoch), proposal });
     }
   }
 
   function fetchTimeouts(by: Instance, range: Extract<ConsensusEffect, { type: "fetchTimeoutCertificates" }>): void {
     for (const peer of by.peers) {
+      if (peer.epoch !== by.epoch) continue;
       const held = peer.consensus.timeoutCertificates({ ...range, countMax: RANGE_CERTIFICATES_MAX });
       for (const certificate of held) post(by, { type: "certificate", from: senderOf(peer), certificate });
       if (held.length > 0) return;
@@ -192,6 +207,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   function catchUp(by: Instance): void {
     let best = by;
     for (const peer of by.peers) if (peer.finalHeaders.length > best.finalHeaders.length) best = peer;
+    if (best.epoch > by.epoch) return tellEnd({ from: best, to: by });
     const headers = best.finalHeaders.slice(by.finalHeaders.length);
     if (best === by || best.finalCertificate === undefined) return;
     post(by, { type: "synced", headers, certificate: best.finalCertificate });
@@ -199,7 +215,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   }
 
   /** The core ignores a range that does not extend its head. */
-  function noteSynced(by: Instance, headers: readonly BlockHeader[], certificate: Certificate): void {
+  function noteSynced(by: Instance, { headers, certificate }: Synced): void {
     const taken = headers.filter(({ height }) => height > by.finalHeaders.length && height <= by.consensus.status.finalHeight);
     checker.final(by.number, finalBlocksOf(taken));
     by.finalHeaders.push(...taken);
@@ -213,14 +229,13 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     feed(instance, { type: "timer", timer });
   }
 
-  for (const instance of instances) feed(instance, { type: "start" });
-  for (const instance of instances) feed(instance, { type: "work", isAvailable: true });
+  instances.forEach(start);
 
   return {
     checker,
     runSlot(slot) {
       connect(instances, slot);
-      gate = slot.gate;
+      ({ gate, deaf } = slot);
       nowMs = TimestampMs.plus(nowMs, SLOT_MS);
       for (const instance of instances) {
         const { heldBuild } = instance;
@@ -241,40 +256,4 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
       return stepCount;
     },
   };
-}
-
-function createInstances(fixture: TwinsFixture, scenario: TwinsScenario): readonly Instance[] {
-  const leaders = scenario.rounds.map(({ leader }) => ValidatorIndex.of(leader));
-  const leaderOf = (view: number): ValidatorIndex | undefined => leaders[view - 1];
-  return Array.from({ length: scenario.validators + scenario.twins.length }, (_, number) => {
-    const validator = validatorOf(scenario, number);
-    const harness = { leaderOf, isKeyShared: scenario.twins.includes(validator), isHeard: true };
-    return {
-      number,
-      validator,
-      consensus: createConsensus(fixture.options(validator, harness)),
-      timers: new Map(),
-      blocks: new Map(),
-      finalHeaders: [],
-      finalCertificate: undefined,
-      known: new Map(),
-      view: 0,
-      heldBuild: undefined,
-      peers: [],
-      commitPeers: [],
-    };
-  });
-}
-
-function connect(instances: readonly Instance[], { groups, commitGroups }: Slot): void {
-  for (const group of groups) {
-    for (const member of group) (instances[member] as Instance).peers = others(instances, group, member);
-  }
-  for (const group of commitGroups) {
-    for (const member of group) (instances[member] as Instance).commitPeers = others(instances, group, member);
-  }
-}
-
-function others(instances: readonly Instance[], group: readonly number[], member: number): readonly Instance[] {
-  return group.filter((other) => other !== member).map((other) => instances[other] as Instance);
 }

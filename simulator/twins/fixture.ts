@@ -1,15 +1,27 @@
-/** What all scenarios of one number of validators share: keys, validator set and genesis. Made once, so that a scenario costs none of
+/** What all scenarios of one number of validators share: keys, the two validator sets and genesis. Made once, so that a scenario costs none of
  *  them. Forgery is still detected: the checks of the machine run, over signatures that are remembered. */
 
-import type { ConsensusConfig, ConsensusHarness, ConsensusOptions, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { ConsensusConfig, ConsensusHarness, ConsensusOptions, FinalHead, RecoveredConsensus } from "../../consensus/interface.ts";
 import { bodyRootOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../types/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
-import { type BlockHash, type ChainId, Epoch, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
+import {
+  type BlockHash,
+  type ChainId,
+  Epoch,
+  Height,
+  type StateRoot,
+  TimestampMs,
+  ValidatorIndex,
+  type ValidatorSetHash,
+  View,
+} from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/signing.ts";
+import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Ballot, SignedVote } from "../../types/vote.ts";
+import { seatsOf } from "./scenario.ts";
 import { blsPublicKeyOf, createRememberedSignatures, ed25519PublicKeyOf } from "./signatures.ts";
 
 /** The clock stands still within a slot and jumps by this between slots: beyond every deadline and repetition. */
@@ -28,8 +40,12 @@ const EMPTY_BODY = bodyRootOf([]);
 
 export interface TwinsFixture {
   readonly validators: number;
-  readonly senders: readonly Sender[];
-  options(validator: number, harness: ConsensusHarness): ConsensusOptions;
+  /** What the closing block names. */
+  readonly nextSetHash: ValidatorSetHash;
+  /** As the cores of this epoch know it. */
+  senderOf(validator: number, epoch: number): Sender;
+  /** `closing`: the root of the second epoch; undefined in the first. */
+  options(validator: number, harness: ConsensusHarness, closing?: FinalHead): ConsensusOptions;
   vote(validator: number, ballot: Ballot): SignedVote;
   sign(header: BlockHeader, blockHash: BlockHash): Uint8Array;
   /** Begins a scenario: signatures of the one before mean nothing any more. */
@@ -38,76 +54,97 @@ export interface TwinsFixture {
   header(build: BlockParts): BlockHeader;
 }
 
-export interface BlockParts extends Pick<BlockHeader, "height" | "view" | "parentHash" | "parentView" | "timeMs" | "executedHeight"> {
+export interface BlockParts
+  extends Pick<BlockHeader, "epoch" | "height" | "view" | "parentHash" | "parentView" | "timeMs" | "executedHeight" | "end"> {
+  /** A validator, not its seat. */
   readonly proposer: number;
   readonly instance: number;
 }
 
 export function createTwinsFixture(validators: number): TwinsFixture {
   const signatures = createRememberedSignatures();
-  const indices = Array.from({ length: validators }, (_, index) => ValidatorIndex.of(index));
-  const set = validatorSetContext({
-    epoch: Epoch.ZERO,
-    validators: indices.map((index) => ({
-      blsPublicKey: blsPublicKeyOf(index),
-      blsPossession: new Uint8Array(96),
-      sealingPublicKey: new Uint8Array(32),
-      ed25519PublicKey: toHex(ed25519PublicKeyOf(index)),
-      weight: 1,
-    })),
-  });
-  const domain: SigningDomain = { chainId: CHAIN_ID, epoch: Epoch.ZERO, validatorSetHash: set.hash };
-  const roots = Array.from({ length: 2 * validators }, (_, instance) => toHex<StateRoot>(sha256(asciiBytes(`instance ${instance}`))));
+  const epochs = [epochOf(validators, Epoch.ZERO), epochOf(validators, Epoch.next(Epoch.ZERO))] as const;
+  const at = (epoch: number): FixedEpoch => epochs[epoch] as FixedEpoch;
+  const roots = Array.from({ length: 2 * validators + 1 }, (_, instance) => toHex<StateRoot>(sha256(asciiBytes(`instance ${instance}`))));
 
   /** All instances sign the same few ballots. */
   const messages = new Map<string, Uint8Array>();
 
   function messageOf(ballot: Ballot): Uint8Array {
-    const key = `${ballot.kind} ${ballot.view} ${ballot.height} ${ballot.blockHash}`;
-    const message = messages.get(key) ?? ballotSigningBytes(domain, ballot);
+    const key = `${ballot.kind} ${ballot.epoch} ${ballot.view} ${ballot.height} ${ballot.blockHash}`;
+    const message = messages.get(key) ?? ballotSigningBytes(at(ballot.epoch).domain, ballot);
     messages.set(key, message);
     return message;
   }
 
+  function options(validator: number, harness: ConsensusHarness, closing?: FinalHead): ConsensusOptions {
+    const { domain, set, seatOf } = at(closing === undefined ? 0 : 1);
+    const { bls, verifyEd25519 } = signatures;
+    const common = { domain, validators: set, self: seatOf[validator], bls, verifyEd25519, config: CONFIG, harness };
+    if (closing === undefined) return { ...common, recovered: GENESIS_STATE };
+    const start = { height: closing.height, view: closing.view, newcomers: [seatOf[validators] as ValidatorIndex] };
+    return { ...common, recovered: { ...GENESIS_STATE, finalHead: closing }, start };
+  }
+
   return {
     validators,
-    senders: indices.map((validator) => ({ type: "validator", validator, peer: `validator ${validator}` as PeerKey })),
-    options: (validator, harness) => ({
-      domain,
-      validators: set,
-      self: indices[validator],
-      bls: signatures.bls,
-      verifyEd25519: signatures.verifyEd25519,
-      config: CONFIG,
-      recovered: GENESIS_STATE,
-      harness,
-    }),
+    nextSetHash: at(1).set.hash,
+    senderOf: (validator, epoch) => at(epoch).senders[validator] as Sender,
+    options,
     vote: (validator, ballot) => ({
       ballot,
-      validator: indices[validator] as ValidatorIndex,
+      validator: at(ballot.epoch).seatOf[validator] as ValidatorIndex,
       signature: signatures.sign(validator, messageOf(ballot)),
     }),
-    sign: (header, blockHash) => signatures.sign(header.proposer, proposalSigningBytes(domain, header.view, blockHash)),
+    sign({ epoch, proposer, view }, blockHash) {
+      const { seats, domain } = at(epoch);
+      return signatures.sign(seats[proposer] as number, proposalSigningBytes(domain, view, blockHash));
+    },
     forget() {
       signatures.forget();
       messages.clear();
     },
-    header: ({ proposer, instance, height, view, parentHash, parentView, timeMs, executedHeight }) => ({
-      epoch: Epoch.ZERO,
-      height,
-      view,
-      proposer: indices[proposer] as ValidatorIndex,
-      parentHash,
-      parentView,
-      timeMs,
+    header: ({ proposer, instance, ...place }) => ({
+      ...place,
+      proposer: at(place.epoch).seatOf[proposer] as ValidatorIndex,
       bodyRoot: EMPTY_BODY,
       transactionCount: 0,
       bodyBytes: 0,
-      executedHeight,
       executedRoot: roots[instance] as StateRoot,
       ...PLAIN_BLOCK,
     }),
   };
+}
+
+interface FixedEpoch {
+  readonly seats: readonly number[];
+  readonly set: ValidatorSetContext;
+  readonly domain: SigningDomain;
+  /** By validator, the newcomer among them; undefined: it has none. */
+  readonly seatOf: readonly (ValidatorIndex | undefined)[];
+  readonly senders: readonly Sender[];
+}
+
+function epochOf(validators: number, epoch: Epoch): FixedEpoch {
+  const seats = seatsOf(validators, epoch);
+  const set = validatorSetContext({
+    epoch,
+    validators: seats.map((validator) => ({
+      blsPublicKey: blsPublicKeyOf(validator),
+      blsPossession: new Uint8Array(96),
+      sealingPublicKey: new Uint8Array(32),
+      ed25519PublicKey: toHex(ed25519PublicKeyOf(validator)),
+      weight: 1,
+    })),
+  });
+  const seatOf = Array.from({ length: validators + 1 }, (_, validator) =>
+    seats.includes(validator) ? ValidatorIndex.of(seats.indexOf(validator)) : undefined,
+  );
+  const senders = seatOf.map((seat, validator): Sender => {
+    const peer = `validator ${validator}` as PeerKey;
+    return seat === undefined ? { type: "relay", peer } : { type: "validator", validator: seat, peer };
+  });
+  return { seats, set, domain: { chainId: CHAIN_ID, epoch, validatorSetHash: set.hash }, seatOf, senders };
 }
 
 const GENESIS_STATE: RecoveredConsensus = {

@@ -41,6 +41,12 @@ const OPTIONS = {
     value: "1|2",
     about: `partitions per round: 2 gives commit votes and timeouts their own (${DEFAULTS.phases})`,
   },
+  boundary: {
+    type: "string",
+    value: "H",
+    about: `the epoch ends at this height or soon after, 1 to ${ROUNDS_MAX}, and a newcomer takes the last validator's place (none)`,
+  },
+  picked: { type: "boolean", about: "with --boundary: rounds from a short list that is made for one, with 4 validators and 1 twin" },
   scenarios: {
     type: "string",
     value: "N",
@@ -61,6 +67,7 @@ export const TWINS_USAGE = helpOf(OPTIONS, {
   examples: [
     "npm run twins -- --rounds 4 --scenarios 5000",
     "npm run twins -- --rounds 2 --phases 1 --exhaustive",
+    "npm run twins -- --boundary 1 --picked               # from one validator set to the next",
     "npm run twins -- --index 8151                        # one scenario again",
   ],
   notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 an instance crashed, 128 no progress after the heal, 129 a safety violation.",
@@ -89,16 +96,27 @@ function shapeOf(values: Values): SpaceShape {
     const asked = `--validators ${validators} with --twins ${twins}`;
     throw new CommandFailure("usage", `${asked} are ${validators + twins} instances; at most ${INSTANCES_MAX} can be enumerated`);
   }
-  return { validators, twins, rounds, phases };
+  if (values.picked === true && (values.boundary === undefined || (values.validators ?? values.twins ?? values.phases) !== undefined))
+    throw new CommandFailure("usage", "--picked needs --boundary, and leaves nothing to choose for --validators, --twins and --phases");
+  if (values.boundary === undefined) return { validators, twins, rounds, phases };
+  const boundary = integerOf(values.boundary, { name: "--boundary", min: 1, max: ROUNDS_MAX, fallback: 1 });
+  if (twins === validators)
+    throw new CommandFailure("usage", "--boundary needs a validator that runs once, to give up its seat; lower --twins");
+  if (validators + twins === INSTANCES_MAX)
+    throw new CommandFailure(
+      "usage",
+      `--boundary adds a newcomer to ${INSTANCES_MAX} instances; at most ${INSTANCES_MAX} can be enumerated`,
+    );
+  return { validators, twins, rounds, phases, boundary, ...(values.picked === true ? { isPicked: true } : {}) };
 }
 
 function planOf(values: Values): TwinsPlan {
   if (values.exhaustive === true) {
-    refuseOthers("--exhaustive", values, ["exhaustive", "validators", "twins", "rounds", "phases", "json"]);
+    refuseOthers("--exhaustive", values, ["exhaustive", "validators", "twins", "rounds", "phases", "boundary", "picked", "json"]);
     return { type: "exhaustive" };
   }
   if (values.index !== undefined) {
-    refuseOthers("--index", values, ["index", "validators", "twins", "rounds", "phases", "json"]);
+    refuseOthers("--index", values, ["index", "validators", "twins", "rounds", "phases", "boundary", "picked", "json"]);
     if (!/^\d{1,60}$/.test(values.index)) {
       throw new CommandFailure("usage", `--index must be a whole number, not ${JSON.stringify(values.index)}`);
     }

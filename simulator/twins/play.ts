@@ -1,10 +1,10 @@
 /** Plays one scenario: its rounds, a slot each, then a network that is whole again until every honest instance has made something new
- *  final. Safety is checked all along; the end must come within a bound of views. */
+ *  final, in the last epoch. Safety is checked all along; the end must come within a bound of views. */
 
 import type { TwinsViolation } from "./checker.ts";
 import { createTwinsCluster, type TwinsCluster } from "./cluster.ts";
 import type { TwinsFixture } from "./fixture.ts";
-import type { TwinsScenario } from "./scenario.ts";
+import { instanceCountOf, type TwinsScenario } from "./scenario.ts";
 
 export interface Outcome {
   /** The first of each invariant, in the order they were seen. Empty: the scenario passed. */
@@ -15,6 +15,18 @@ export interface Outcome {
   readonly recoveryViews: number;
   readonly evidenceCount: number;
   readonly stepCount: number;
+  /** Absent: the scenario has one epoch. */
+  readonly ending?: Ending;
+}
+
+/** How the first epoch ended. */
+export interface Ending {
+  /** For an honest instance, while the rounds lasted. */
+  readonly beforeHeal: boolean;
+  /** For somebody, by the certificate of a tail block. */
+  readonly byTail: boolean;
+  /** More than one closing block had a QC. */
+  readonly withRivals: boolean;
 }
 
 /** Views within which all must recover. One may be needed to bring all to one view; then a view is lost when its leader is twinned,
@@ -24,37 +36,44 @@ export const recoveryViewsMax = (validators: number): number => 2 * validators +
 export function playScenario(fixture: TwinsFixture, scenario: TwinsScenario): Outcome {
   const cluster = createTwinsCluster(fixture, scenario);
   const { checker } = cluster;
-  let [heightBeforeHeal, recoveryViews] = [0, 0];
+  let [heightBeforeHeal, recoveryViews, beforeHeal] = [0, 0, false];
   try {
-    for (const [index, { groups, commitGroups }] of scenario.rounds.entries()) {
-      cluster.runSlot({ groups, commitGroups: commitGroups ?? groups, gate: index + 1 });
+    for (const [index, { groups, commitGroups, deaf = [] }] of scenario.rounds.entries()) {
+      cluster.runSlot({ groups, commitGroups: commitGroups ?? groups, deaf, gate: index + 1 });
     }
     heightBeforeHeal = Math.max(...honestHeights(cluster, scenario));
+    beforeHeal = checker.closingHeight !== undefined;
     recoveryViews = recover(cluster, scenario, heightBeforeHeal);
   } catch (error) {
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     checker.report({ invariant: "noCrash", kind: "crash", detail: `an instance stopped with ${detail}` });
   }
   const { violations, evidenceCount } = checker;
-  return { violations, heightBeforeHeal, recoveryViews, evidenceCount, stepCount: cluster.stepCount };
+  const ending = { beforeHeal, byTail: checker.isEndedByTail, withRivals: checker.certifiedClosings > 1 };
+  const outcome = { violations, heightBeforeHeal, recoveryViews, evidenceCount, stepCount: cluster.stepCount };
+  return scenario.boundary === undefined ? outcome : { ...outcome, ending };
 }
 
 function recover(cluster: TwinsCluster, scenario: TwinsScenario, heightBefore: number): number {
-  const everybody = [Array.from({ length: scenario.validators + scenario.twins.length }, (_, instance) => instance)];
-  const viewsMax = recoveryViewsMax(scenario.validators);
+  const everybody = [Array.from({ length: instanceCountOf(scenario) }, (_, instance) => instance)];
+  const { boundary } = scenario;
+  // The heights up to the boundary, and a first one of the next set, which starts its pauses afresh.
+  const viewsMax = recoveryViewsMax(scenario.validators) + (boundary === undefined ? 0 : boundary + scenario.validators);
+  const goal = (): number =>
+    Math.max(heightBefore, boundary === undefined ? 0 : (cluster.checker.closingHeight ?? Number.POSITIVE_INFINITY));
   for (let views = 1; views <= viewsMax; views++) {
-    cluster.runSlot({ groups: everybody, commitGroups: everybody, gate: cluster.highestView });
-    if (honestHeights(cluster, scenario).every((height) => height > heightBefore)) return views;
+    cluster.runSlot({ groups: everybody, commitGroups: everybody, deaf: [], gate: cluster.highestView });
+    if (honestHeights(cluster, scenario).every((height) => height > goal())) return views;
   }
   const heights = honestHeights(cluster, scenario).join(", ");
-  const detail = `${viewsMax} views after the network healed not all honest instances have a new final block: they are at heights ${heights}, the highest before was ${heightBefore}`;
+  const detail = `${viewsMax} views after the network healed not all honest instances have a new final block${boundary === undefined ? "" : " of the next epoch"}: they are at heights ${heights}, the highest before was ${heightBefore}`;
   cluster.checker.report({ invariant: "progress", kind: "liveness", detail });
   return viewsMax;
 }
 
 function honestHeights({ checker }: TwinsCluster, scenario: TwinsScenario): readonly number[] {
   const heights: number[] = [];
-  for (let instance = 0; instance < scenario.validators; instance++) {
+  for (let instance = 0; instance < instanceCountOf(scenario); instance++) {
     if (checker.isHonest(instance)) heights.push(checker.heightOf(instance));
   }
   return heights;

@@ -4,7 +4,7 @@
 import { EXIT_CODES } from "../../command/failure.ts";
 import { formatScenario } from "./scenario.ts";
 import type { SpaceShape } from "./space.ts";
-import { FAILURES_MAX, type Failure, type SweepResult } from "./sweep.ts";
+import { type BoundaryTallies, FAILURES_MAX, type Failure, type SweepResult } from "./sweep.ts";
 
 export interface TwinsReport {
   readonly result: SweepResult;
@@ -49,6 +49,7 @@ export function textOf(report: TwinsReport): readonly string[] {
   const lines = [
     `${scenarios}${of} scenarios in ${report.seconds.toFixed(1)} s, ${perSecond(report)} per second`,
     `${withFinality} had final blocks before the heal, ${withEvidence} gave evidence, the slowest recovered ${recoveryViewsMax} views after it`,
+    ...(result.boundaries === undefined ? [] : [boundariesText(result.boundaries)]),
   ];
   const first = failures.find(({ invariant }) => invariant === "agreement") ?? failures[0];
   if (first === undefined) return [...lines, "passed: all honest instances agree, nobody honest is accused, and all recovered"];
@@ -65,9 +66,16 @@ function failureText(failure: Failure, { space, path }: TwinsReport): readonly s
   return [`${KINDS[kind]} (${invariant}): ${detail}`, "as a scenario file:", formatScenario(scenario).trimEnd(), `replay: ${replay}`];
 }
 
+const boundariesText = ({ beforeHeal, byTail, withRivals }: BoundaryTallies): string =>
+  `${beforeHeal} ended their epoch before the heal, ${byTail} by a tail block, ${withRivals} had several certified closing blocks`;
+
 const KINDS = { safety: "a safety violation", liveness: "no progress", crash: "a crash" } as const;
 
-const shapeText = ({ validators, twins, rounds, phases }: SpaceShape): string =>
-  `--validators ${validators} --twins ${twins} --rounds ${rounds} --phases ${phases}`;
+function shapeText({ validators, twins, rounds, phases, boundary, isPicked }: SpaceShape): string {
+  const end = boundary === undefined ? "" : ` --boundary ${boundary}`;
+  return isPicked === true
+    ? `--rounds ${rounds}${end} --picked`
+    : `--validators ${validators} --twins ${twins} --rounds ${rounds} --phases ${phases}${end}`;
+}
 
 const perSecond = ({ result, seconds }: TwinsReport): number => (seconds > 0 ? Math.round(result.scenarios / seconds) : 0);

@@ -1,5 +1,6 @@
 /** A Twins scenario as data: who has a second copy, and for each round the leader of its view and who hears whom.
- *  Instances are numbered: i below `validators` is validator i, and `validators + k` is the second copy of `twins[k]`.
+ *  Instances are numbered: i below `validators` is validator i, and `validators + k` is the second copy of `twins[k]`. With a boundary there is one
+ *  more after these: the newcomer, validator number `validators`.
  *  The schema names every mistake by its path together with what is allowed there; nothing is guessed or filled in. */
 
 export interface TwinsRound {
@@ -10,6 +11,8 @@ export interface TwinsRound {
   /** Groups for commit votes, timeouts and their certificates; left out: as `groups`, which always holds for proposals, votes,
    *  QCs, requests and answers. */
   readonly commitGroups?: readonly (readonly number[])[];
+  /** These instances hear no votes and no QCs, though theirs are heard: so one view can have a QC and a TC. */
+  readonly deaf?: readonly number[];
 }
 
 export interface TwinsScenario {
@@ -17,11 +20,28 @@ export interface TwinsScenario {
   readonly validators: number;
   /** Validators that run twice. */
   readonly twins: readonly number[];
+  /** The epoch ends: a block closes it that names the height below this one as executed, or a later one (E4). In the next epoch a newcomer has taken the
+   *  place of the last validator, and leads the rounds that name that one. Left out: one epoch. */
+  readonly boundary?: number;
   readonly rounds: readonly TwinsRound[];
+}
+
+/** Who takes part. */
+export type TwinsCast = Pick<TwinsScenario, "validators" | "twins" | "boundary">;
+
+export const instanceCountOf = ({ validators, twins, boundary }: TwinsCast): number =>
+  validators + twins.length + (boundary === undefined ? 0 : 1);
+
+/** The validator behind each seat. The newcomer has the first one, so that no seat keeps its number. */
+export function seatsOf(validators: number, epoch: number): readonly number[] {
+  const first = Array.from({ length: validators }, (_, validator) => validator);
+  return epoch === 0 ? first : [validators, ...first.slice(0, -1)];
 }
 
 export const VALIDATORS_MAX = 32;
 export const ROUNDS_MAX = 64;
+/** The newcomer has to be among those whose signatures can be told apart. */
+const BOUNDARY_VALIDATORS_MAX = VALIDATORS_MAX - 1;
 
 export type ParsedScenario =
   | { readonly ok: true; readonly scenario: TwinsScenario }
@@ -30,35 +50,42 @@ export type ParsedScenario =
 /** Reads decoded JSON or YAML. */
 export function parseTwinsScenario(value: unknown): ParsedScenario {
   const mistakes: string[] = [];
-  const document = objectAt(value, { path: "(file)", allowed: ["type", "validators", "twins", "rounds"] }, mistakes);
+  const document = objectAt(value, { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary"] }, mistakes);
   if (document === undefined) return { ok: false, mistakes };
   if (document.type !== "twins") mistakes.push(`type: must be "twins", not ${shown(document.type)}`);
   const validators = integerAt(document.validators, { path: "validators", min: 1, max: VALIDATORS_MAX }, mistakes);
   if (validators === undefined) return { ok: false, mistakes };
   const twins = twinsAt(document.twins, validators, mistakes);
-  const instances = validators + twins.length;
+  const height =
+    document.boundary === undefined ? undefined : integerAt(document.boundary, { path: "boundary", min: 1, max: ROUNDS_MAX }, mistakes);
+  if (height !== undefined && validators > BOUNDARY_VALIDATORS_MAX)
+    mistakes.push(`validators: must be at most ${BOUNDARY_VALIDATORS_MAX} with a boundary, not ${validators}`);
+  const cast = { validators, twins, ...(height === undefined ? {} : { boundary: height }) };
+  const instances = instanceCountOf(cast);
   const rounds = arrayAt(document.rounds, { path: "rounds", max: ROUNDS_MAX }, mistakes).map((round, index) =>
     roundAt(round, { path: `rounds[${index}]`, validators, instances }, mistakes),
   );
   if (mistakes.length > 0) return { ok: false, mistakes };
-  return { ok: true, scenario: { type: "twins", validators, twins, rounds } };
+  return { ok: true, scenario: { type: "twins", ...cast, rounds } };
 }
 
 /** JSON with one round a line, as scenario files are kept. */
 export function formatScenario(scenario: TwinsScenario): string {
-  const { type, validators, twins, rounds } = scenario;
-  const head = `"type": ${JSON.stringify(type)}, "validators": ${validators}, "twins": ${JSON.stringify(twins)}`;
+  const { type, validators, twins, boundary, rounds } = scenario;
+  const end = boundary === undefined ? "" : `, "boundary": ${boundary}`;
+  const head = `"type": ${JSON.stringify(type)}, "validators": ${validators}, "twins": ${JSON.stringify(twins)}${end}`;
   const lines = rounds.map((round) => `    ${JSON.stringify(round)}`);
   return lines.length === 0 ? `{ ${head}, "rounds": [] }\n` : `{ ${head},\n  "rounds": [\n${lines.join(",\n")}\n  ] }\n`;
 }
 
 /** The validator whose key an instance holds. */
 export function validatorOf(scenario: Pick<TwinsScenario, "validators" | "twins">, instance: number): number {
-  return instance < scenario.validators ? instance : (scenario.twins[instance - scenario.validators] as number);
+  return instance < scenario.validators ? instance : (scenario.twins[instance - scenario.validators] ?? scenario.validators);
 }
 
-/** "2", or "4 (second copy of 0)". */
+/** "2", "4 (second copy of 0)", or "5 (the newcomer)". */
 export function instanceName(scenario: Pick<TwinsScenario, "validators" | "twins">, instance: number): string {
+  if (instance === scenario.validators + scenario.twins.length) return `${instance} (the newcomer)`;
   return instance < scenario.validators ? String(instance) : `${instance} (second copy of ${validatorOf(scenario, instance)})`;
 }
 
@@ -86,11 +113,15 @@ function roundAt(
   mistakes: string[],
 ): TwinsRound {
   const { path, validators, instances } = at;
-  const round = objectAt(value, { path, allowed: ["leader", "groups", "commitGroups"] }, mistakes) ?? {};
+  const round = objectAt(value, { path, allowed: ["leader", "groups", "commitGroups", "deaf"] }, mistakes) ?? {};
   const leader = integerAt(round.leader, { path: `${path}.leader`, min: 0, max: validators - 1 }, mistakes) ?? 0;
   const groups = groupsAt(round.groups, { path: `${path}.groups`, instances }, mistakes);
-  if (round.commitGroups === undefined) return { leader, groups };
-  return { leader, groups, commitGroups: groupsAt(round.commitGroups, { path: `${path}.commitGroups`, instances }, mistakes) };
+  const commitGroups =
+    round.commitGroups === undefined ? undefined : groupsAt(round.commitGroups, { path: `${path}.commitGroups`, instances }, mistakes);
+  const deaf = arrayAt(round.deaf ?? [], { path: `${path}.deaf`, max: instances }, mistakes).flatMap(
+    (entry, index) => integerAt(entry, { path: `${path}.deaf[${index}]`, min: 0, max: instances - 1 }, mistakes) ?? [],
+  );
+  return { leader, groups, ...(commitGroups === undefined ? {} : { commitGroups }), ...(deaf.length === 0 ? {} : { deaf }) };
 }
 
 function groupsAt(

@@ -18,21 +18,30 @@ export interface SpaceShape {
   readonly rounds: number;
   /** 1: one partition a round. 2: another for commit votes and timeouts. */
   readonly phases: 1 | 2;
+  /** As a scenario has it; the validator that goes is none of the twinned. */
+  readonly boundary?: number;
+  /** Rounds are those of `picked_rounds.ts` instead of all. */
+  readonly isPicked?: true;
 }
 
 /** Bell(9) = 21,147 partitions are listed in a moment; above that the list itself becomes the cost. */
 export const INSTANCES_MAX = 9;
 
-export interface ScenarioSpace {
-  readonly shape: SpaceShape;
+export interface NumberedScenarios {
   readonly total: bigint;
   scenarioAt(index: bigint): TwinsScenario;
+}
+
+export interface ScenarioSpace extends NumberedScenarios {
+  readonly shape: SpaceShape;
   /** The number of the scenario that this one is a renaming of. */
   indexOf(scenario: TwinsScenario): bigint;
 }
 
 export function createScenarioSpace(shape: SpaceShape): ScenarioSpace {
-  assert(shape.validators + shape.twins <= INSTANCES_MAX, "the partitions of so many instances can be listed");
+  const newcomers = shape.boundary === undefined ? 0 : 1;
+  assert(newcomers === 0 || shape.twins < shape.validators, "the validator that goes runs once");
+  assert(shape.validators + shape.twins + newcomers <= INSTANCES_MAX, "the partitions of so many instances can be listed");
   assert(shape.twins <= shape.validators, "each validator has at most one second copy");
   const symmetry = createSymmetry(shape);
   const letters: readonly Component[] = Array.from({ length: shape.rounds }, () => roundLetters(shape)).flat();
@@ -101,11 +110,13 @@ export function createScenarioSpace(shape: SpaceShape): ScenarioSpace {
       const round = { leader: word[start] as number, groups: groupsAt(start + 1) };
       rounds.push(shape.phases === 1 ? round : { ...round, commitGroups: groupsAt(start + 2) });
     }
-    return { type: "twins", validators: shape.validators, twins: firstNumbers(shape.twins), rounds };
+    const end = shape.boundary === undefined ? {} : { boundary: shape.boundary };
+    return { type: "twins", validators: shape.validators, twins: firstNumbers(shape.twins), ...end, rounds };
   }
 
   function wordOf(scenario: TwinsScenario): number[] {
-    const isOfShape = scenario.validators === shape.validators && scenario.rounds.length === shape.rounds;
+    const isOfShape =
+      scenario.validators === shape.validators && scenario.rounds.length === shape.rounds && scenario.boundary === shape.boundary;
     assert(isOfShape && scenario.twins.join() === firstNumbers(shape.twins).join(), "the scenario has the shape of the space");
     return scenario.rounds.flatMap(({ leader, groups, commitGroups }) => {
       const letter = (members: readonly (readonly number[])[]): number => symmetry.positionOf(partitionOfGroups(members));

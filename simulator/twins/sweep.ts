@@ -5,10 +5,10 @@ import { assert } from "../../types/assert.ts";
 import type { TwinsViolation } from "./checker.ts";
 import type { TwinsFixture } from "./fixture.ts";
 import type { TwinsPlan } from "./options.ts";
-import { playScenario } from "./play.ts";
+import { type Ending, playScenario } from "./play.ts";
 import { createSampler } from "./sampler.ts";
 import type { TwinsScenario } from "./scenario.ts";
-import type { ScenarioSpace } from "./space.ts";
+import type { NumberedScenarios } from "./space.ts";
 
 /** A failed scenario, with the gravest of its violations. */
 export interface Failure extends TwinsViolation {
@@ -26,7 +26,12 @@ export interface Tallies {
   withEvidence: number;
   recoveryViewsMax: number;
   steps: number;
+  /** Absent: the scenarios have one epoch. */
+  boundaries?: BoundaryTallies;
 }
+
+/** Scenarios by what `Ending` says of them. */
+export type BoundaryTallies = Record<keyof Ending, number>;
 
 export interface SweepResult extends Readonly<Tallies> {
   readonly failures: readonly Failure[];
@@ -36,7 +41,7 @@ export interface SweepResult extends Readonly<Tallies> {
 export const FAILURES_MAX = 10;
 
 export function sweep(
-  runs: { readonly fixture: TwinsFixture; readonly space: ScenarioSpace; readonly plan: TwinsPlan },
+  runs: { readonly fixture: TwinsFixture; readonly space: NumberedScenarios; readonly plan: TwinsPlan },
   onScenario?: (tallies: Readonly<Tallies>) => void,
 ): SweepResult {
   const tallies = emptyTallies();
@@ -65,6 +70,10 @@ function playInto(tallies: Tallies, fixture: TwinsFixture, scenario: TwinsScenar
   if (outcome.heightBeforeHeal > 0) tallies.withFinality++;
   if (outcome.evidenceCount > 0) tallies.withEvidence++;
   tallies.recoveryViewsMax = Math.max(tallies.recoveryViewsMax, outcome.recoveryViews);
+  if (outcome.ending !== undefined) {
+    tallies.boundaries ??= { beforeHeal: 0, byTail: 0, withRivals: 0 };
+    for (const kind of ["beforeHeal", "byTail", "withRivals"] as const) if (outcome.ending[kind]) tallies.boundaries[kind]++;
+  }
   return gravestOf(outcome.violations);
 }
 
@@ -75,7 +84,7 @@ function gravestOf(violations: readonly TwinsViolation[]): TwinsViolation | unde
   return agreement ?? ofKind("safety") ?? ofKind("crash") ?? ofKind("liveness");
 }
 
-function* indicesOf(space: ScenarioSpace, plan: TwinsPlan): Iterable<bigint> {
+function* indicesOf(space: NumberedScenarios, plan: TwinsPlan): Iterable<bigint> {
   switch (plan.type) {
     case "index":
       assert(plan.index < space.total, "the number is one of the space's");

@@ -38,10 +38,16 @@ export interface Symmetry {
   move(renaming: Renaming, component: Component, value: number): number;
 }
 
-/** The symmetry of `validators` of which the first `twins` run twice. */
-export function createSymmetry(shape: { readonly validators: number; readonly twins: number }): Symmetry {
+/** Of `validators` the first `twins` run twice. With a `boundary`, the validator that goes and the newcomer are like nobody else. */
+interface Shape {
+  readonly validators: number;
+  readonly twins: number;
+  readonly boundary?: number;
+}
+
+export function createSymmetry(shape: Shape): Symmetry {
   const renamings = renamingsOf(shape);
-  const partitions = allPartitions(shape.validators + shape.twins);
+  const partitions = allPartitions((renamings[0] as Renaming).instances.length);
   const positions = new Map(partitions.map((partition, position) => [partitionKey(partition), position]));
   const positionOf = (partition: Partition): number => positions.get(partitionKey(partition)) as number;
   const sizes = { leader: shape.validators, groups: partitions.length };
@@ -101,14 +107,17 @@ export function createSymmetry(shape: { readonly validators: number; readonly tw
 }
 
 /** All renamings: permutations of the twinned, of the honest, and a swap or none within each pair. The first changes nothing. */
-function renamingsOf({ validators, twins }: { readonly validators: number; readonly twins: number }): readonly Renaming[] {
+function renamingsOf({ validators, twins, boundary }: Shape): readonly Renaming[] {
   const found: Renaming[] = [];
   const pairOrders = permutations(twins);
-  const honestOrders = permutations(validators - twins);
+  const honestCount = validators - twins;
+  const honestOrders =
+    boundary === undefined ? permutations(honestCount) : permutations(honestCount - 1).map((order) => [...order, honestCount - 1]);
+  const newcomers = boundary === undefined ? [] : [validators + twins];
   for (const pairs of pairOrders) {
     for (const honest of honestOrders) {
       const images = [...pairs, ...honest.map((image) => image + twins)];
-      for (let swaps = 0; swaps < 2 ** twins; swaps++) found.push(renamingOf({ images, pairs, swaps, validators }));
+      for (let swaps = 0; swaps < 2 ** twins; swaps++) found.push(renamingOf({ images, pairs, swaps, validators, newcomers }));
     }
   }
   return found;
@@ -120,9 +129,10 @@ function renamingOf(parts: {
   /** Bit k: the copies of pair k change places. */
   readonly swaps: number;
   readonly validators: number;
+  readonly newcomers: readonly number[];
 }): Renaming {
-  const { images, pairs, swaps, validators } = parts;
-  const instances = [...images, ...pairs.map((pair) => pair + validators)];
+  const { images, pairs, swaps, validators, newcomers } = parts;
+  const instances = [...images, ...pairs.map((pair) => pair + validators), ...newcomers];
   for (const pair of pairs.keys()) {
     if (((swaps >> pair) & 1) === 0) continue;
     const [first, second] = [instances[pair] as number, instances[validators + pair] as number];

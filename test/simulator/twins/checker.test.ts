@@ -35,12 +35,12 @@ const accused = (validator: number): ConsensusEffect => {
   return { type: "persistEvidence", evidence: { type: "doubleVote", first: vote, second: vote } };
 };
 const blamed = (validator: number): ConsensusEffect => {
-  const [sender] = fixture.senders.slice(validator);
-  if (sender === undefined) throw new Error("no such validator");
+  const sender = fixture.senderOf(validator, 0);
   return { type: "penalize", sender, reason: "invalidProposal" };
 };
 const headerBy = (instance: number, height: number, parentHash: BlockHash) =>
   fixture.header({
+    epoch: Epoch.ZERO,
     proposer: instance % 4,
     instance,
     height: Height.of(height),

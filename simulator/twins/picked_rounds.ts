@@ -1,0 +1,66 @@
+/** All scenarios whose rounds come from a short list that is made for a boundary of four validators with one twin. Few of all partitions of six instances hold
+ *  a quorum, so a uniform sample seldom builds a tail block, and never certifies two closing blocks. Letters name the schedules of `../epochs/README.md`. */
+
+import { assert } from "../../types/assert.ts";
+import type { TwinsRound } from "./scenario.ts";
+import type { NumberedScenarios } from "./space.ts";
+
+/** 0 and 4 are the twins, 1 and 2 stay, 3 goes, 5 comes. */
+const WHOLE = [[0, 1, 2, 3, 4, 5]];
+const APART = [[0], [1], [2], [3], [4], [5]];
+/** A quorum of the old set and not of the new one, and the other way round. */
+const OLD_SIDE = [
+  [0, 1, 3],
+  [2, 4, 5],
+];
+
+const NETWORKS: readonly Omit<TwinsRound, "leader">[] = [
+  { groups: WHOLE },
+  // A QC and no CC: a tail block follows.
+  { groups: WHOLE, commitGroups: APART },
+  // (a), (c): some of the old set have the proof, among them the one that goes.
+  { groups: WHOLE, commitGroups: OLD_SIDE },
+  { groups: OLD_SIDE },
+  // (d): the next set has it, and one copy with the member that goes builds on.
+  {
+    groups: WHOLE,
+    commitGroups: [
+      [0, 1, 2, 5],
+      [3, 4],
+    ],
+  },
+  // (b): a QC for one and a TC for the others; the one is a twin, or the member that goes.
+  { groups: WHOLE, deaf: [1, 2, 3, 4, 5] },
+  { groups: [[0, 1, 3], [2], [4, 5]], commitGroups: WHOLE, deaf: [0, 1] },
+  // Who has that QC is cut off, and the others close the epoch without it.
+  {
+    groups: [
+      [0, 3],
+      [1, 2, 4, 5],
+    ],
+  },
+  {
+    groups: [
+      [0, 1, 2],
+      [3, 4, 5],
+    ],
+    commitGroups: APART,
+  },
+];
+
+/** The twins, and one that stays. */
+const LEADERS = [0, 1];
+const ROUNDS = LEADERS.flatMap((leader) => NETWORKS.map((network): TwinsRound => ({ leader, ...network })));
+
+export function createPickedSpace({ rounds, boundary }: { readonly rounds: number; readonly boundary: number }): NumberedScenarios {
+  const base = BigInt(ROUNDS.length);
+  const total = base ** BigInt(rounds);
+  return {
+    total,
+    scenarioAt(index) {
+      assert(index >= 0n && index < total, "a scenario's number is below their total");
+      const digits = Array.from({ length: rounds }, (_, round) => Number((index / base ** BigInt(round)) % base));
+      return { type: "twins", validators: 4, twins: [0], boundary, rounds: digits.map((digit) => ROUNDS[digit] as TwinsRound) };
+    },
+  };
+}
