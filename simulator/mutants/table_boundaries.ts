@@ -127,4 +127,14 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     what: "Pruned files go before the journal says where the history begins.",
     test: "test/storage/kill_points.test.ts",
   },
+  {
+    name: "restore-keeps-the-id",
+    rule: "E32",
+    class: "epochs",
+    file: "storage/recovery.ts",
+    find: "isCopy ? renewIdentity(files, directory, identity) : identity",
+    replace: "identity",
+    what: "A restored store has the id of the one that it was copied from, which a seat may name.",
+    test: "test/storage/copying.test.ts",
+  },
 ];
