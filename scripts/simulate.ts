@@ -13,7 +13,7 @@ import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
 import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
-import { expandSeed } from "../simulator/scenario/expand.ts";
+import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { readScenarioFile } from "../simulator/scenario/read_file.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
@@ -83,7 +83,8 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
   }
   const endMs = options.minutes === undefined ? undefined : startedMs + options.minutes * 60_000;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
-    yield { name: `seed ${seed}`, seed, scenario: expandSeed(seed) };
+    const scenario = options.epochs ? expandEpochSeed(seed) : expandSeed(seed);
+    yield { name: scenario.name, seed, scenario };
   }
 }
 
@@ -121,7 +122,7 @@ function tellFailure(options: SimulateOptions, failure: SweepFailure, say: Say):
 }
 
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
-  const what = options.scenario === undefined ? `--seed ${seed}` : `--scenario ${options.scenario}`;
+  const what = options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${options.scenario}`;
   const commit = commitOf();
   return `npm run simulate -- ${what}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   (at commit ${commit})`}`;
 }

@@ -11,6 +11,8 @@ export interface SimulateOptions {
   readonly scenario: string | undefined;
   /** A story of changing validator sets, or "all". */
   readonly story: string | undefined;
+  /** Seeds of the family whose validator sets change. */
+  readonly epochs: boolean;
   readonly signatures: SignatureTier;
   readonly shrink: boolean;
   readonly minutes: number | undefined;
@@ -31,6 +33,7 @@ export const SIMULATE_OPTIONS = {
   seeds: { type: "string", value: "N[..M]", about: `seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
   scenario: { type: "string", value: "FILE", about: "a scenario file instead, YAML or JSON (simulator/scenario/README.md)" },
   story: { type: "string", value: "NAME", about: "a story of changing validator sets instead, or all (simulator/epochs/README.md)" },
+  epochs: { type: "boolean", about: "seeds of another family: validators join, leave and rotate while the faults last" },
   bls: { type: "boolean", about: "real signatures, sealing and codecs instead of the fast doubles" },
   shrink: { type: "boolean", about: "reduce a failure to its cause and write it as a scenario file" },
   minutes: { type: "string", value: "T", about: "go on with further seeds until so many minutes are over" },
@@ -61,6 +64,8 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   if (sources.length > 1) throw usage("--seed, --seeds, --scenario and --story exclude each other; give one of them");
   if (values.scenario !== undefined && values.minutes !== undefined)
     throw usage("--minutes goes on with further seeds, so it does not go with --scenario");
+  if (values.epochs === true && (values.scenario ?? values.story) !== undefined)
+    throw usage("--epochs chooses a family of seeds, so it does not go with --scenario or --story");
   const [first, last] = seedsOf(values.seed, values.seeds);
   return {
     type: "run",
@@ -69,6 +74,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       last,
       scenario: values.scenario,
       story: values.story,
+      epochs: values.epochs === true,
       signatures: values.bls === true ? "bls" : "fast",
       shrink: values.shrink === true,
       minutes: values.minutes === undefined ? undefined : minutesOf(values.minutes),

@@ -1,22 +1,25 @@
 /** Runs one scenario from its first fault to its verdict (SIM5): faults, then a core with a quorum heals and must make progress, then all heal and
  *  must agree, with every transaction answered. The same scenario gives the same facts, always and everywhere. */
 
-import { createCheckers, createDispatcher } from "./checks/all.ts";
+import { createCheckers } from "./checks/all.ts";
 import type { Checker, Violation } from "./checks/checker.ts";
+import { createDispatcher } from "./checks/dispatcher.ts";
 import { decisiveOf } from "./checks/expectation.ts";
 import { isQuorumOf } from "./checks/quorum.ts";
 import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
-import { type ByzantineAct, createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
+import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
 import { Livelock } from "./cluster/scheduler.ts";
+import type { ByzantineAct } from "./cluster/traitors.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
-import { nodeCountOf } from "./scenario/check.ts";
+import { nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
 import { type Fact, isOfBuilders, type Observer, type Phase } from "./trace/facts.ts";
 import { createTraceHash } from "./trace/hash.ts";
 import { createStream } from "./trace/streams.ts";
 import { createAuditor } from "./workload/auditor.ts";
+import { changeOf } from "./workload/key_change.ts";
 import { createSealedTruths } from "./workload/sealed_truths.ts";
 import { createSearchers, type Searchers } from "./workload/searchers.ts";
 import { createWorkload, type Workload } from "./workload/workload.ts";
@@ -90,7 +93,8 @@ class Run {
     const { chainId, genesis, ed25519, checked } = world;
     const truths = createSealedTruths();
     const sealing = { suite: world.suite, liar: world.liar, truths };
-    this.#workload = createWorkload({ scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519, sealing });
+    const keyChangeOf = changeOf.bind(undefined, world);
+    this.#workload = createWorkload({ scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519, sealing, keyChangeOf });
     this.#searchers = createSearchers({ scenario, chainId, ed25519 });
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
@@ -231,9 +235,9 @@ class Run {
     if (next !== undefined) scheduler.after(Math.max(1, next - nowUs), () => this.#searchDue());
   }
 
-  /** Honest validators that no fault takes for good, in random order until they are a quorum, or all of them. */
+  /** Honest validators that no fault takes for good, in random order until they are a quorum of any set, or all of them. */
   #chooseCore(): readonly number[] {
-    const { weights, seed, faults } = this.#scenario;
+    const { weights, seed, faults, members } = this.#scenario;
     const lost = new Set(
       faults.flatMap(({ action }) => (LOST_FOR_GOOD.includes(action.type) && "validator" in action ? [action.validator] : [])),
     );
@@ -241,11 +245,13 @@ class Run {
     const candidates = stream.shuffled([...this.#world.checked.honest].filter((validator) => !lost.has(validator)));
     const isAll = stream.chance(0.5);
     const core: number[] = [];
+    const isEnough = (): boolean =>
+      members === undefined ? isQuorumOf(core, weights) : weights.length - core.length <= sparedByEverySet(members);
     for (const candidate of candidates) {
-      if (!isAll && isQuorumOf(core, weights)) break;
+      if (!isAll && isEnough()) break;
       core.push(candidate);
     }
-    if (!isQuorumOf(core, weights)) {
+    if (!isEnough()) {
       throw new ScenarioError('no quorum of honest validators survives the faults, so progress cannot be expected: use expect: "stall"');
     }
     return core.sort((left, right) => left - right);
@@ -281,7 +287,8 @@ class Run {
         const heights = running.map((validator) => this.#heights[validator] as number);
         const isLevel = heights.every((height) => height >= target && height === heights[0]);
         const isFollowed = this.#heights.slice(this.#scenario.weights.length).every((height) => height >= target);
-        return isLevel && isFollowed && this.#workload.isSettled && running.every((validator) => this.#hasKey(validator));
+        const isServed = this.#workload.isSettled && this.#workload.owedChanges.length === 0;
+        return isLevel && isFollowed && isServed && running.every((validator) => this.#hasKey(validator));
       },
       {
         what: `After all faults were healed, not all honest validators came level above height ${target - 1} with every client answered`,
@@ -307,7 +314,8 @@ class Run {
     const isDoneInTime = scheduler.run(endUs, () => isReached || this.#isOver);
     if (isDoneInTime) return;
     const heights = this.#heights.map((height, validator) => `${validator}: ${height} (${this.#cluster.nodes[validator]?.state})`);
-    const detail = `${failure.what} within ${forMs} ms. Final heights by validator: ${heights.join(", ")}.`;
+    const owed = this.#workload.owedChanges.map(({ type, validator }) => ` Still due: ${type} of member ${validator}.`);
+    const detail = `${failure.what} within ${forMs} ms. Final heights by validator: ${heights.join(", ")}.${owed.join("")}`;
     this.#violations.push({ invariant: "progress", kind: "liveness", atUs: scheduler.nowUs, validators: failure.validators, detail });
     this.#isOver = true;
   }

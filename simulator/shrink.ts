@@ -121,7 +121,8 @@ function createSearch(options: ShrinkOptions): Search {
         phases: { ...smallest.phases, faultsMs },
         faults: smallest.faults.filter((fault) => beginsBefore(fault, faultsMs)),
       };
-      if (faultsMs < smallest.phases.faultsMs) smallest = keepIfFailing(smallest, candidate);
+      const isAllAsked = smallest.members?.changes.every(({ atMs }) => atMs < faultsMs) ?? true;
+      if (faultsMs < smallest.phases.faultsMs && isAllAsked) smallest = keepIfFailing(smallest, candidate);
     }
     return smallest;
   }

@@ -62,6 +62,7 @@ type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: read
 function simulations(tool: MakeCheck): Check[] {
   return [
     tool("simulate 300 seeds", "simulate", "scripts/simulate.ts", "--seeds", "300"),
+    tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three drills on real processes", "simulate", "scripts/chaos.ts", ...DRILLS.flatMap((name) => ["--scenario", name])),

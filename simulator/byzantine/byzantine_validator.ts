@@ -95,13 +95,19 @@ function contextOf(parts: ByzantineParts, role: ByzantineRole): ByzantineContext
   const decided = new Map<number, boolean>();
   const listed = role.views === undefined ? undefined : new Set(role.views);
   return {
-    self: parts.self,
-    count: parts.count,
+    get self() {
+      return parts.self;
+    },
+    get count() {
+      return parts.count;
+    },
     stream: createStream(parts.seed, name),
     get status() {
       return parts.status();
     },
-    byzantineValidators: parts.byzantineValidators,
+    get byzantineValidators() {
+      return parts.byzantineValidators;
+    },
     shared: parts.shared,
     acts(view) {
       if (listed !== undefined) return listed.has(view);

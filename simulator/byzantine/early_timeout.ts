@@ -1,7 +1,7 @@
 /** Times out on entering a view that another leads. R5: only the leader's own Timeout is a reason for ours, and fewer than a quorum of
  *  others' are none, or one validator could end every view. It casts no commit vote there, so that it contradicts itself nowhere. */
 
-import { Epoch, View } from "../../types/ids.ts";
+import { View } from "../../types/ids.ts";
 import { timeoutBallot } from "../../types/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf } from "./ballots.ts";
@@ -23,7 +23,7 @@ export function createEarlyTimeout(): Strategy {
     onView(view, context) {
       if (context.status.leader === context.self || !context.acts(view)) return;
       left.put(view, true);
-      const ballot = timeoutBallot(Epoch.ZERO, View.of(view));
+      const ballot = timeoutBallot(context.status.epoch, View.of(view));
       acts.noteOwn(ballot);
       const vote = context.signVote(ballot);
       context.note(view, `times out in the view of leader ${context.status.leader} at once`);

@@ -4,7 +4,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Proposal } from "../../types/block.ts";
-import { type BlockHash, Epoch, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
+import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import { Signers } from "../../types/validator_set.ts";
 import { type Ballot, type SignedVote, timeoutBallot } from "../../types/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
@@ -60,7 +60,7 @@ function forgedMessage(view: View, seen: Seen, context: ByzantineContext): WireM
     }
     case 2:
       // The leader's own Timeout would end the view (R5).
-      return { type: "vote", vote: forgedVoteOf(context.status.leader, timeoutBallot(Epoch.ZERO, view), { seen, context }) };
+      return { type: "vote", vote: forgedVoteOf(context.status.leader, timeoutBallot(context.status.epoch, view), { seen, context }) };
     default:
       return { type: "vote", vote: forgedVote(ballotIn(view, seen, context), seen, context) };
   }
@@ -68,11 +68,11 @@ function forgedMessage(view: View, seen: Seen, context: ByzantineContext): WireM
 
 function ballotIn(view: View, seen: Seen, context: ByzantineContext): Ballot {
   const { stream, status } = context;
-  if (stream.chance(0.3)) return timeoutBallot(Epoch.ZERO, view);
+  if (stream.chance(0.3)) return timeoutBallot(context.status.epoch, view);
   const kind = stream.chance(0.5) ? "vote" : "commit";
   const real = seen.proposals.pickLate(stream);
   if (real !== undefined && stream.chance(0.6)) return ballotFor(kind, real.header);
-  return { kind, epoch: Epoch.ZERO, view, height: Height.next(status.finalHeight), blockHash: inventHash<BlockHash>(stream) };
+  return { kind, epoch: context.status.epoch, view, height: Height.next(status.finalHeight), blockHash: inventHash<BlockHash>(stream) };
 }
 
 function forgedVote(ballot: Ballot, seen: Seen, context: ByzantineContext): SignedVote {

@@ -2,7 +2,7 @@
  *  certificates before it stores them, and keeps no proposals of views to come: memory must stay bounded. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import { type BlockHash, Epoch, Height, type ValidatorIndex, View } from "../../types/ids.ts";
+import { type BlockHash, Height, type ValidatorIndex, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
 import { type Ballot, timeoutBallot } from "../../types/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
@@ -71,9 +71,15 @@ function floodMessage(view: View, latest: UnsignedProposal | undefined, context:
 
 function ballotIn(view: View, context: ByzantineContext): Ballot {
   const { stream, status } = context;
-  if (stream.chance(0.4)) return timeoutBallot(Epoch.ZERO, view);
+  if (stream.chance(0.4)) return timeoutBallot(context.status.epoch, view);
   const height = Height.plus(status.finalHeight, stream.between(1, 1_000));
-  return { kind: stream.chance(0.5) ? "vote" : "commit", epoch: Epoch.ZERO, view, height, blockHash: inventHash<BlockHash>(stream) };
+  return {
+    kind: stream.chance(0.5) ? "vote" : "commit",
+    epoch: context.status.epoch,
+    view,
+    height,
+    blockHash: inventHash<BlockHash>(stream),
+  };
 }
 
 /** A block of our own that claims to follow `latest` in a far view, without the TCs between. */

@@ -4,7 +4,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Block, BlockHeader } from "../../types/block.ts";
-import { type BlockHash, Epoch, Height, TimestampMs } from "../../types/ids.ts";
+import { type BlockHash, Height, TimestampMs } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -64,8 +64,8 @@ export function createNearlyTrueAnswers(): Strategy {
 }
 
 function statusOf({ status }: ByzantineContext): PeerStatus {
-  const { view, executedHeight, executedHash } = status;
-  return { epoch: Epoch.ZERO, view, finalHeight: executedHeight, finalHash: executedHash, oldestHeight: Height.ZERO };
+  const { epoch, view, executedHeight, executedHash } = status;
+  return { epoch, view, finalHeight: executedHeight, finalHash: executedHash, oldestHeight: Height.ZERO };
 }
 
 function keep(response: SyncResponse, blocks: Album<Block>): void {

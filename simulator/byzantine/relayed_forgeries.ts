@@ -2,7 +2,7 @@
  *  on entering a view, all others' votes and commit votes on seeing its block. R11: a vote that somebody else passes on is verified
  *  before it takes a slot, or it would keep the real one out; R5 the leader's Timeout counts only when it is the leader's. */
 
-import { Epoch, type ValidatorIndex, View } from "../../types/ids.ts";
+import { type ValidatorIndex, View } from "../../types/ids.ts";
 import { type Ballot, timeoutBallot } from "../../types/vote.ts";
 import { ballotFor, honestOf } from "./ballots.ts";
 import { inventBlsSignature } from "./inventions.ts";
@@ -28,7 +28,7 @@ export function createRelayedForgeries(): Strategy {
       const { leader } = context.status;
       if (leader === context.self || !context.acts(view)) return;
       context.note(view, `passes on a timeout of leader ${leader}`);
-      forge(leader, timeoutBallot(Epoch.ZERO, View.of(view)), { delayMs: context.stream.between(...TIMEOUT_DELAY_MS), context });
+      forge(leader, timeoutBallot(context.status.epoch, View.of(view)), { delayMs: context.stream.between(...TIMEOUT_DELAY_MS), context });
     },
   };
 }

@@ -34,7 +34,7 @@ export interface KeygenCheat {
 /** What a strategy may use. Nothing here belongs to another validator. */
 export interface ByzantineContext {
   readonly self: ValidatorIndex;
-  /** Validators in the cluster. */
+  /** Seats of the present epoch. Without one, `self` is a number beyond them. */
   readonly count: number;
   readonly stream: Stream;
   readonly status: ReplicaStatus;

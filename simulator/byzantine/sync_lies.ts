@@ -3,7 +3,7 @@
  *  not hold is asked from somebody else; a claimed height is only a hint whom to ask. */
 
 import type { Block } from "../../types/block.ts";
-import { type BlockHash, Epoch, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
+import { type BlockHash, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -51,7 +51,7 @@ export function createSyncLies(): Strategy {
 function unasked(seen: Album<SyncResponse>, context: ByzantineContext): WireMessage {
   const { stream, status } = context;
   const truth = {
-    epoch: Epoch.ZERO,
+    epoch: context.status.epoch,
     view: status.view,
     finalHeight: status.executedHeight,
     finalHash: status.executedHash,

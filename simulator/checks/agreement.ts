@@ -68,11 +68,7 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
     interests: [...CLAIM_FACTS, "started", "stopped", "fault"],
     observe(fact) {
       const conflict = claims.read(fact);
-      if (conflict !== undefined)
-        return {
-          ...accuse(fact.atUs, [conflict.first.validator, conflict.second.validator], describeConflict(conflict)),
-          isConflict: true,
-        };
+      if (conflict !== undefined) return violationOf(conflict, fact.atUs);
       const wiped = wipedBy(fact);
       if (wiped !== undefined) progressOf(wiped).isWiped = true;
       if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
@@ -88,6 +84,22 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
       }
     },
   };
+}
+
+/** No more than that claims agree: for one epoch, whose certificates above its closing block say nothing of the next one's heights. */
+export function createConflictChecker(claims: FinalClaims): Checker {
+  return {
+    invariant: "agreement",
+    interests: CLAIM_FACTS,
+    observe(fact) {
+      const conflict = claims.read(fact);
+      return conflict && violationOf(conflict, fact.atUs);
+    },
+  };
+}
+
+function violationOf(conflict: FinalConflict, atUs: number): Violation {
+  return { ...accuse(atUs, [conflict.first.validator, conflict.second.validator], describeConflict(conflict)), isConflict: true };
 }
 
 /** Two final blocks of one height, in a sentence. */

@@ -3,15 +3,16 @@
 
 import { GENESIS_TIME_MS } from "../cluster/world.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import { type Fact, type FactType, isOfBuilders } from "../trace/facts.ts";
-import { createAgreementChecker } from "./agreement.ts";
+import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
 import { createAttributionChecker, type Offence } from "./attribution.ts";
 import { createBidsChecker } from "./bids.ts";
+import { createBoundariesChecker } from "./boundaries.ts";
 import { createBoundsChecker } from "./bounds.ts";
+import { createByEpochChecker } from "./by_epoch.ts";
 import { createCalmChecker, isCalm } from "./calm.ts";
 import { createCertificateSignersChecker } from "./certificate_signers.ts";
-import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import type { CheckedCluster, Checker } from "./checker.ts";
 import { createCommitExcludesTimeoutChecker } from "./commit_excludes_timeout.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
@@ -35,9 +36,11 @@ import { createPoolChecker } from "./pool.ts";
 import { createProgressChecker } from "./progress.ts";
 import { createRecordedFirstChecker } from "./recorded_first.ts";
 import { createSameOpeningsChecker } from "./same_openings.ts";
-import { createSealedBlocks, faultyMax } from "./sealed_blocks.ts";
+import { createSealedBlocks, faultyMax, type SealedBlocks } from "./sealed_blocks.ts";
 import { createSealedLaneChecker } from "./sealed_lane.ts";
+import { createSeatChangesChecker } from "./seat_changes.ts";
 import { createIrrevocable, createSecrecyChecker } from "./secrecy.ts";
+import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
@@ -55,19 +58,47 @@ export function createCheckers({
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
 }): readonly Checker[] {
-  const { cluster, chain, checkers } = createConductCheckers({ cluster: whole, scenario, genesisTimeMs: GENESIS_TIME_MS });
+  const { cluster, chain, checkers } =
+    scenario.members === undefined
+      ? createConductCheckers({ cluster: whole, scenario, genesisTimeMs: GENESIS_TIME_MS })
+      : createChangingSetCheckers(whole, scenario);
+  const isUndisturbed = scenario.faults.length === 0;
+  const ofOneSet = (): readonly Checker[] => [
+    ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed })),
+    createGrowthChecker(cluster, scenario),
+  ];
   return [
     createNoCrashChecker(cluster),
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
     ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
-    ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed: scenario.faults.length === 0 })),
-    createGrowthChecker(cluster, scenario),
+    ...(scenario.members === undefined ? ofOneSet() : []),
     createPoolChecker(cluster, scenario),
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
   ];
+}
+
+/** What rests on one set of keys and one row of views is judged for each epoch by itself; what goes by height, over the whole chain. */
+function createChangingSetCheckers(cluster: CheckedCluster, scenario: Scenario): Omit<ConductCheckers, "offences"> {
+  const chain = createFinalChain(cluster);
+  // A lane leaves out what the blocks below it have ordered, in whichever epoch.
+  const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
+  const ofEpoch = (seated: CheckedCluster): readonly Checker[] => {
+    const conduct = createConductCheckers({ cluster: seated, scenario, genesisTimeMs: GENESIS_TIME_MS });
+    const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(conduct.cluster, { ...sealed, chain: conduct.chain });
+    return [...conduct.checkers, ...sealing, createGrowthChecker(conduct.cluster, scenario)];
+  };
+  const checkers = [
+    createBoundariesChecker(cluster, scenario),
+    createSeatChangesChecker(cluster, scenario),
+    createByEpochChecker(createSets(cluster, scenario), ofEpoch),
+    createAgreementChecker(cluster, createFinalClaims(cluster, { read: () => [] })),
+    createStateRootsChecker(cluster, chain),
+    createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined }),
+  ];
+  return { cluster, chain, checkers };
 }
 
 export interface ConductCheckers {
@@ -97,6 +128,7 @@ export function createConductCheckers({
   const chain = createFinalChain(cluster);
   const claims = createFinalClaims(cluster, shown);
   const attribution = createAttributionChecker(cluster, { shown, claims });
+  const isWholeChain = cluster.seating === undefined;
   const checkers = [
     // The first, so that all others know who is a suspect.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
@@ -110,14 +142,14 @@ export function createConductCheckers({
     createJustificationChecker(cluster),
     createCommitExcludesTimeoutChecker(shown),
     createAncestryChecker(cluster, { shown, chain }),
-    createAgreementChecker(cluster, claims),
+    isWholeChain ? createAgreementChecker(cluster, claims) : createConflictChecker(claims),
     attribution,
     createEvidenceKeptChecker(cluster),
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
     createStateRootsChecker(cluster, chain),
     createNoProgressWhenCutChecker(cluster),
-    createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined }),
+    ...(isWholeChain ? [createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined })] : []),
     createBoundsChecker(cluster, scenario),
   ];
   return {
@@ -131,12 +163,13 @@ export function createConductCheckers({
 /** With more than f Byzantine validators nothing that is sealed is safe. */
 export function createSealingCheckers(
   cluster: CheckedCluster,
-  { chain, isUndisturbed }: { readonly chain: FinalChain; readonly isUndisturbed: boolean },
+  given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks },
 ): readonly Checker[] {
-  const blocks = createSealedBlocks();
+  const { chain, isUndisturbed, blocks = createSealedBlocks() } = given;
+  const holders = holdersOf(cluster);
   const irrevocable = createIrrevocable(cluster, blocks);
   const leaks = createLeaks(cluster, blocks);
-  const isBroken = cluster.weights.length - cluster.honest.size > faultyMax(cluster.weights.length);
+  const isBroken = holders.filter((holder) => !cluster.honest.has(holder)).length > faultyMax(holders.length);
   return [
     createShareDisciplineChecker(cluster, { blocks, irrevocable }),
     ...(isBroken
@@ -166,25 +199,4 @@ function victimsOf({ faults, byzantine }: Scenario): ReadonlySet<number> {
       return isVictim ? [action.validator] : [];
     }),
   );
-}
-
-/** Hands each fact to those who care for its type, and reports every violation with the checker that found it. */
-export function createDispatcher(
-  checkers: readonly Checker[],
-  { validators, report }: { readonly validators: number; readonly report: (checker: Checker, violation: Violation) => void },
-): (fact: Fact) => void {
-  const tables = new Map<FactType, readonly Checker[]>();
-  return (fact) => {
-    const isForAll = !isOfBuilders(fact, validators);
-    let interested = tables.get(fact.type);
-    if (interested === undefined) {
-      interested = checkers.filter(({ interests }) => interests === undefined || interests.includes(fact.type));
-      tables.set(fact.type, interested);
-    }
-    for (const checker of interested) {
-      if (!isForAll && checker.hearsBuilders !== true) continue;
-      const violation = checker.observe(fact);
-      if (violation !== undefined) report(checker, violation);
-    }
-  };
 }

@@ -7,6 +7,7 @@ import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { rootViewOf } from "./sets.ts";
 import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
 import { accuserOf, brief } from "./violations.ts";
 
@@ -57,7 +58,7 @@ export function createAncestryChecker(
     if (parent !== undefined && parent.view !== header.parentView) {
       return refuse(`says that its parent is of view ${header.parentView}, which is of view ${parent.view}`);
     }
-    const isOverGenesis = header.parentHash === cluster.genesisHash && header.parentView === 0;
+    const isOverGenesis = header.parentHash === cluster.genesisHash && header.parentView === rootViewOf(cluster);
     if (!isOverGenesis && certified.get(header.parentView) !== header.parentHash) {
       return refuse(`stands on ${brief(header.parentHash)} of view ${header.parentView}, and nobody ever showed a QC of that`);
     }

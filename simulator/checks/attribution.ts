@@ -34,11 +34,11 @@ interface Signatures {
 const accuse = accuserOf("attribution", "safety");
 
 export function createAttributionChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  { honest, weights, seating }: Pick<CheckedCluster, "honest" | "weights" | "seating">,
   sources: { readonly shown: ShownCertificates; readonly claims: FinalClaims },
 ): AttributionChecker {
   const { shown, claims } = sources;
-  const quorum = createQuorum(weights);
+  const quorum = createQuorum(weights, seating?.seats);
   const views = createBoundedMap<number, Signatures>(VIEWS_MAX);
   const convicted = new Map<number, Offence>();
   let isBroken = false;

@@ -4,6 +4,7 @@
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { rootViewOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
@@ -39,11 +40,12 @@ interface Held {
 const accuse = accuserOf("bounds", "safety");
 
 export function createBoundsChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
   { protocol: { poolTransactionsMax }, sealing }: Pick<Scenario, "protocol" | "sealing">,
 ): Checker {
+  const { honest, weights } = cluster;
   const held = weights.map(
-    (): Held => ({ view: 0, finalView: 0, admittedView: 0, passedView: 0, provenView: new Map(), suspicion: undefined }),
+    (): Held => ({ view: 0, finalView: rootViewOf(cluster), admittedView: 0, passedView: 0, provenView: new Map(), suspicion: undefined }),
   );
 
   /** The highest view that an honest validator has entered. */

@@ -15,10 +15,10 @@ const FACTS: readonly FactType[] = [...CERTIFICATE_FACTS, "signedVote"];
 const accuse = accuserOf("oneCertificate", "safety");
 
 export function createCertificateSignersChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  { honest, weights, seating }: Pick<CheckedCluster, "honest" | "weights" | "seating">,
   shown: ShownCertificates,
 ): Checker {
-  const quorum = createQuorum(weights);
+  const quorum = createQuorum(weights, seating?.seats);
   /** Who signed what, by view and then by ballot. */
   const views = createBoundedMap<number, Map<string, Set<number>>>(VIEWS_MAX);
 

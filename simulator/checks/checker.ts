@@ -1,6 +1,7 @@
 /** What every checker is: it hears all facts of a run in order and says what must never be. Checkers know the rules by their
  *  consequences and compute with their own arithmetic, so that a mistake in the product is not repeated here. */
 
+import type { BlockHeader } from "../../types/block.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { SealingSuite } from "../../types/sealing.ts";
 import type { SigningDomain } from "../../types/signing.ts";
@@ -68,6 +69,15 @@ export interface CheckedCluster {
    *  `honest`. */
   readonly suspects?: ReadonlySet<number>;
   readonly expect: "pass" | "stall" | "break";
+  /** Of one epoch of a chain whose set changes. Validators keep their numbers, and weigh 0 without a seat. Absent: each has the seat of its number. */
+  readonly seating?: Seating;
+}
+
+export interface Seating {
+  /** The validator behind each seat. Signed messages name seats. */
+  readonly seats: readonly number[];
+  /** The closing block of the epoch before, whose hash is `genesisHash`; undefined in the first. */
+  readonly root: BlockHeader | undefined;
 }
 
 export interface Checker {

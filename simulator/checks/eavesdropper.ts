@@ -12,6 +12,7 @@ import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
 import { SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
 import type { Irrevocable } from "./secrecy.ts";
+import { seatOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("secrecy", "safety");
@@ -20,7 +21,7 @@ const TRANSACTIONS_MAX = 16_384;
 type SealedPart = Pick<ReadEnvelope, "keyId" | "label" | "sealed">;
 
 export function createEavesdropper(
-  { honest, chainId }: Pick<CheckedCluster, "honest" | "chainId">,
+  cluster: Pick<CheckedCluster, "honest" | "chainId" | "seating">,
   {
     blocks,
     irrevocable,
@@ -33,6 +34,7 @@ export function createEavesdropper(
     readonly suite: Pick<SealingSuite, "shareOf" | "combine" | "isSeedOf">;
   },
 ): Checker {
+  const { honest, chainId } = cluster;
   const envelopes = createBoundedMap<string, ReadEnvelope>(TRANSACTIONS_MAX);
   /** By key id: the key, and the shares of it that are known to Byzantine validators, their own and those that dealers had to show. */
   const keys = new Map<string, { readonly key: SealingKey; readonly known: Map<number, Uint8Array> }>();
@@ -59,7 +61,7 @@ export function createEavesdropper(
     const { key, known } = live;
     const own = [...known].map(([validator, secret]): [number, Uint8Array] => [validator, suite.shareOf(secret, sealed)]);
     const shares = [...new Map([...own, ...leaked])].map(
-      ([validator, share]): Share => ({ validator: ValidatorIndex.of(validator), share }),
+      ([validator, share]): Share => ({ validator: ValidatorIndex.of(seatOf(cluster, validator)), share }),
     );
     const seed = suite.combine({ shares, label, sealed });
     return seed !== undefined && suite.isSeedOf({ publicKey: key.publicKey, label, sealed, seed });

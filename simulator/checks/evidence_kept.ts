@@ -8,6 +8,7 @@ import type { SignedVote, VoteKind } from "../../types/vote.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
+import { holderOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 
 const FACTS: readonly FactType[] = PROCESSING_FACTS;
@@ -45,7 +46,7 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
   const isSigning = weights.map(() => true);
 
   function isSigned({ validator, ballot, signature }: SignedVote): boolean {
-    const publicKey = blsPublicKeys[validator];
+    const publicKey = blsPublicKeys[holderOf(cluster, validator)];
     return publicKey !== undefined && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature);
   }
 
@@ -53,7 +54,7 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
     const memory = memories[to] as Memory;
     if (memory.proven.has(from) || memory.doubtful.has(from)) return;
     if (message.type === "bytes") memory.doubtful.add(from);
-    if (message.type !== "vote" || message.vote.validator !== from) return;
+    if (message.type !== "vote" || holderOf(cluster, message.vote.validator) !== from) return;
     if (processing.isCrowded(to) || isSigning[from] !== true || isSigning[to] !== true) return void memory.doubtful.add(from);
     const { vote } = message;
     const { kind, view, epoch } = vote.ballot;
@@ -74,7 +75,7 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     const memory = memories[validator] as Memory;
     for (const evidence of durable.evidence) {
-      memory.proven.add(evidence.type === "doubleVote" ? evidence.first.validator : evidence.first.header.proposer);
+      memory.proven.add(holderOf(cluster, evidence.type === "doubleVote" ? evidence.first.validator : evidence.first.header.proposer));
     }
     if (memory.expected.length === 0) return undefined;
     const due = memory.expected.filter(({ bySave }) => bySave <= processing.saves(validator));

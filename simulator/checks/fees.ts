@@ -13,6 +13,7 @@ import { feeOf } from "../workload/genesis.ts";
 import { readTransaction } from "../workload/transaction_bytes.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { KEYGEN_PER_VALIDATOR } from "./pool.ts";
+import { createSets } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("bounds", "safety");
@@ -21,9 +22,11 @@ const accuse = accuserOf("bounds", "safety");
 export const DEAR_MULTIPLE = 64;
 
 export function createFeesChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
-  { protocol, builders, sealing }: Pick<Scenario, "protocol" | "builders" | "sealing">,
+  cluster: CheckedCluster,
+  scenario: Pick<Scenario, "protocol" | "builders" | "sealing" | "members">,
 ): Checker {
+  const [{ honest, weights }, { protocol, builders, sealing, members }] = [cluster, scenario];
+  const sets = createSets(cluster, scenario);
   const dear = new Set<string>();
   const senders = new Map<string, string>();
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
@@ -34,7 +37,8 @@ export function createFeesChecker(
 
   function noteKey({ validator, blocks }: FactOf<"finalized">): void {
     const keyId: string = blocks.at(-1)?.header.keyId ?? ZERO_HASH;
-    if (keyId === ZERO_HASH) keyed.delete(validator);
+    // A key may be handed over at any time.
+    if (keyId === ZERO_HASH || members !== undefined) keyed.delete(validator);
     else keyed.add(validator);
   }
 
@@ -44,11 +48,11 @@ export function createFeesChecker(
       judgedHeight = header.height;
       const unpaid = receipts.slice(header.sealedCount).filter(({ code }) => code === TRANSACTION_CODES.insufficientForFee);
       const [first] = unpaid;
-      if (first === undefined || !honest.has(header.proposer)) continue;
+      if (first === undefined || !honest.has(sets.proposerOf(header))) continue;
       // Who has not got all of an earlier block, or cannot read it yet, does not know what it spends: one of each sender may slip through.
       if (!knowledge.isInformed(header) && new Set(unpaid.map(({ hash }) => senders.get(hash) ?? hash)).size === unpaid.length) continue;
-      const detail = `Validator ${header.proposer} proposed ${unpaid.length} transactions at height ${header.height}, ${brief(first.hash)} among them, whose senders could not pay their fees.`;
-      return accuse(atUs, [header.proposer], detail);
+      const detail = `Validator ${sets.proposerOf(header)} proposed ${unpaid.length} transactions at height ${header.height}, ${brief(first.hash)} among them, whose senders could not pay their fees.`;
+      return accuse(atUs, [sets.proposerOf(header)], detail);
     }
     return undefined;
   }
@@ -72,6 +76,7 @@ export function createFeesChecker(
     invariant: "bounds",
     interests: builders === undefined ? ["started", "submitted", "saved", "signedProposal", "finalized", "answered"] : [],
     observe(fact) {
+      sets.read(fact);
       if (fact.type === "started") keyed.delete(fact.validator);
       else if (fact.type === "saved") knowledge.noteSaved(fact);
       else if (fact.type === "signedProposal") knowledge.noteProposal(fact);
@@ -92,7 +97,7 @@ function createKnowledge() {
   const headers = new Map<BlockHash, BlockHeader>();
   const validators = new Map<number, { readonly held: Set<BlockHash>; fresh: readonly BlockHash[]; executedHeight: number }>();
   const informed = new Set<string>();
-  const keyOf = ({ proposer, view }: Pick<BlockHeader, "proposer" | "view">): string => `${proposer}/${view}`;
+  const keyOf = ({ epoch, proposer, view }: BlockHeader): string => `${epoch}/${proposer}/${view}`;
 
   function stateOf(validator: number) {
     const known = validators.get(validator);

@@ -35,14 +35,16 @@ const HEADERS_KEPT = 64;
 const HEADERS_AHEAD_MAX = 8_192;
 const NOTHING: readonly FinalBlockSeen[] = [];
 
-export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash">): FinalChain {
+export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genesisHash" | "seating">): FinalChain {
   const headers = new Map<string, BlockHeader>();
   const byHeight = new Map<number, string[]>();
-  const hashes: string[] = [cluster.genesisHash];
-  const claimedBy: number[] = [-1];
+  const hashes: string[] = [];
+  const claimedBy: number[] = [];
   const hashOf = createHeaderHasher();
-  let finalHeight = 0;
-  let head: BlockHeader | undefined;
+  let head = cluster.seating?.root;
+  let finalHeight: number = head?.height ?? 0;
+  claim(finalHeight, cluster.genesisHash, -1);
+  if (head !== undefined) learn(head);
   let lastFact: Fact | undefined;
   let found: FinalBlockSeen[] | undefined;
 

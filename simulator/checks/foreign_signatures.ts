@@ -13,6 +13,7 @@ import { createHeaderHasher } from "./final_chain.ts";
 import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
 import { createQuorum } from "./quorum.ts";
 import { holdsBallot } from "./recorded_first.ts";
+import { holderOf } from "./sets.ts";
 import { rolledBackBy, type Suspects } from "./suspects.ts";
 import { accuserOf, brief } from "./violations.ts";
 
@@ -52,7 +53,7 @@ interface Suspect {
 /** `victims`: whose store the scenario rolls back unnoticed. */
 export function createForeignSignaturesChecker({ cluster, observe }: Suspects, victims: ReadonlySet<number>): Checker {
   const { weights, domain, bls, blsPublicKeys, ed25519PublicKeys, verifyEd25519 } = cluster;
-  const quorum = createQuorum(weights);
+  const quorum = createQuorum(weights, cluster.seating?.seats);
   const processing = createProcessing(weights.length);
   const hashOf = createHeaderHasher();
   const suspects = new Map([...victims].map((validator): [number, Suspect] => [validator, emptySuspect()]));
@@ -95,13 +96,13 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
     if (message.type === "vote") {
       const { ballot, validator, signature } = message.vote;
       const isKept = ballot.view <= processing.view(to) + VIEWS_AHEAD && ballot.view >= processing.view(to) - VIEWS_AHEAD;
-      if (validator !== to || !isKept || !lacks(suspect, ballot)) return;
+      if (holderOf(cluster, validator) !== to || !isKept || !lacks(suspect, ballot)) return;
       if (!bls.verify(blsPublicKeys[to] as Uint8Array, ballotSigningBytes(domain, ballot), signature)) return;
       suspect.met.push({ view: ballot.view, isBallot: true, what: `its own ${ballot.kind} of view ${ballot.view}`, bySave });
     }
     if (message.type === "proposal") {
       const { header, signature } = message.proposal;
-      if (header.proposer !== to || header.epoch !== domain.epoch || header.view <= suspect.finalView) return;
+      if (holderOf(cluster, header.proposer) !== to || header.epoch !== domain.epoch || header.view <= suspect.finalView) return;
       const hash = hashOf(header);
       if (suspect.blocks.has(hash) || suspect.records.get(header.view)?.proposedHash === hash) return;
       if (!verifyEd25519(ed25519PublicKeys[to] as Uint8Array, proposalSigningBytes(domain, header.view, hash as never), signature)) return;

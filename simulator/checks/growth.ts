@@ -18,10 +18,13 @@ const VIEWS_KEPT = 1_024;
 
 const accuse = accuserOf("bounds", "safety");
 
-export function createGrowthChecker({ honest }: Pick<CheckedCluster, "honest">, { protocol }: Pick<Scenario, "protocol">): Checker {
+export function createGrowthChecker(
+  { honest, seating }: Pick<CheckedCluster, "honest" | "seating">,
+  { protocol }: Pick<Scenario, "protocol">,
+): Checker {
   /** When a block of the view was first proposed, by view. */
   const proposedAtUs = createBoundedMap<number, number>(VIEWS_KEPT);
-  let finalHeight = 0;
+  let finalHeight: number = seating?.root?.height ?? 0;
 
   function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {
     if (proposedAtUs.get(header.view) !== undefined) return undefined;

@@ -1,9 +1,10 @@
-/** Justification: a block that an honest validator stores to vote for it shows the QC of exactly its parent (none over genesis) and a TC for
+/** Justification: a block that an honest validator stores to vote for it shows the QC of exactly its parent (none over genesis, or over the closing block of the epoch before) and a TC for
  *  exactly the newest views that it skips. What catch-up brings rests on its CC alone and is not asked. R1. */
 
 import type { Block } from "../../types/block.ts";
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { rootViewOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 /** R1: the newest TCs that stand in the block itself. */
@@ -11,7 +12,8 @@ const INLINE_MAX = 16;
 
 const accuse = accuserOf("ancestry", "safety");
 
-export function createJustificationChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
+export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "seating">): Checker {
+  const { honest } = cluster;
   /** Blocks are mostly shared by those who store them. */
   const judged = new WeakSet<Block>();
   /** Ancestors of certified blocks are taken without any justification: a quorum has seen it. Nobody may vote for them. */
@@ -21,7 +23,7 @@ export function createJustificationChecker({ honest }: Pick<CheckedCluster, "hon
     for (const { blockHash, block } of durable.blocks) {
       if (judged.has(block) || durable.finality.some((entry) => entry.blockHash === blockHash)) continue;
       judged.add(block);
-      const flaw = flawOf(block);
+      const flaw = flawOf(block, rootViewOf(cluster));
       if (flaw === undefined) continue;
       if (block.parentCertificate === undefined && block.timeoutCertificates.length === 0) {
         bare.add(`${validator} ${blockHash}`);
@@ -48,9 +50,9 @@ export function createJustificationChecker({ honest }: Pick<CheckedCluster, "hon
   };
 }
 
-function flawOf({ header, parentCertificate, timeoutCertificates }: Block): string | undefined {
+function flawOf({ header, parentCertificate, timeoutCertificates }: Block, rootView: number): string | undefined {
   const { view, height, parentHash, parentView } = header;
-  if (parentView === 0) {
+  if (parentView === rootView) {
     if (parentCertificate !== undefined) return "over genesis with the certificate of a parent";
   } else {
     if (parentCertificate === undefined) return "without a certificate of its parent";

@@ -2,23 +2,28 @@
  *  rotate, and the leader of view v is validator v mod n; in between, who is paused depends on more than the final chain shows at
  *  a glance, and nothing is said. R2; consensus/SPEC.md, "Leaders". */
 
-import type { CheckedCluster, Checker } from "./checker.ts";
+import type { Checker } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { holdersOf, type Seated } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 /** The longest pause for lost views, in rounds of all validators. */
 const PAUSE_ROUNDS_MAX = 64;
+/** E8: the pause of newcomers. */
+const NEWCOMER_ROUNDS = 2;
 
 const accuse = accuserOf("validity", "safety");
 
-export function createTurnsChecker({ weights }: Pick<CheckedCluster, "weights">, chain: FinalChain): Checker {
-  const count = weights.length;
+export function createTurnsChecker(cluster: Seated, chain: FinalChain): Checker {
+  const count = holdersOf(cluster).length;
+  const root = cluster.seating?.root;
+  const newcomersView = root === undefined ? 0 : root.view + NEWCOMER_ROUNDS * count;
   /** The last view that the final chain skips. */
   let lostView: number | undefined;
 
   function isOutOfTurn({ header, parent }: FinalBlockSeen): boolean {
     const { view, proposer } = header;
-    const isRotating = lostView === undefined || view > lostView + PAUSE_ROUNDS_MAX * count;
+    const isRotating = view > newcomersView && (lostView === undefined || view > lostView + PAUSE_ROUNDS_MAX * count);
     // A gap counts for the leaders of later blocks only.
     if (view - (parent?.view ?? 0) > 1) lostView = view - 1;
     return isRotating && proposer !== view % count;

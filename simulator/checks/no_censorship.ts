@@ -10,6 +10,7 @@ import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
 import { EXPIRY_HEIGHTS_MAX, orderedBelow } from "./lane_again.ts";
 import { SEALED_BLOCK_FACTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
+import { holderOf, holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("noCensorship", "safety");
@@ -22,14 +23,15 @@ const ROOM = 64;
 type Named = Map<string, number>;
 
 export function createNoCensorshipChecker(
-  { honest }: Pick<CheckedCluster, "honest">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
   { blocks, chain }: { readonly blocks: SealedBlocks; readonly chain: FinalChain },
 ): Checker {
+  const { honest } = cluster;
   const views = createBoundedMap<number, Map<number, Named>>(VIEWS_MAX);
   const seen = new WeakSet<InclusionList>();
 
   function note(from: number, list: InclusionList): void {
-    if (seen.has(list) || list.validator !== from) return;
+    if (seen.has(list) || holderOf(cluster, list.validator) !== from) return;
     seen.add(list);
     const byValidator = views.get(list.view) ?? new Map<number, Named>();
     views.set(list.view, byValidator);
@@ -43,7 +45,7 @@ export function createNoCensorshipChecker(
     if (header.keyId === (ZERO_HASH as string) || header.height - header.executedHeight > UNOPENED_MAX) return undefined;
     const byValidator = views.get(header.view);
     if (byValidator === undefined || block.lane.length >= ROOM) return undefined;
-    const others = [...honest].filter((validator) => validator !== header.proposer);
+    const others = holdersOf(cluster).filter((validator) => honest.has(validator) && validator !== holderOf(cluster, header.proposer));
     const [first, ...rest] = others.map((validator) => byValidator.get(validator));
     if (first === undefined || rest.some((named) => named === undefined)) return undefined;
     const ordered = orderedBelow(blocks.chainOf(header.parentHash, EXPIRY_HEIGHTS_MAX));

@@ -9,6 +9,7 @@ import { ballotSigningBytes, proposalSigningBytes } from "../../types/signing.ts
 import type { SignedVote } from "../../types/vote.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { holderOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 
 const FACTS: readonly FactType[] = ["evidence", "saved", "penalized"];
@@ -76,22 +77,23 @@ function examine(
 ): { readonly offender: number; readonly view: number; readonly flaw: string | undefined } {
   if (evidence.type === "doubleVote") {
     const { first, second } = evidence;
-    return { offender: first.validator, view: first.ballot.view, flaw: flawOfVotes(cluster, first, second) };
+    return { offender: holderOf(cluster, first.validator), view: first.ballot.view, flaw: flawOfVotes(cluster, first, second) };
   }
   const { first, second } = evidence;
   const [left, right] = [first.header, second.header];
   const isOneSlot = left.proposer === right.proposer && left.view === right.view && left.epoch === right.epoch;
   const isContradiction = isOneSlot && hashHeader(left) !== hashHeader(right);
   const areSigned = [first, second].every(({ header, signature }) => {
-    const publicKey = cluster.ed25519PublicKeys[header.proposer];
+    const publicKey = cluster.ed25519PublicKeys[holderOf(cluster, header.proposer)];
     const message = proposalSigningBytes(cluster.domain, header.view, hashHeader(header));
     return publicKey !== undefined && cluster.verifyEd25519(publicKey, message, signature);
   });
   const flaw = isContradiction ? (areSigned ? undefined : "a signature does not verify") : "the two headers do not contradict each other";
-  return { offender: left.proposer, view: left.view, flaw };
+  return { offender: holderOf(cluster, left.proposer), view: left.view, flaw };
 }
 
-function flawOfVotes({ domain, blsPublicKeys, bls }: CheckedCluster, first: SignedVote, second: SignedVote): string | undefined {
+function flawOfVotes(cluster: CheckedCluster, first: SignedVote, second: SignedVote): string | undefined {
+  const { domain, blsPublicKeys, bls } = cluster;
   const [left, right] = [first.ballot, second.ballot];
   if (first.validator !== second.validator) return `the other signature is of validator ${second.validator}`;
   if (left.view !== right.view || left.epoch !== right.epoch || left.epoch !== domain.epoch)
@@ -100,7 +102,7 @@ function flawOfVotes({ domain, blsPublicKeys, bls }: CheckedCluster, first: Sign
   const isSplit = kinds.has("commit") && kinds.has("timeout");
   const isDouble = kinds.size === 1 && (left.blockHash !== right.blockHash || left.height !== right.height);
   if (!isSplit && !isDouble) return "the two ballots do not contradict each other";
-  const publicKey = blsPublicKeys[first.validator];
+  const publicKey = blsPublicKeys[holderOf(cluster, first.validator)];
   const isSigned = ({ ballot, signature }: SignedVote): boolean =>
     publicKey !== undefined && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature);
   return isSigned(first) && isSigned(second) ? undefined : "a signature does not verify";

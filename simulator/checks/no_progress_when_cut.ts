@@ -13,7 +13,7 @@ import { accuserOf, brief, milliseconds } from "./violations.ts";
 const accuse = accuserOf("noProgressWhenCut", "safety");
 
 export function createNoProgressWhenCutChecker(cluster: CheckedCluster): Checker {
-  const quorum = createQuorum(cluster.weights);
+  const quorum = createQuorum(cluster.weights, cluster.seating?.seats);
   const reach = createReach(cluster);
   /** When each validator first commit-voted in a view, whatever for: an earlier moment only makes us more lenient. */
   const commits = createBoundedMap<number, (number | undefined)[]>(VIEWS_MAX);

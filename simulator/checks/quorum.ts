@@ -8,11 +8,12 @@ export interface Quorum {
   isQuorum(weight: number): boolean;
   /** At least a third of everything: what conflicting finality must be blamed on. */
   isThird(weight: number): boolean;
-  /** The validators that a bitfield names, ascending; undefined when it names somebody who is no member. */
+  /** The validators that a bitfield names, in its order; undefined when it names somebody who is no member. */
   signersOf(bits: Uint8Array): readonly number[] | undefined;
 }
 
-export function createQuorum(weights: readonly number[]): Quorum {
+/** `seats`: the validator behind each bit of a bitfield; left out: that of its number. */
+export function createQuorum(weights: readonly number[], seats?: readonly number[]): Quorum {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const least = Number((2n * BigInt(total)) / 3n) + 1;
   const third = Number((BigInt(total) + 2n) / 3n);
@@ -33,7 +34,8 @@ export function createQuorum(weights: readonly number[]): Quorum {
         for (let bit = 0; rest !== 0; bit++, rest >>>= 1) if (rest % 2 === 1) signers.push(8 * byte + bit);
       }
       const last = signers.at(-1);
-      return last !== undefined && last >= weights.length ? undefined : signers;
+      if (last !== undefined && last >= (seats ?? weights).length) return undefined;
+      return seats === undefined ? signers : signers.map((seat) => seats[seat] as number);
     },
   };
 }

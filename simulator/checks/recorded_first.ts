@@ -17,6 +17,8 @@ interface Disk {
   readonly records: BoundedMap<number, SafetyRecord>;
   /** The highest view on record. */
   highestView: number;
+  /** The same when this life began. A core that starts at a boundary may get further before its first write is done. */
+  startView: number;
   isSigning: boolean;
 }
 
@@ -25,7 +27,7 @@ const FACTS: readonly FactType[] = ["saved", "signedVote", "signedProposal", "en
 const accuse = accuserOf("recordBeforeSignature", "safety");
 
 export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
-  const disks = weights.map((): Disk => ({ records: createBoundedMap(VIEWS_MAX), highestView: 0, isSigning: true }));
+  const disks = weights.map((): Disk => ({ records: createBoundedMap(VIEWS_MAX), highestView: 0, startView: 0, isSigning: true }));
   const hashOf = createHeaderHasher();
   const diskOf = (validator: number): Disk => disks[validator] as Disk;
 
@@ -49,19 +51,20 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
     signed: { readonly what: string; readonly view: number; readonly isRecorded: boolean },
   ): Violation | undefined {
     const by = `Validator ${validator} signed a ${signed.what} in view ${signed.view}`;
-    if (!diskOf(validator).isSigning) return accuse(atUs, [validator], `${by} although its store was wiped and it is an observer.`);
+    if (!diskOf(validator).isSigning)
+      return accuse(atUs, [validator], `${by} although its store was wiped or it has no seat, so that it is an observer.`);
     return signed.isRecorded ? undefined : accuse(atUs, [validator], `${by} before its record of that was on disk.`);
   }
 
   function onEntered({ atUs, validator, view, by }: FactOf<"enteredView">): Violation | undefined {
-    const { records, highestView, isSigning } = diskOf(validator);
+    const { records, startView, isSigning } = diskOf(validator);
     if (!isSigning) return undefined;
     if (by === "start") {
-      if (view >= highestView) return undefined;
+      if (view >= startView) return undefined;
       return accuse(
         atUs,
         [validator],
-        `Validator ${validator} began in view ${view}, although its disk holds a record of view ${highestView}.`,
+        `Validator ${validator} began in view ${view}, although its disk holds a record of view ${startView}.`,
       );
     }
     if (records.get(view)?.admittedBy !== undefined) return undefined;
@@ -93,6 +96,7 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
           return onEntered(fact);
         case "started":
           diskOf(validator).isSigning = fact.isSigning;
+          diskOf(validator).startView = diskOf(validator).highestView;
           return undefined;
         default:
           return undefined;
@@ -103,7 +107,7 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
 
 function forget(disk: Disk): void {
   disk.records.clear();
-  disk.highestView = 0;
+  disk.highestView = disk.startView = 0;
 }
 
 const WORDS = { vote: "vote", commit: "commit vote", timeout: "timeout" } as const;

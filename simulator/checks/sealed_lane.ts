@@ -13,6 +13,7 @@ import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { EXPIRY_HEIGHTS_MAX, laneAgain } from "./lane_again.ts";
 import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
+import { holderOf, holdersOf, seatOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
@@ -27,14 +28,16 @@ export function createSealedLaneChecker(
   cluster: CheckedCluster,
   { blocks, isUndisturbed }: { readonly blocks: SealedBlocks; readonly isUndisturbed: boolean },
 ): Checker {
-  const { honest, weights, sealingSuite } = cluster;
-  const count = weights.length;
+  const { honest, seating, sealingSuite } = cluster;
+  const count = holdersOf(cluster).length;
   const quorum = count - faultyMax(count);
   const judged = createBoundedMap<string, true>(16_384);
   /** Come back as observers, with no part in the key. */
   const wiped = new Set<number>();
   /** By activation height, ascending. */
   const keys = new Map<number, { readonly keyId: string; readonly isWhole: boolean; readonly validator: number }>();
+  /** E3: from some executed height on, the headers of an epoch that ends name no key, and then none does any more. */
+  let pausedFrom = Number.POSITIVE_INFINITY;
 
   function onKey({ atUs, validator, key, activationHeight, isWhole, secretShare }: FactOf<"keyLive">): Violation | undefined {
     if (!honest.has(validator)) return undefined;
@@ -42,10 +45,10 @@ export function createSealedLaneChecker(
       const detail = `Validator ${validator} has a key that ${key.threshold} of ${key.shareKeys.length} shares open; it has to be ${quorum} of ${count}.`;
       return accuse(atUs, [validator], detail);
     }
-    if ((isWhole || isUndisturbed) && secretShare === undefined && !wiped.has(validator)) {
+    if ((isWhole || isUndisturbed) && secretShare === undefined && seatOf(cluster, validator) >= 0 && !wiped.has(validator)) {
       return accuse(atUs, [validator], `Validator ${validator} has no share of the key, although no dealer may leave it without one.`);
     }
-    const shareKey = key.shareKeys[validator];
+    const shareKey = key.shareKeys[seatOf(cluster, validator)];
     const isOfKey =
       secretShare === undefined || (shareKey !== undefined && compareBytes(sealingSuite.publicKeyOf(secretShare), shareKey) === 0);
     if (!isOfKey) return accuse(atUs, [validator], `Validator ${validator} has another share than the one that the key names.`);
@@ -61,13 +64,18 @@ export function createSealedLaneChecker(
 
   /** Rules 2 seal to no key that may lack somebody's share. */
   function keyOf({ executedHeight, rules }: Block["header"]): string {
-    const live = [...keys].filter(([since, { isWhole }]) => since <= executedHeight + 1 && isWhole === (rules !== 1));
+    // E17: a key that was handed over is whole under any rules, and is named once the first block of the epoch is executed.
+    const isLive = (since: number, isWhole: boolean): boolean =>
+      seating?.root === undefined ? since <= executedHeight + 1 && isWhole === (rules !== 1) : executedHeight > seating.root.height;
+    const live = [...keys].filter(([since, { isWhole }]) => isLive(since, isWhole));
     return live[0]?.[1].keyId ?? ZERO_HASH;
   }
 
   function judge(block: Block, seen: SealedBlock): string | undefined {
     const { header } = block;
-    const wantedKey = keyOf(header);
+    const isPausing = seating !== undefined && header.keyId === (ZERO_HASH as string) && keyOf(header) !== ZERO_HASH;
+    if (isPausing) pausedFrom = Math.min(pausedFrom, header.executedHeight);
+    const wantedKey = header.executedHeight >= pausedFrom ? ZERO_HASH : keyOf(header);
     if (header.keyId !== (wantedKey as string)) return `names the key ${brief(header.keyId)} instead of ${brief(wantedKey)}`;
     const isOpen = header.keyId !== (ZERO_HASH as string) && header.height - header.executedHeight <= UNOPENED_MAX;
     if (!isOpen) return block.lists.length === 0 && header.sealedCount === 0 ? undefined : "has a sealed lane that it must not have";
@@ -84,7 +92,7 @@ export function createSealedLaneChecker(
       if (list.view !== view || list.epoch !== cluster.domain.epoch) return `carries validator ${validator}'s list for view ${list.view}`;
       if (entries.length > Math.min(ENTRIES_MAX, Math.floor(ENTRIES_IN_ALL / count))) return `carries a list of ${entries.length} entries`;
       if (new Set(entries.map(({ id }) => id)).size !== entries.length) return "carries a list that names an id twice";
-      const publicKey = cluster.ed25519PublicKeys[validator];
+      const publicKey = cluster.ed25519PublicKeys[holderOf(cluster, validator)];
       const isSigned = publicKey !== undefined && cluster.verifyEd25519(publicKey, listSigningBytes(cluster.domain, list), list.signature);
       if (!isSigned) return `carries a list in the name of validator ${validator} that it did not sign`;
     }

@@ -6,6 +6,7 @@ import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
 import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
+import { holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("secrecy", "safety");
@@ -17,7 +18,8 @@ export interface Irrevocable {
 }
 
 /** Blocks that no run of the protocol can lose any more. */
-export function createIrrevocable({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, blocks: SealedBlocks): Irrevocable {
+export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">, blocks: SealedBlocks): Irrevocable {
+  const [{ honest }, holders] = [cluster, holdersOf(cluster)];
   const committers = new Map<string, Set<number>>();
   const irrevocable = new Set<string>();
   let last: Fact | undefined;
@@ -25,7 +27,7 @@ export function createIrrevocable({ honest, weights }: Pick<CheckedCluster, "hon
   function note(blockHash: string, validator: number): void {
     const signers = committers.get(blockHash) ?? new Set<number>();
     committers.set(blockHash, signers.add(validator));
-    if (signers.size <= faultyMax(weights.length)) return;
+    if (signers.size <= faultyMax(holders.length)) return;
     for (let hash: string | undefined = blockHash; hash !== undefined && !irrevocable.has(hash); hash = blocks.of(hash)?.parentHash) {
       irrevocable.add(hash);
     }
@@ -43,16 +45,17 @@ export function createIrrevocable({ honest, weights }: Pick<CheckedCluster, "hon
 }
 
 export function createSecrecyChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">,
   { blocks, irrevocable, leaks }: { readonly blocks: SealedBlocks; readonly irrevocable: Irrevocable; readonly leaks: Leaks },
 ): Checker {
-  const needed = weights.length - faultyMax(weights.length);
+  const [{ honest }, holders] = [cluster, holdersOf(cluster)];
+  const needed = holders.length - faultyMax(holders.length);
 
   function onSent(fact: FactOf<"sent">): Violation | undefined {
     const { atUs, from, message } = fact;
     for (const { id, shares, blocks: places } of leaks.read(fact)) {
       // Whoever is not honest has a share of its own of everything.
-      const count = shares.size + weights.length - honest.size;
+      const count = shares.size + holders.filter((holder) => !honest.has(holder)).length;
       if (count < needed || isPlaced(places)) continue;
       const detail = `With the share that validator ${from} sent, ${count} shares of sealed transaction ${brief(id)} are out (${needed} open it), although no block that holds it is irrevocable: ${[...places].map(brief).join(", ")}.`;
       return accuse(atUs, [from], detail);

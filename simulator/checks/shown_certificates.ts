@@ -122,8 +122,14 @@ function createJudge(cluster: CheckedCluster): (certificate: Certificate) => str
   };
 }
 
-function createExaminer({ weights, domain, blsPublicKeys, bls }: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const quorum = createQuorum(weights);
+function createExaminer({
+  weights,
+  seating,
+  domain,
+  blsPublicKeys,
+  bls,
+}: CheckedCluster): (certificate: Certificate) => string | undefined {
+  const quorum = createQuorum(weights, seating?.seats);
   return ({ ballot, signers: bits, signature }) => {
     if (ballot.epoch !== domain.epoch) return `is of epoch ${ballot.epoch}, not ${domain.epoch}`;
     if (ballot.view === 0) return "is of view 0, in which nobody votes";

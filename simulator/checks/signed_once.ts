@@ -7,6 +7,7 @@ import type { FactOf, FactType } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
+import { holderOf, rootViewOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 /** What one validator signed in one view; hashes of blocks. */
@@ -36,9 +37,17 @@ const FACTS: readonly FactType[] = ["signedVote", "signedProposal", "enteredView
 
 const accuse = accuserOf("signedOnce", "safety");
 
-export function createSignedOnceChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
+export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">): Checker {
+  const { honest, weights } = cluster;
   const signers = weights.map(
-    (): Signer => ({ views: createBoundedMap(VIEWS_MAX), view: 0, finalView: 0, nextFinalView: 0, provenHeight: 0, savedView: 0 }),
+    (): Signer => ({
+      views: createBoundedMap(VIEWS_MAX),
+      view: 0,
+      finalView: rootViewOf(cluster),
+      nextFinalView: 0,
+      provenHeight: 0,
+      savedView: 0,
+    }),
   );
   const hashOf = createHeaderHasher();
 
@@ -61,7 +70,8 @@ export function createSignedOnceChecker({ honest, weights }: Pick<CheckedCluster
       accuse(atUs, [validator], `Validator ${validator} signed a proposal ${brief(hash)} in view ${view} ${what}.`);
     if (signed.proposed !== undefined) return refuse(`after its proposal ${brief(signed.proposed)} in the same view`);
     signed.proposed = hash;
-    if (proposal.header.proposer !== validator) return refuse(`that names validator ${proposal.header.proposer} as proposer`);
+    if (holderOf(cluster, proposal.header.proposer) !== validator)
+      return refuse(`that names validator ${proposal.header.proposer} as proposer`);
     if (signed.hasTimedOut) return refuse("after its timeout in that view");
     return faultOfView(signer, view, true, refuse);
   }
@@ -71,7 +81,7 @@ export function createSignedOnceChecker({ honest, weights }: Pick<CheckedCluster
     const { kind, view, blockHash } = vote.ballot;
     const what = kind === "timeout" ? "a timeout" : `a ${kind === "vote" ? "vote" : "commit vote"} for ${brief(blockHash)}`;
     const refuse = (why: string): Violation => accuse(atUs, [validator], `Validator ${validator} signed ${what} in view ${view} ${why}.`);
-    if (vote.validator !== validator) return refuse(`in the name of validator ${vote.validator}`);
+    if (holderOf(cluster, vote.validator) !== validator) return refuse(`in the name of validator ${vote.validator}`);
     const signed = inView(signer, view);
     const contradiction = contradictionOf(signed, vote.ballot);
     if (contradiction !== undefined) return refuse(contradiction);

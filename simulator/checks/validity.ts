@@ -14,6 +14,7 @@ import { outlastsPowerCut } from "../trace/lasting.ts";
 import { bodyOf, expiryHeightOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { holderOf, holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
@@ -23,6 +24,8 @@ const LAG_MAX = 64;
 const COMMON_APART = 4_096;
 /** B4, likewise. */
 const TAIL_TRANSACTIONS = 8_192;
+/** E2, E21: answers and reports have a room of their own in a block. */
+const ANSWERS_MAX = 8;
 const BLOCKS_MAX = 16_384;
 
 const accuse = accuserOf("validity", "safety");
@@ -49,6 +52,7 @@ export function createValidityChecker(
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
   const orderedAt = new Map<string, number>();
+  const freeMax = cluster.seating === undefined ? 0 : ANSWERS_MAX;
   const isOneOfTwo = application === "ledger";
 
   function judgeStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
@@ -80,7 +84,7 @@ export function createValidityChecker(
   }
 
   function isSignedByProposer({ header, signature }: Block, blockHash: BlockHash): boolean {
-    const publicKey = cluster.ed25519PublicKeys[header.proposer];
+    const publicKey = cluster.ed25519PublicKeys[holderOf(cluster, header.proposer)];
     return (
       publicKey !== undefined && cluster.verifyEd25519(publicKey, proposalSigningBytes(cluster.domain, header.view, blockHash), signature)
     );
@@ -90,7 +94,7 @@ export function createValidityChecker(
   function judgeProposed({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
     const { height, transactionCount, sealedCount } = proposal.header;
     const openCount = transactionCount - sealedCount;
-    const countMax = proposal.bid === undefined ? blockTransactionsMax : TAIL_TRANSACTIONS;
+    const countMax = proposal.bid === undefined ? blockTransactionsMax + freeMax : TAIL_TRANSACTIONS;
     if (!honest.has(validator) || openCount <= countMax) return undefined;
     const detail = `Validator ${validator} proposed a block of height ${height} with ${openCount} open transactions; it is to put in at most ${countMax}.`;
     return accuse(atUs, [validator], detail);
@@ -120,7 +124,7 @@ export function createValidityChecker(
         return `holds transaction ${brief(hash)}, which expired at height ${expiryHeight}`;
       const earlier = orderedAt.get(hash);
       // A Byzantine validator may order a transaction again; then its nonce is used, and the auditor sees to it that nothing happens.
-      if (earlier !== undefined && honest.has(header.proposer))
+      if (earlier !== undefined && honest.has(holderOf(cluster, header.proposer)))
         return `holds transaction ${brief(hash)}, which is in the final block of height ${earlier} already`;
       orderedAt.set(hash, height);
     }
@@ -166,10 +170,10 @@ export function createValidityChecker(
   };
 }
 
-function flawOfHeader(header: BlockHeader, parent: BlockHeader | undefined, { domain, weights }: CheckedCluster): string | undefined {
+function flawOfHeader(header: BlockHeader, parent: BlockHeader | undefined, cluster: CheckedCluster): string | undefined {
   const { height, view, executedHeight, timeMs } = header;
-  if (header.epoch !== domain.epoch) return `is of epoch ${header.epoch}`;
-  if (header.proposer >= weights.length) return "names a proposer that is no validator";
+  if (header.epoch !== cluster.domain.epoch) return `is of epoch ${header.epoch}`;
+  if (header.proposer >= holdersOf(cluster).length) return "names a proposer that is no validator";
   if (height !== (parent?.height ?? 0) + 1) return `stands on height ${parent?.height ?? 0}`;
   if (view <= (parent?.view ?? 0)) return `is of view ${view}, its parent of view ${parent?.view ?? 0}`;
   if (parent !== undefined && timeMs <= parent.timeMs) return `has time ${timeMs}, its parent ${parent.timeMs}`;

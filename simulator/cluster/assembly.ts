@@ -8,6 +8,7 @@ import { createReplica } from "../../replica/replica.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { bytesEqual } from "../../types/bytes.ts";
 import { TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
@@ -37,7 +38,6 @@ export function emptyDisk({ chainId, storeKeys }: Pick<World, "chainId" | "store
 /** Opens the disk and replays what it holds. `self`: undefined for an observer. */
 export function assemble(parts: {
   readonly world: World;
-  readonly node: number;
   readonly disk: SimulatedDisk;
   readonly self: ValidatorIndex | undefined;
   readonly config: ReplicaConfig;
@@ -56,7 +56,7 @@ export function assemble(parts: {
     keygen === undefined || world.sealing === undefined
       ? undefined
       : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
-  const epochs = world.createEpochs(parts.node, disk.storeId, keygen?.custody);
+  const epochs = world.createEpochs(self, disk.storeId, keygen?.custody);
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   const { result, derived } = replayStore({
     store,
@@ -93,6 +93,14 @@ export function assemble(parts: {
     ...(parts.resumesSigning === undefined ? {} : { resumesSigning: parts.resumesSigning }),
   });
   return { ok: true, replica, application, keygen, restoredHeight: store.recovered.snapshot?.height, rewritten };
+}
+
+/** KG7: had the dealers to show what they dealt to this node's seat? */
+export function isShareRevealed({ suite }: World, keygen: Keygen | undefined): boolean {
+  if (keygen?.secretShare === undefined) return false;
+  const own = suite.publicKeyOf(keygen.secretShare);
+  const seat = keygen.live?.key.shareKeys.findIndex((shareKey) => bytesEqual(shareKey, own));
+  return keygen.status.revealed.some((index) => index === seat);
 }
 
 function listSignerOf(world: World, self: ValidatorIndex | undefined): ((message: Uint8Array) => Uint8Array) | undefined {

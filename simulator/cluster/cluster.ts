@@ -2,15 +2,12 @@
  *  faults.ts, phases from run.ts. */
 
 import type { ReplicaConfig } from "../../replica/context.ts";
-import type { Durable, ReplicaInput, ReplicaStatus } from "../../replica/interface.ts";
+import type { Durable, ReplicaInput } from "../../replica/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
 import type { Opportunity } from "../../types/building.ts";
-import { toHex } from "../../types/bytes.ts";
-import { type AccountId, Height, ValidatorIndex } from "../../types/ids.ts";
+import { Height, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { type ByzantineMachine, createByzantineValidator } from "../byzantine/byzantine_validator.ts";
-import type { ByzantineContext } from "../byzantine/strategy.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
 import type { Fact, Observer, WireMessage } from "../trace/facts.ts";
@@ -20,9 +17,9 @@ import type { Host } from "./host.ts";
 import { startAllJoining } from "./joining.ts";
 import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
-import { signProposal, signVote } from "./signing.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import { startStatusExchange } from "./status_exchange.ts";
+import { type ByzantineAct, createTraitors } from "./traitors.ts";
 import { createTransactionChecker } from "./transaction_checker.ts";
 import { createSimulatedValidator } from "./validator.ts";
 import { kindOf, sizeOf, throughCodec, viewOf } from "./wire.ts";
@@ -62,13 +59,6 @@ export interface ClusterOptions {
   readonly onBuildable?: (node: number, opportunity: Opportunity) => void;
 }
 
-/** A Byzantine validator's strategy decided to act in a view. */
-export interface ByzantineAct {
-  readonly validator: number;
-  readonly strategy: string;
-  readonly view: number;
-}
-
 /** Kinds of messages that may ever be: a power of two. */
 const KINDS_MAX = 32;
 /** A link that can come up takes this long to do so. */
@@ -88,9 +78,10 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const nextSequence = createSequences(nodeCount * nodeCount);
   /** Grows whenever what is in flight on a link is lost. */
   const epochs = new Uint32Array(nodeCount * nodeCount);
-  const [isUp, byzantineShared] = [new Uint8Array(nodeCount * nodeCount), new Map<string, unknown>()];
+  const isUp = new Uint8Array(nodeCount * nodeCount);
 
   const emit = (fact: Fact): void => {
+    if (fact.type === "epochBegan") traitors.noteEpoch(fact);
     for (const observer of observers) observer(fact);
   };
 
@@ -138,6 +129,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       peers.flatMap((_, other) => (other < count && isUp[node * nodeCount + other] === 1 ? [ValidatorIndex.of(other)] : [])),
   };
 
+  const traitors = createTraitors({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
   const config = replicaConfigOf(scenario);
   const nodes: readonly SimulatedValidator[] = peers.map((_, index) => {
     const onBuildable = (opportunity: Opportunity): void => options.onBuildable?.(index, opportunity);
@@ -145,48 +137,10 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       index,
       host,
       config: () => host.hooks.configure?.(config) ?? config,
-      byzantineValidator: (machine) => byzantineOf(index, machine),
+      byzantineValidator: (machine) => traitors.machineOf(index, machine),
       ...(index < count ? {} : { onBuildable }),
     });
   });
-
-  function byzantineOf(
-    index: number,
-    machine: { readonly status: () => ReplicaStatus; readonly secretShare: () => Uint8Array | undefined },
-  ): ByzantineMachine | undefined {
-    const { status, secretShare } = machine;
-    const roles = scenario.byzantine.filter(({ validator }) => validator === index);
-    if (roles.length === 0) return undefined;
-    const self = ValidatorIndex.of(index);
-    return createByzantineValidator({
-      seed: scenario.seed,
-      self,
-      count,
-      roles,
-      byzantineValidators: [...new Set(scenario.byzantine.map(({ validator }) => validator))].sort((a, b) => a - b).map(ValidatorIndex.of),
-      shared: byzantineShared,
-      status,
-      signVote: (ballot) => signVote(world, index, ballot),
-      signProposal: (unsigned) => signProposal(world, index, unsigned),
-      sealing:
-        world.sealing === undefined
-          ? undefined
-          : {
-              suite: world.suite,
-              domain: world.domain,
-              account: world.checked.ed25519PublicKeys[index] as Uint8Array,
-              sign: (message) => world.ed25519.sign(world.ed25519SecretKeys[index] as Uint8Array, message),
-              secretShare,
-            },
-      colluders: colludersOf(world),
-      aggregate: world.bls.aggregate,
-      send: (to, message, delayMs) => {
-        if (nodes[index]?.state === "up") transmit(index, to, message, delayMs * 1_000);
-      },
-      onActs: (strategy, view) => options.onActs({ validator: index, strategy, view }),
-      onAct: (strategy, view, what) => emit({ type: "byzantineAct", atUs: scheduler.nowUs, validator: index, strategy, view, what }),
-    });
-  }
 
   const isRunning = (index: number): boolean => nodes[index]?.state === "up" || nodes[index]?.state === "paused";
 
@@ -272,15 +226,6 @@ function createSequences(links: number): (link: number, kind: MessageKind, view:
     sequences[link]?.set(key, sequence + 1);
     return sequence;
   };
-}
-
-/** Builders with a strategy of a Byzantine validator, whose keys Byzantine validators may use. */
-function colludersOf({ scenario, builderSecretKeys, ed25519 }: World): ByzantineContext["colluders"] {
-  return (scenario.builders ?? []).flatMap(({ strategy }, index) => {
-    const secretKey = builderSecretKeys[index];
-    if (secretKey === undefined || strategy === "plain" || strategy === "aggressive") return [];
-    return [{ account: toHex<AccountId>(ed25519.publicKeyOf(secretKey)), sign: (message) => ed25519.sign(secretKey, message) }];
-  });
 }
 
 /** Paces as a node has them, with the scenario's in their place. */

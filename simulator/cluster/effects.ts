@@ -96,6 +96,12 @@ export function createEffects(parts: EffectsParts): Effects {
     }
   }
 
+  function onEpoch({ domain, validators, self }: Extract<ReplicaEffect, { type: "epochBegan" }>): void {
+    if (self !== undefined) seat = { domain, self };
+    const seats = validators.set.validators.map(({ ed25519PublicKey }) => host.world.storeKeys.indexOf(ed25519PublicKey));
+    host.emit({ type: "epochBegan", atUs: host.scheduler.nowUs, validator, domain, seats });
+  }
+
   function penalize(sender: Sender, reason: PenaltyReason): void {
     const relay = sender.type === "relay" ? host.validatorOf(sender.peer) : undefined;
     host.emit({ type: "penalized", atUs: host.scheduler.nowUs, validator, sender, reason, relay });
@@ -196,8 +202,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "signingStop":
           return;
         case "epochBegan":
-          if (effect.self !== undefined) seat = { domain: effect.domain, self: effect.self };
-          return;
+          return onEpoch(effect);
         case "spreadBoundary":
           return broadcast({ type: "boundary", proof: effect.proof });
         case "tellBoundary": {

@@ -87,8 +87,10 @@ function startSimulatedJoining(options: {
     let { validators } = host.world;
     while (validators.set.epoch < validator.status.epoch) {
       const proof = validator.disk.store.boundary(validators.set.epoch);
-      const next = proof && nextSetOf(proof);
-      assert(next !== undefined, "the store knows how each epoch ended before its own");
+      // The machine is ahead of its store while the proof is being written.
+      if (proof === undefined) break;
+      const next = nextSetOf(proof);
+      assert(next !== undefined, "the parts of a stored proof belong together");
       validators = next;
     }
     return validators;

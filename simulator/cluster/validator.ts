@@ -18,7 +18,7 @@ import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { acceptMessage } from "./accept_message.ts";
-import { assemble, emptyDisk } from "./assembly.ts";
+import { assemble, emptyDisk, isShareRevealed } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
@@ -114,7 +114,7 @@ class Validator implements SimulatedValidator {
     const { nowUs: atUs } = this.#host.scheduler;
     const self = isSigning ? validator : undefined;
     const parts = {
-      ...{ world: this.#host.world, node: this.index, disk: this.disk, self, config: this.#options.config() },
+      ...{ world: this.#host.world, disk: this.disk, self, config: this.#options.config() },
       cheat: this.#byzantine?.keygenCheat(),
     };
     const assembly = assemble(parts);
@@ -316,7 +316,7 @@ class Validator implements SimulatedValidator {
     if (live === undefined || this.#toldKey === live) return;
     this.#toldKey = live;
     const { nowUs: atUs } = this.#host.scheduler;
-    const isSharePublic = this.keygen?.status.revealed.some((index) => index === this.index) === true;
+    const isSharePublic = isShareRevealed(this.#host.world, this.keygen);
     this.#host.emit({ type: "keyLive", atUs, validator: this.index, ...live, secretShare: this.keygen?.secretShare, isSharePublic });
   }
 

@@ -26,7 +26,7 @@ import type { Validator, ValidatorSetContext } from "../../types/validator_set.t
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf } from "../workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
@@ -68,8 +68,9 @@ export interface World {
   /** A key generation at genesis, with the part of validator `self`; undefined for an observer. Only where the scenario seals. */
   createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
   createApplication(): Application;
-  /** Of a node whose store has this name; the machine stands at genesis. Undefined on a chain with one validator set for good. */
-  createEpochs(node: number, store: StoreId, custody?: Custody): EpochOptions | undefined;
+  /** Of a node whose store has this name; the machine stands at genesis. `node`: undefined for one without keys. Undefined on a chain with one
+   *  validator set for good. */
+  createEpochs(node: number | undefined, store: StoreId, custody?: Custody): EpochOptions | undefined;
 }
 
 /** Its WebAssembly is compiled while this module loads, about 10 ms, since a run never waits. */
@@ -84,7 +85,7 @@ export function createWorld(
   const bls: BlsSuite = tier === "fast" ? createFastBls() : createBlstSuite();
   const ed25519 = tier === "fast" ? createFastEd25519() : REAL_ED25519;
   const blsSecretKeys = scenario.weights.map((_, index) => bls.deriveSecretKey(sha256(asciiBytes(`sealstone/simulator/bls/${index}`))));
-  const ed25519SecretKeys = scenario.weights.map((_, index) => sha256(asciiBytes(`sealstone/simulator/ed25519/${index}`)));
+  const ed25519SecretKeys = validatorKeysOf(scenario);
   const builderSecretKeys = builderKeysOf(scenario);
   const suite = tier === "fast" ? createFastSealing() : REAL_SEALING;
   const sealingSecretKeys = scenario.weights.map((_, index) =>
@@ -180,11 +181,14 @@ export function createWorld(
           keyOf: (link) => keys[link],
           numberOf: (key) => (keys.includes(key) ? ValidatorIndex.of(keys.indexOf(key)) : undefined),
         },
-        own: {
-          ed25519PublicKey: keys[node] as string,
-          store,
-          sign: (message) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message),
-        },
+        own:
+          node === undefined
+            ? undefined
+            : {
+                ed25519PublicKey: keys[node] as string,
+                store,
+                sign: (message) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message),
+              },
       };
     },
   };

@@ -1,6 +1,7 @@
 /** Stories in which one rule alone gets the chain over its boundary: whatever else could help is lost, or somebody lies. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
+import type { Durable } from "../../replica/interface.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
@@ -34,18 +35,23 @@ function fromClosing(
   };
 }
 
-/** Two nodes do not see the answer become final; whoever could close the epoch first names its parent's executed height, for good. */
+/** E3: the height of the newcomer's answer; with sealing, 16 above the one that settles the new shares, for which all have to execute the answer. */
+function readyHeightsIn({ cluster }: Stage, node: number, { blocks, finality }: Durable): readonly number[] {
+  const custody = cluster.nodes[node]?.keygen?.custody;
+  if (custody !== undefined) return finality.flatMap(({ height }) => (custody.isPausedAt(height) ? [height + 16] : []));
+  const answering = blocks.filter(({ block }) => block.transactions.some(([kind]) => kind === TRANSACTION_KINDS.seatAnswer));
+  return answering.map(({ block }) => block.header.height);
+}
+
+/** Two nodes do not see the ready height become final; whoever could close the epoch first names its parent's executed height, for good. */
 function nameLess(stage: Stage): void {
   const headers = new Map<string, BlockHeader>();
   const lagging = new Set<string>();
   let [readyHeight, isHeldBack, isFinal] = [Number.POSITIVE_INFINITY, true, false];
   let leader: number | undefined;
-  stage.onSave((_, { blocks }) => {
-    for (const { blockHash, block } of blocks) {
-      headers.set(blockHash, block.header);
-      if (block.transactions.some(([kind]) => kind === TRANSACTION_KINDS.seatAnswer))
-        readyHeight = Math.min(readyHeight, block.header.height);
-    }
+  stage.onSave((node, durable) => {
+    for (const { blockHash, block } of durable.blocks) headers.set(blockHash, block.header);
+    readyHeight = Math.min(readyHeight, ...readyHeightsIn(stage, node, durable));
   });
   stage.hooks.filter = (passing) => {
     const ballot = ballotOf(passing);
@@ -110,6 +116,15 @@ export const BOUNDARY_STORIES: readonly EpochStory[] = [
     name: "leader-names-less",
     about: "(g) Only two of four have executed the ready height, and a leader keeps naming less.",
     ...ONE_REPLACED,
+    play(stage) {
+      replaceFirst(stage);
+      nameLess(stage);
+    },
+  },
+  {
+    name: "leader-names-less-sealed",
+    about: "(g) The same on a chain with sealed transactions, where the ready height lies 16 above the settled shares.",
+    ...{ ...ONE_REPLACED, withinMs: 20_000, sealing: {} },
     play(stage) {
       replaceFirst(stage);
       nameLess(stage);

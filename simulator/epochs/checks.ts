@@ -14,11 +14,10 @@ type Report = (violation: Pick<Violation, "invariant" | "kind" | "validators" | 
 /** Of n seats so many may fail. */
 const faults = (count: number): number => Math.floor((count - 1) / 3);
 
-/** `genesis`: the first set. `epochOf`: where a node's machine stands that has just started: a power cut may take finality that no later write rests on. */
-export function createEpochChecks(
-  report: Report,
-  { genesis, epochOf }: { readonly genesis: readonly Validator[]; readonly epochOf: (node: number) => number | undefined },
-): (fact: Fact) => void {
+type NamedSeat = Pick<Validator, "ed25519PublicKey" | "seat">;
+
+/** `genesis`: the first set. */
+export function createEpochChecks(report: Report, genesis: readonly NamedSeat[]): (fact: Fact) => void {
   /** By height. */
   const blocks = new Map<number, { readonly hash: string; readonly by: number }>();
   /** By epoch: the closing block and the set that comes next. */
@@ -30,6 +29,8 @@ export function createEpochChecks(
   const signed = new Map<string, string>();
   /** The epoch that each node's store stands in. */
   const stored = new Map<number, number>();
+  /** The epoch that its machine has said it is in. What it decided before the proof came is signed after the one write that holds both. */
+  const told = new Map<number, number>();
 
   const unsafe = (invariant: Violation["invariant"], validators: readonly number[], detail: string): void =>
     report({ invariant, kind: "safety", validators, detail });
@@ -44,11 +45,11 @@ export function createEpochChecks(
     if (signed.has(`${place} commit`) && signed.has(`${place} timeout`))
       unsafe("commitExcludesTimeout", [node], `Node ${node} signed a commit vote and a timeout in view ${view} of epoch ${epoch}.`);
     const standing = stored.get(node) ?? 0;
-    if (epoch !== standing)
+    if (epoch > standing || epoch !== (told.get(node) ?? 0))
       unsafe(
         "recordBeforeSignature",
         [node],
-        `Node ${node} signed a ${kind} of epoch ${epoch}, and its store says that epoch ${standing} is the present one.`,
+        `Node ${node} signed a ${kind} of epoch ${epoch}, and the present one is ${standing} for its store and ${told.get(node) ?? 0} for its machine.`,
       );
   }
 
@@ -112,8 +113,12 @@ export function createEpochChecks(
         onProposal(fact.validator, header);
         return once(fact.validator, { epoch: header.epoch, view: header.view, kind: "proposal", hash: hashHeader(header) });
       }
+      // A power cut may take finality that no later write rests on.
       case "started":
-        return void stored.set(fact.validator, epochOf(fact.validator) ?? 0);
+        return void stored.delete(fact.validator);
+      case "epochBegan":
+        told.set(fact.validator, fact.domain.epoch);
+        return void stored.set(fact.validator, stored.get(fact.validator) ?? fact.domain.epoch);
       case "saved":
         for (const proof of fact.durable.boundaries ?? []) onBoundary(fact.validator, proof);
         return;
@@ -143,4 +148,4 @@ export function createEpochChecks(
 const ZERO = "0".repeat(64);
 
 /** Its key and the store that signs with it. */
-const seatName = ({ ed25519PublicKey, seat }: Validator): string => `${ed25519PublicKey} ${seat?.store ?? ANY_STORE}`;
+const seatName = ({ ed25519PublicKey, seat }: NamedSeat): string => `${ed25519PublicKey} ${seat?.store ?? ANY_STORE}`;

@@ -13,7 +13,7 @@ import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedDisk } from "../cluster/disk.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
-import { changeOf } from "./run_story.ts";
+import { changeOf } from "../workload/key_change.ts";
 import type { Stage } from "./story.ts";
 
 /** Yields what it waits for: so many ms, or a condition. The chain is read at node 0. */

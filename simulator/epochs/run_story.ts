@@ -2,16 +2,16 @@
  *  same run. */
 
 import type { Genesis } from "../../types/genesis.ts";
-import { type AccountId, Height, type StoreId } from "../../types/ids.ts";
-import { keyProofBytes, type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members.ts";
+import { type AccountId, Height } from "../../types/ids.ts";
+import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
 import { buildTransaction, OPERATION_KINDS } from "../../types/transaction.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
 import { createWorld, type World } from "../cluster/world.ts";
-import { DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
+import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
+import { changeOf } from "../workload/key_change.ts";
 import { createEpochChecks } from "./checks.ts";
 import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";
 import type { EpochStory, Stage } from "./story.ts";
@@ -24,14 +24,6 @@ export interface StoryResult {
   readonly height: number;
 }
 
-const PARAMETERS: MembersParameters = {
-  ...DEFAULT_MEMBERS_PARAMETERS,
-  epochMsMin: 1_000,
-  answerMs: 2_000,
-  absentMs: 5_000,
-  voiceMs: 600_000,
-  seatsMax: 32,
-};
 const FEE_ASSET = 1;
 const TRANSFER_MS = 40;
 /** In the last epoch the chain has to go on for so many heights. */
@@ -41,12 +33,9 @@ const POLL_US = 20_000;
 export function playStory(story: EpochStory, observers: readonly ((fact: Fact) => void)[] = []): StoryResult {
   const world = worldOf(story);
   let violation: Violation | undefined;
-  const check = createEpochChecks(
-    (found) => {
-      violation ??= { ...found, atUs: cluster.scheduler.nowUs };
-    },
-    { genesis: world.validators.set.validators, epochOf: (node) => cluster.nodes[node]?.replica?.status.epoch },
-  );
+  const check = createEpochChecks((found) => {
+    violation ??= { ...found, atUs: cluster.scheduler.nowUs };
+  }, world.validators.set.validators);
   const heights = new Array<number>(story.nodes).fill(0);
   /** Nodes that have begun with a state that they had not executed. */
   const joined = new Set<number>();
@@ -126,7 +115,7 @@ function scenarioOf({
     topology: DEFAULT_TOPOLOGY,
     protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...joining },
     application: "ledger",
-    members: { seats, fromHeight: membersFromHeight, parameters: { ...PARAMETERS, ...parameters } },
+    members: { seats, fromHeight: membersFromHeight, parameters: { ...DEFAULT_MEMBERS, ...parameters }, changes: [] },
     workload: DEFAULT_WORKLOAD,
     ...{ faults: [], byzantine: [], phases: defaultPhases(nodes), ties: "fifo", expect: "pass" },
   };
@@ -200,28 +189,6 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochStory, { onFact,
     onSave: (listener) => void saveListeners.push(listener),
   };
   return stage;
-}
-
-/** Keys of a node with its store, and the proof that they belong to the owner. */
-export function changeOf(world: World, node: number, owner: AccountId): Extract<MemberOperation, { readonly type: "rotate" }> {
-  const blsSecretKey = world.blsSecretKeys[node] as Uint8Array;
-  const ed25519PublicKey = world.storeKeys[node] as string;
-  const store = ed25519PublicKey.slice(0, 32) as StoreId;
-  const message = keyProofBytes({ chainId: world.chainId, owner, store });
-  return {
-    type: "rotate",
-    keys: {
-      blsPublicKey: world.bls.publicKeyOf(blsSecretKey),
-      blsPossession: world.bls.provePossession(blsSecretKey),
-      ed25519PublicKey,
-      sealingPublicKey: world.suite.publicKeyOf(world.sealingSecretKeys[node] as Uint8Array),
-    },
-    store,
-    proof: {
-      bls: world.bls.sign(blsSecretKey, message),
-      ed25519: world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
-    },
-  };
 }
 
 /** Some traffic, so that blocks have content: the last node's account pays the first one's. */

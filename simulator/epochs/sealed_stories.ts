@@ -3,7 +3,7 @@
 import type { KeygenStatus } from "../../sealing/keygen/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Passing } from "../cluster/hooks.ts";
-import { changeOf } from "./run_story.ts";
+import { changeOf } from "../workload/key_change.ts";
 import type { StorySealing } from "./sealed_play.ts";
 import { replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";

@@ -77,6 +77,8 @@ function describeAct(fact: Act): string {
       return `has opened all sealed transactions of block ${shortHash(fact.blockHash)}`;
     case "evidence":
       return `has evidence: ${describeEvidence(fact.evidence)}`;
+    case "epochBegan":
+      return `is in epoch ${fact.domain.epoch}, whose seats have ${joined(fact.seats.map((node) => `V${node}`))}`;
     case "inputDropped":
       return `has no room for all inputs that wait, and drops one of V${fact.from} (${fact.input})`;
     case "penalized":

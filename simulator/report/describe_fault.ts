@@ -167,6 +167,8 @@ function describeTrigger(when: Trigger): string {
       return `once ${by(when.validator)} has height ${when.height}`;
     case "view":
       return `once ${by(when.validator)} is in view ${when.view}`;
+    case "closing":
+      return `when the ${ordinal(when.nth)} closing block is proposed`;
     case "leader":
       return `when ${nameOf(when.validator)} leads for the ${ordinal(when.nth)} time`;
     case "save":

@@ -78,6 +78,8 @@ function ownFieldsOf(fact: Fact): { readonly [key: string]: Json } {
       return { hash: shortHash(fact.hash), refusal: fact.refusal.code };
     case "bidMade":
       return { offered: messageJson({ type: "bid", ...fact.offered }), inside: insideJson(fact.inside) };
+    case "epochBegan":
+      return { domain: { epoch: fact.domain.epoch, validatorSetHash: shortHash(fact.domain.validatorSetHash) } };
     case "bundleSubmitted":
       return { transactions: fact.transactions.length, tip: String(fact.tip) };
     case "phase":

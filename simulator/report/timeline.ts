@@ -223,6 +223,7 @@ function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: numbe
       return entry("alarm", 0);
     case "started":
     case "stopped":
+    case "epochBegan":
       return entry("life", 0);
     case "penalized":
       return entry("blame", 0);

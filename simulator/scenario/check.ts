@@ -2,7 +2,7 @@
  *  can come true (SC2). Each value by itself was checked before (schema.ts). */
 
 import { matrixMistakes } from "./latency.ts";
-import type { Fault, FaultAction, FaultType, Scenario, Topology, Trigger } from "./manifest.ts";
+import type { Fault, FaultAction, FaultType, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
 
 /** `path`: where in the file, as `faults[2].when.atMs`. */
 export interface Mistake {
@@ -22,6 +22,7 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
     ...sealingMistakes(scenario),
     ...builderMistakes(scenario),
     ...marketMistakes(scenario),
+    ...memberMistakes(scenario),
     ...scenario.faults.flatMap((fault, index) => faultMistakes(fault, `faults[${index}]`, scenario)),
     ...byzantineMistakes(scenario),
     ...expectationMistakes(scenario),
@@ -87,6 +88,39 @@ function builderMistakes({ builders, application }: Scenario): Mistake[] {
 function marketMistakes({ markets, application }: Scenario): Mistake[] {
   if (markets === undefined || application === "ledger") return [];
   return [{ path: "markets", message: "asks for the ledger: must be left out" }];
+}
+
+function memberMistakes({ members, application, weights, phases, expect }: Scenario): Mistake[] {
+  if (members === undefined) return [];
+  const { seats, changes } = members;
+  const mistakes: Mistake[] = [];
+  if (application !== "ledger" || expect !== "pass" || weights.some((weight) => weight !== 1))
+    mistakes.push({ path: "members", message: "asks for the ledger, weights of 1 and expect: pass: must be left out" });
+  if (seats > weights.length) mistakes.push({ path: "members.seats", message: `must not exceed the ${weights.length} validators` });
+  const named = new Set<number>();
+  function name(path: string, { validator, isSeated }: { readonly validator: number; readonly isSeated: boolean }): void {
+    const [min, max] = isSeated ? [0, seats - 1] : [seats, weights.length - 1];
+    const who = isSeated
+      ? `has a seat at genesis: 0 to ${max}`
+      : `runs and has no seat at genesis: from ${min} on, below ${weights.length}`;
+    if (validator < min || validator > max) mistakes.push({ path, message: `must be a validator that ${who}` });
+    else if (named.has(validator)) mistakes.push({ path, message: `validator ${validator} is in another change: must be named once` });
+    named.add(validator);
+  }
+  for (const [index, change] of changes.entries()) {
+    const path = `members.changes[${index}]`;
+    name(`${path}.validator`, { validator: change.validator, isSeated: change.type !== "join" });
+    if (change.type === "rotate" && change.to !== change.validator) name(`${path}.to`, { validator: change.to, isSeated: false });
+    if (change.atMs >= phases.faultsMs)
+      mistakes.push({ path: `${path}.atMs`, message: `must lie within the fault phase: below ${phases.faultsMs}` });
+  }
+  return mistakes;
+}
+
+/** SC7: so many validators every set of the chain can do without, also the smallest that its changes can lead to. */
+export function sparedByEverySet({ seats, changes }: MembersPlan): number {
+  const going = changes.filter(({ type }) => type === "leave" || type === "expel").length;
+  return Math.floor((Math.max(4, seats - going) - 1) / 3);
 }
 
 function faultMistakes({ when, action, forMs }: Fault, path: string, scenario: Scenario): Mistake[] {
@@ -164,6 +198,11 @@ function byzantineMistakes({ byzantine, weights }: Scenario): Mistake[] {
 function expectationMistakes(scenario: Scenario): Mistake[] {
   const { weights, byzantine, expect } = scenario;
   const total = sumOf(weights);
+  if (scenario.members !== undefined) {
+    const [gone, spared] = [weights.length - lastingHonest(scenario).length, sparedByEverySet(scenario.members)];
+    const message = `${gone} validators are Byzantine or lost for good, and the smallest set can do without ${spared}`;
+    return gone > spared ? [{ path: "expect", message }] : [];
+  }
   if (expect === "break") {
     const byzantineValidators = [...new Set(byzantine.map(({ validator }) => validator))];
     const weight = sumOf(byzantineValidators.map((validator) => weights[validator] ?? 0));

@@ -1,5 +1,6 @@
 /** What a scenario file may leave out, and what then holds. Part of the format: a value that changes here changes the meaning of files. */
 
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members.ts";
 import type { BuilderPlan, MarketPlan, Phases, Protocol, SealedKind, SealingPlan, Topology, Workload, WorkloadKind } from "./manifest.ts";
 
 export const DEFAULT_NAME = "unnamed";
@@ -64,6 +65,15 @@ export const DEFAULT_BUILDER = {
 
 /** What `markets: {}` means. */
 export const DEFAULT_MARKETS: MarketPlan = { perSecond: 10 };
+
+/** Times so short that sets change within a run. */
+export const DEFAULT_MEMBERS: MembersParameters = {
+  ...DEFAULT_MEMBERS_PARAMETERS,
+  epochMsMin: 1_000,
+  answerMs: 2_000,
+  absentMs: 5_000,
+  voiceMs: 600_000,
+};
 
 /** Views that a core may need grow with the validators: each may have to lead, and lose, a few. */
 export function defaultPhases(validators: number): Phases {

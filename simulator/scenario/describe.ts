@@ -1,7 +1,7 @@
 /** A scenario on one line: all options as `key=value`, in the order of the manifest. Made for people who compare runs; not read back. */
 
 import { unreachable } from "../../types/assert.ts";
-import type { BuilderPlan, ByzantineRole, Fault, FaultAction, Scenario, SealingPlan, Topology, Trigger } from "./manifest.ts";
+import type { BuilderPlan, ByzantineRole, Fault, FaultAction, MembersPlan, Scenario, SealingPlan, Topology, Trigger } from "./manifest.ts";
 
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
@@ -31,6 +31,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),
     ...(scenario.markets === undefined ? [] : [["markets", `${scenario.markets.perSecond}/s`] as const]),
+    ...(scenario.members === undefined ? [] : [["members", membersText(scenario.members)] as const]),
     ["clients", workload.clients],
     ["perSecond", workload.perSecond],
     ...(burst === undefined ? [] : [["burst", `${burst.perSecond}@${burst.atMs}ms+${burst.forMs}ms`] as const]),
@@ -56,6 +57,12 @@ function sealingText({ mix, ...rest }: SealingPlan): string {
   return [...Object.entries(rest), ...shares].map(([key, value]) => `${key}:${value}`).join(",");
 }
 
+function membersText({ seats, fromHeight = 0, parameters: { epochMsMin, answerMs, absentMs }, changes }: MembersPlan): string {
+  const figures = Object.entries({ seats, fromHeight, epochMsMin, answerMs, absentMs }).map(([key, value]) => `${key}:${value}`);
+  const asked = changes.map((change) => `${change.type}(${change.validator}${"to" in change ? `>${change.to}` : ""})@${change.atMs}ms`);
+  return `${figures.join(",")},[${asked.join(";")}]`;
+}
+
 function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance }: BuilderPlan): string {
   return `${strategy}:${chance},bond:${bond},bundles:${bundlesPerSecond}/s,build:${buildMs.join("-")}ms`;
 }
@@ -74,6 +81,8 @@ function triggerText(when: Trigger): string {
       return `height(${when.height}${byText(when.validator)})`;
     case "view":
       return `view(${when.view}${byText(when.validator)})`;
+    case "closing":
+      return `closing(#${when.nth})`;
     case "leader":
       return `leader(${when.validator},#${when.nth})`;
     case "save":

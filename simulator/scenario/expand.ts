@@ -3,6 +3,7 @@
  *  are about crashes alone and some about Byzantine validators alone. Whatever is drawn, an honest quorum lasts, so `pass` is what must come. What seeds mean is fixed by a digest (SC5). */
 
 import { createStream, type Stream } from "../trace/streams.ts";
+import { sparedByEverySet } from "./check.ts";
 import { defaultPhases } from "./defaults.ts";
 import { againstBuilders, drawBuilderFaults, drawBuilders, withBuilders } from "./expand_builders.ts";
 import { drawByzantine } from "./expand_byzantine.ts";
@@ -18,7 +19,8 @@ import {
   viewMsOf,
 } from "./expand_cluster.ts";
 import { drawFaults, drawSealedFaults, drawSwarm, FAULTS_MAX } from "./expand_faults.ts";
-import { createLossBudget } from "./loss_budget.ts";
+import { drawBoundaryFaults, drawJoining, drawMembers } from "./expand_members.ts";
+import { createCountedBudget, createLossBudget, type LossBudget } from "./loss_budget.ts";
 import type { Protocol, Scenario } from "./manifest.ts";
 
 /** Views that a run's fault phase is meant to make, were there no faults. */
@@ -40,6 +42,24 @@ const perSecondMaxOf = ({ blockTransactionsMax }: Protocol, faultsMs: number): n
 export function expandSeed(seed: number): Scenario {
   const stream = (name: string): Stream => createStream(seed, `expand/${name}`);
   const weights = drawWeights(stream("weights"));
+  const application = stream("application").chance(0.15) ? "null" : "ledger";
+  return drawScenario({ seed, name: `seed ${seed}`, weights, application }, { stream, budget: createLossBudget(weights) });
+}
+
+/** SC7: a family of seeds of its own, in which the validator set changes. All else is drawn as for the others. */
+export function expandEpochSeed(seed: number): Scenario {
+  const stream = (name: string): Stream => createStream(seed, `expand/epochs/${name}`);
+  const { members, validators } = drawMembers(stream("members"));
+  const frame = { seed, name: `epoch seed ${seed}`, weights: new Array<number>(validators).fill(1), application: "ledger" } as const;
+  const drawn = drawScenario(frame, { stream, budget: createCountedBudget(sparedByEverySet(members)) });
+  const faults = [...drawn.faults, ...drawBoundaryFaults(stream("boundary faults"), validators)];
+  return { ...drawn, protocol: { ...drawn.protocol, ...drawJoining(stream("joining")) }, members, faults };
+}
+
+function drawScenario(
+  { seed, name, weights, application }: Pick<Scenario, "seed" | "name" | "weights" | "application">,
+  { stream, budget }: { readonly stream: (name: string) => Stream; readonly budget: LossBudget },
+): Scenario {
   const swarm = drawSwarm(stream("swarm"), weights.length);
   const { scene } = swarm;
   const topology = drawTopology(stream("topology"), { count: weights.length, isFast: scene === "skippedViews" });
@@ -54,10 +74,8 @@ export function expandSeed(seed: number): Scenario {
   const aimedMs = Math.round(phaseStream.between(...VIEWS_AIM) * betweenViewsMs);
   const leastMs = scene === "skippedViews" ? 9_000 : FAULTS_MS_MIN;
   const faultsMs = Math.max(leastMs, Math.min(isLarge ? LARGE_FAULTS_MS_MAX : FAULTS_MS_MAX, aimedMs));
-  const application = stream("application").chance(0.15) ? "null" : "ledger";
   const isSealable = application === "ledger" && weights.every((weight) => weight === weights[0]) && scene !== "skippedViews";
   const sealing = isSealable ? drawSealing(stream("sealing"), { protocol, isLarge }) : undefined;
-  const budget = createLossBudget(weights);
   const byzantine = drawByzantine(stream("traitors"), { weights, budget, isSealing: sealing !== undefined });
   const sealedFaults = sealing === undefined ? [] : drawSealedFaults(stream("sealed faults"), { weights, faultsMs, swarm });
   const builders = drawBuilders(stream("builders"), { isLedger: application === "ledger" });
@@ -70,7 +88,7 @@ export function expandSeed(seed: number): Scenario {
   const faults = [...builderFaults, ...drawnFaults].slice(0, FAULTS_MAX);
   return {
     version: 1,
-    name: `seed ${seed}`,
+    name,
     seed,
     weights,
     topology,

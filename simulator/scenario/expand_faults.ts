@@ -13,7 +13,7 @@ export type Scene = (typeof SCENES)[number];
 
 export interface Swarm {
   readonly types: readonly FaultType[];
-  readonly triggers: readonly Trigger["on"][];
+  readonly triggers: readonly (typeof TRIGGERS)[number][];
   readonly scene: Scene | undefined;
   readonly faultsMax: number;
 }
@@ -25,7 +25,7 @@ const OPEN_CONTENTS = SAVE_CONTENTS.slice(0, SAVE_CONTENTS.indexOf("shares"));
 /** Messages of the sealed mempool. */
 const SEALED_MESSAGES = MESSAGE_KINDS.slice(MESSAGE_KINDS.indexOf("list"), MESSAGE_KINDS.indexOf("bid"));
 
-const TRIGGERS: readonly Trigger["on"][] = ["time", "height", "view", "leader", "save"];
+const TRIGGERS = ["time", "height", "view", "leader", "save"] as const satisfies readonly Trigger["on"][];
 const NODE_TYPES: readonly FaultType[] = [
   "crash",
   "pause",

@@ -18,7 +18,7 @@ import { MESSAGE_KINDS } from "./manifest.ts";
 const TIME_MS_MAX = 3_600_000;
 const DELAY_MS_MAX = 600_000;
 
-export const SAVE_CONTENTS = ["proposal", "vote", "commit", "timeout", "admission", "finality", "block", "shares"] as const;
+export const SAVE_CONTENTS = ["proposal", "vote", "commit", "timeout", "admission", "finality", "block", "shares", "boundary"] as const;
 
 const count = integer(1, 1_000_000);
 const viewOrHeight = integer(0, Number.MAX_SAFE_INTEGER);
@@ -32,6 +32,7 @@ export const triggerSchema = variants("on", [
   strict({ on: z.literal("time"), atMs: milliseconds(TIME_MS_MAX) }),
   strict({ on: z.literal("height"), height: viewOrHeight, validator: validatorIndex.exactOptional() }),
   strict({ on: z.literal("view"), view: viewOrHeight, validator: validatorIndex.exactOptional() }),
+  strict({ on: z.literal("closing"), nth: count.default(1) }),
   strict({ on: z.literal("leader"), ...one, nth: count.default(1) }),
   strict({ on: z.literal("save"), ...one, content: oneOf(SAVE_CONTENTS), edge: oneOf(["before", "after"]), nth: count.default(1) }),
 ]);

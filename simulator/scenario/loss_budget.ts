@@ -23,3 +23,15 @@ export function createLossBudget(weights: readonly number[]): LossBudget {
     },
   };
 }
+
+/** SC7: any `count` validators. */
+export function createCountedBudget(count: number): LossBudget {
+  const taken = new Set<number>();
+  return {
+    taken,
+    take(validator) {
+      if (taken.size < count) taken.add(validator);
+      return taken.has(validator);
+    },
+  };
+}

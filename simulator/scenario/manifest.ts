@@ -41,7 +41,7 @@ export interface Scenario {
   readonly sealing?: SealingPlan;
   /** Builders, nodes after the validators: the first has the index after the last validator's. Left out: a chain without. Asks for the ledger. */
   readonly builders?: readonly BuilderPlan[];
-  /** E13: the first so many validators have seats at genesis, the others may get one. Left out: one set for good. Run by `simulator/epochs/` alone. */
+  /** E13: the first so many validators have seats at genesis, the others may get one. Left out: one set for good. Asks for the ledger and weights of 1. */
   readonly members?: MembersPlan;
   /** Order books, and traders. Left out: a chain without. Asks for the ledger. */
   readonly markets?: MarketPlan;
@@ -93,7 +93,15 @@ export interface MembersPlan {
   readonly fromHeight?: number | undefined;
   readonly seats: number;
   readonly parameters: MembersParameters;
+  readonly changes: readonly MemberChange[];
 }
+
+/** What owners ask for. A member is named by the validator whose key owns it. join: it registers, and all owners are for it. expel: all are against it.
+ *  rotate: its seat is to go to the keys and the store of `to`; that may be itself, whose store is then named. */
+export type MemberChange = { readonly atMs: number; readonly validator: number } & (
+  | { readonly type: "join" | "leave" | "expel" }
+  | { readonly type: "rotate"; readonly to: number }
+);
 
 export interface SealingPlan {
   /** How long each phase of the key generation waits for who is slow, in block time. */
@@ -184,7 +192,7 @@ export interface Phases {
   readonly settleMsMax: number;
 }
 
-export type SaveContent = "proposal" | "vote" | "commit" | "timeout" | "admission" | "finality" | "block" | "shares";
+export type SaveContent = "proposal" | "vote" | "commit" | "timeout" | "admission" | "finality" | "block" | "shares" | "boundary";
 
 /** When a fault begins. Each fires once; the `nth` (from 1) occurrence counts. `save`: just before or after a durable write
  *  that holds such content, so `{ on: "save", content: "vote", edge: "after" }` lies between record and send. */
@@ -192,6 +200,8 @@ export type Trigger =
   | { readonly on: "time"; readonly atMs: number }
   | { readonly on: "height"; readonly height: number; readonly validator?: number }
   | { readonly on: "view"; readonly view: number; readonly validator?: number }
+  /** A block is proposed that would close its epoch (E4). */
+  | { readonly on: "closing"; readonly nth: number }
   | { readonly on: "leader"; readonly validator: number; readonly nth: number }
   | {
       readonly on: "save";

@@ -8,6 +8,7 @@ import { type Mistake, scenarioMistakes } from "./check.ts";
 import {
   DEFAULT_BUILDER,
   DEFAULT_MARKETS,
+  DEFAULT_MEMBERS,
   DEFAULT_NAME,
   DEFAULT_PROTOCOL,
   DEFAULT_SEALING,
@@ -137,6 +138,29 @@ const builderSchema = strict({
   chance: probability.default(DEFAULT_BUILDER.chance),
 });
 
+const asked = { atMs: milliseconds(PHASE_MS_MAX), validator: validatorIndex };
+
+const membersSchema = strict({
+  seats: integer(4, DEFAULT_MEMBERS.seatsMax),
+  fromHeight: integer(1, 1_000_000).exactOptional(),
+  parameters: strict({
+    epochMsMin: integer(1, PHASE_MS_MAX).optional(),
+    answerMs: integer(1, PHASE_MS_MAX).optional(),
+    absentMs: integer(1, PHASE_MS_MAX).optional(),
+  })
+    .transform((given) => ({ ...DEFAULT_MEMBERS, ...definedOf(given) }))
+    .prefault({}),
+  changes: listOf(
+    variants("type", [
+      strict({ type: z.literal("join"), ...asked }),
+      strict({ type: z.literal("leave"), ...asked }),
+      strict({ type: z.literal("expel"), ...asked }),
+      strict({ type: z.literal("rotate"), ...asked, to: validatorIndex }),
+    ]),
+    { what: "changes", max: VALIDATORS_MAX },
+  ).default([]),
+});
+
 const phasesSchema = strict({
   faultsMs: integer(0, PHASE_MS_MAX).optional(),
   coreHeights: integer(1, 10_000).optional(),
@@ -197,6 +221,7 @@ function fileSchema(readText: TextReader) {
     sealing: sealingSchema.exactOptional(),
     builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX }).exactOptional(),
     markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) }).exactOptional(),
+    members: membersSchema.exactOptional(),
     workload: workloadSchema.prefault({}),
     faults: listOf(faultSchema, { what: "faults", max: FAULTS_MAX }).default([]),
     byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length }).default([]),

@@ -14,6 +14,7 @@ export interface Saving {
 }
 
 export function isReachedBy(when: Trigger, fact: Fact): boolean {
+  if (fact.type === "signedProposal") return when.on === "closing" && fact.proposal.header.end?.closingHash === ZERO_HASH;
   if (fact.type === "enteredView") {
     if (when.on === "view") return fact.view >= when.view && (when.validator ?? fact.validator) === fact.validator;
     return when.on === "leader" && fact.validator === when.validator && fact.leader === when.validator;
@@ -48,6 +49,8 @@ function holds(durable: Durable, content: SaveContent): boolean {
       return durable.blocks.length > 0;
     case "shares":
       return durable.shares.length > 0;
+    case "boundary":
+      return durable.boundaries !== undefined;
     default:
       return unreachable(content);
   }

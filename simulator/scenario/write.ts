@@ -5,6 +5,7 @@ import { Document, isCollection, isMap, isPair, isSeq, type Node } from "yaml";
 import {
   DEFAULT_BUILDER,
   DEFAULT_MARKETS,
+  DEFAULT_MEMBERS,
   DEFAULT_NAME,
   DEFAULT_PROTOCOL,
   DEFAULT_SEALING,
@@ -14,7 +15,18 @@ import {
   NO_MIX,
   NO_SEALED_MIX,
 } from "./defaults.ts";
-import type { ByzantineRole, Fault, FaultAction, LatencyMatrix, Scenario, SealingPlan, Topology, Trigger, Workload } from "./manifest.ts";
+import type {
+  ByzantineRole,
+  Fault,
+  FaultAction,
+  LatencyMatrix,
+  MembersPlan,
+  Scenario,
+  SealingPlan,
+  Topology,
+  Trigger,
+  Workload,
+} from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";
 
 /** `comment`: lines that stand on top of the file. */
@@ -43,6 +55,7 @@ function briefly(scenario: Scenario): Plain {
     sealing: scenario.sealing === undefined ? undefined : sealingOf(scenario.sealing),
     builders: scenario.builders?.map((builder) => without({ ...builder }, { ...DEFAULT_BUILDER })),
     markets: scenario.markets && without({ ...scenario.markets }, { ...DEFAULT_MARKETS }),
+    members: scenario.members && membersOf(scenario.members),
     workload: unlessEmpty(workloadOf(workload)),
     faults: unlessEmpty(scenario.faults.map(faultOf)),
     byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),
@@ -73,6 +86,11 @@ function sealingOf({ mix, ...rest }: SealingPlan): Plain {
   const scalars = without({ ...rest }, { ...DEFAULT_SEALING });
   const inOrder = Object.fromEntries(Object.keys(NO_SEALED_MIX).map((kind) => [kind, mix[kind as keyof typeof mix]]));
   return isSame(inOrder, DEFAULT_SEALING.mix) ? scalars : { ...scalars, mix: without(inOrder, { ...NO_SEALED_MIX }) };
+}
+
+function membersOf({ seats, fromHeight, parameters, changes }: MembersPlan): Plain {
+  const own = without({ ...parameters }, { ...DEFAULT_MEMBERS });
+  return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes) });
 }
 
 function faultOf({ when, action, forMs }: Fault): Plain {

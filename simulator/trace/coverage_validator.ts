@@ -77,6 +77,7 @@ function observe(state: ValidatorState, fact: Parameters<ValidatorCoverage["obse
     case "halted":
     case "diverged":
     case "inputDropped":
+    case "epochBegan":
     case "sizes":
     case "byzantineAct":
     case "bidMade":

@@ -10,6 +10,7 @@ import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../typ
 import type { Message } from "../../types/message.ts";
 import type { SealingKey } from "../../types/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
+import type { SigningDomain } from "../../types/signing.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
 import type { Certificate, SignedVote } from "../../types/vote.ts";
 import type { Fault, MessageKind } from "../scenario/manifest.ts";
@@ -94,6 +95,14 @@ export type Fact =
       readonly by: "start" | "QC" | "TC" | "CC";
       readonly leader: ValidatorIndex;
     }
+  /** The node's machine stands in this epoch from here on: told at each start and boundary, on chains with members. `seats`: the node behind each seat. */
+  | {
+      readonly type: "epochBegan";
+      readonly atUs: number;
+      readonly validator: number;
+      readonly domain: SigningDomain;
+      readonly seats: readonly number[];
+    }
   | { readonly type: "certified"; readonly atUs: number; readonly validator: number; readonly view: View; readonly blockHash: BlockHash }
   | { readonly type: "certificate"; readonly atUs: number; readonly validator: number; readonly certificate: Certificate }
   | { readonly type: "finalized"; readonly atUs: number; readonly validator: number; readonly blocks: readonly FinalizedBlock[] }
@@ -109,6 +118,8 @@ export type Fact =
       readonly secretShare: Uint8Array | undefined;
       /** It did not answer in time, so everybody knows its share (KG7). */
       readonly isSharePublic: boolean;
+      /** E17: the set of this epoch has taken the key over. Absent: it is the first set's. */
+      readonly handed?: { readonly epoch: number };
     }
   /** These blocks are irrevocable; their contents may still be sealed. */
   | { readonly type: "ordered"; readonly atUs: number; readonly validator: number; readonly blocks: readonly OrderedBlock[] }

@@ -119,6 +119,7 @@ type Rare = FactOf<
   | "penalized"
   | "diverged"
   | "inputDropped"
+  | "epochBegan"
   | "sizes"
   | "byzantineAct"
   | "ordered"
@@ -154,6 +155,11 @@ function foldRare(fold: Fold, fact: Rare): void {
       fold.integer(fact.height);
       fold.hash(fact.ours);
       return fold.hash(fact.certified);
+    case "epochBegan":
+      fold.hash(fact.domain.chainId);
+      fold.integer(fact.domain.epoch);
+      fold.hash(fact.domain.validatorSetHash);
+      return foldIntegers(fold, fact.seats);
     case "inputDropped":
       fold.integer(fact.from);
       return fold.name(fact.input);

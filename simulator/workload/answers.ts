@@ -10,6 +10,7 @@ import type { TransactionPayload } from "../../types/transaction.ts";
 import { sinceStart } from "../checks/violations.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";
+import { readMemberRequest } from "./member_requests.ts";
 import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
 import { messageOf, readTransaction } from "./transaction_bytes.ts";
 
@@ -59,6 +60,7 @@ export const ANSWER_WITHIN_US = 5_000_000;
 
 export function createAnswers(options: {
   readonly isLedger: boolean;
+  readonly hasMembers?: boolean;
   readonly isHonest: (validator: number) => boolean;
   readonly verify: VerifyEd25519;
   readonly truths?: SealedTruths | undefined;
@@ -73,11 +75,13 @@ export function createAnswers(options: {
     const { bytes, client, atUs, validator } = fact;
     if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
     const envelope = isLedger && truths !== undefined && isEnvelope(bytes) ? readEnvelope(bytes) : undefined;
-    const transaction = isLedger && envelope === undefined ? readTransaction(bytes) : undefined;
+    const request = options.hasMembers === true ? readMemberRequest(bytes) : undefined;
+    const transaction = isLedger && envelope === undefined ? (request ?? readTransaction(bytes)) : undefined;
     if (isLedger && transaction === undefined && envelope === undefined) return undefined;
     const isSigned =
       envelope === undefined
-        ? transaction === undefined || verify(fromHex(transaction.payload.sender), messageOf(bytes), transaction.signature)
+        ? transaction === undefined ||
+          verify(fromHex(transaction.payload.sender), request?.message ?? messageOf(bytes), transaction.signature)
         : verify(fromHex(envelope.sender), envelope.message, envelope.signature);
     const first = { client, firstAtUs: atUs, firstValidator: validator, submissions: 0, answers: 0 };
     const hash = fact.hash ?? hashTransaction(bytes);
@@ -187,8 +191,8 @@ export function describeLoss(
 }
 
 /** Refusals for good that were right when they were given, although the transaction could be ordered now: another one of the same
- *  nonce was waiting and came to nothing, or the sender has an account or money by now. */
-const TEMPORARY_REASONS: ReadonlySet<string> = new Set(["nonceConflict", "insufficientForFee", "unknownSender"]);
+ *  nonce was waiting and came to nothing, the sender has an account or money by now, or the chain has members. */
+const TEMPORARY_REASONS: ReadonlySet<string> = new Set(["nonceConflict", "insufficientForFee", "unknownSender", "membersNotYet"]);
 
 /** Right once another sealing key is in use. */
 const KEY_REASONS: ReadonlySet<string> = new Set(["wrongSealingKey", "sealingKeyReplaced"]);

@@ -8,6 +8,7 @@ import type { BuiltBlock } from "../../types/builder.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, BidHash } from "../../types/ids.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
+import type { Sets } from "../checks/sets.ts";
 
 import type { BundleInside, FactOf } from "../trace/facts.ts";
 import type { AuditedGroup } from "./predictors.ts";
@@ -24,12 +25,8 @@ export interface AuditedBids {
   originOf(header: BlockHeader): Origin;
 }
 
-export function createAuditedBids(options: {
-  /** Ed25519 public keys of validators, hex: their accounts. */
-  readonly proposers: readonly string[];
-  readonly verify: VerifyEd25519;
-}): AuditedBids {
-  const { proposers, verify } = options;
+export function createAuditedBids(options: { readonly sets: Sets; readonly verify: VerifyEd25519 }): AuditedBids {
+  const { sets, verify } = options;
   const made = new Map<BidHash, { readonly bid: Bid; readonly inside: BundleInside }>();
 
   function readGroup(group: readonly Uint8Array[], { height, rules }: Pick<BlockHeader, "height" | "rules">): AuditedGroup {
@@ -52,14 +49,14 @@ export function createAuditedBids(options: {
       if (!made.has(hash)) made.set(hash, { bid, inside });
     },
     originOf(header) {
-      const { bidHash, proposer } = header;
+      const { bidHash } = header;
       if (bidHash === NO_BID) return { type: "self" };
       const known = made.get(bidHash);
       if (known === undefined) return { type: "unknown" };
       const { bid, inside } = known;
       const failed = inside.type === "unreadable" || inside.type === "broken";
       const { builder, value, share } = bid;
-      const built = { builder, value, share, proposer: (proposers[proposer] ?? "") as AccountId, failed };
+      const built = { builder, value, share, proposer: sets.accountOf(header) as AccountId, failed };
       const bundle = inside.type === "groups" ? inside.groups.map((group) => readGroup(group, header)) : [];
       return { type: "built", built, bundle };
     },

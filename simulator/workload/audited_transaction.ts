@@ -38,6 +38,12 @@ export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: Ch
   return publicKey !== undefined && verifyEd25519(publicKey, keygenSigningBytes(domain, message), signature);
 }
 
+/** What validators send for free where the set changes: answers (E2), reports (E21), and the messages by which a key changes hands (E17). */
+export function isOfChangingSets([kind]: Uint8Array): boolean {
+  const { seatAnswer, report, keygen, handover } = TRANSACTION_KINDS;
+  return [seatAnswer, report, keygen, handover].some((free) => free === kind);
+}
+
 /** Why a transaction must not be final, whatever it does. */
 export function flawOfFinal(
   known: Submitted | undefined,

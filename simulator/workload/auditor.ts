@@ -14,11 +14,9 @@
  *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
 
 import { describeCode } from "../../ledger/result_codes.ts";
-import type { Genesis } from "../../types/genesis.ts";
-import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
+import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
-import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import { type Answers, createAnswers, describeLoss, lossOf } from "./answers.ts";
 import { type AuditedBids, createAuditedBids } from "./audited_bids.ts";
@@ -31,7 +29,8 @@ import {
   predictedReceipts,
   type Report,
 } from "./audited_height.ts";
-import { flawOfFinal, isKeygenMessage, isWrongRefusal, judgedOf, sealedOf } from "./audited_transaction.ts";
+import { flawOfFinal, isKeygenMessage, isOfChangingSets, isWrongRefusal, judgedOf, sealedOf } from "./audited_transaction.ts";
+import { type AuditorOptions, INTERESTS } from "./auditor_options.ts";
 import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
@@ -39,18 +38,6 @@ import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
 import { type AuditedBlock, createPredictor, type Predictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
-import type { SealedTruths } from "./sealed_truths.ts";
-
-export interface AuditorOptions {
-  readonly cluster: CheckedCluster;
-  readonly scenario: Scenario;
-  readonly genesis: Genesis;
-  readonly chainId: ChainId;
-  /** What clients sealed; left out where nothing is sealed. */
-  readonly truths?: SealedTruths;
-  /** `answered` is told when the client has the answer, a while after the validator gave it: it is not compared with where the validator stands. */
-  readonly answersAreLate?: boolean;
-}
 
 /** The model's root is computed once so many transactions were executed since the last time. */
 const ROOT_TRANSACTIONS = 256;
@@ -78,26 +65,14 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
 }
 
 const AUDITED = ["outcomes", "bonds", "conservation", "executedOnce", "everyTransactionAnswered"] as const satisfies readonly Invariant[];
-const INTERESTS = [
-  "submitted",
-  "answered",
-  "dropped",
-  "signedProposal",
-  "bidMade",
-  "saved",
-  "finalized",
-  "started",
-  "stopped",
-  "fault",
-  "phase",
-  "refusedStart",
-  "halted",
-] as const;
 type Audited = (typeof AUDITED)[number];
 
 class Audit {
   readonly #cluster: CheckedCluster;
   readonly #isLedger: boolean;
+  /** Then the state root covers the table of members and the epoch, which the model lacks: roots are compared among validators alone. */
+  readonly #hasMembers: boolean;
+  readonly #sets: Sets;
   readonly #answersAreLate: boolean;
   readonly #predictor: Predictor;
   readonly #chain: FinalChain;
@@ -125,20 +100,22 @@ class Audit {
     this.#answersAreLate = answersAreLate;
     this.#cluster = cluster;
     this.#isLedger = scenario.application === "ledger";
+    this.#hasMembers = scenario.members !== undefined;
+    this.#sets = createSets(cluster, scenario);
     this.#predictor = createPredictor(genesis, chainId);
     const isHonest = (validator: number): boolean => this.#isHonest(validator);
     this.#answers = createAnswers({
       isLedger: this.#isLedger,
+      hasMembers: this.#hasMembers,
       isHonest,
       verify: cluster.verifyEd25519,
       truths: scenario.sealing === undefined ? undefined : truths,
     });
-    this.#turns = createLaneTurns(cluster, this.#answers);
+    this.#turns = createLaneTurns(this.#sets, this.#answers);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
     this.#receipts = createReceiptLedger(genesis);
-    const proposers = genesis.validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
     this.#bonds = createBondRules({ bondMin: genesis.parameters.builderBondMin });
-    this.#bids = createAuditedBids({ proposers, verify: cluster.verifyEd25519 });
+    this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
   }
 
   /** A machine without a strategy. One on a store that was rolled back contradicts what it signed, not what it executes. */
@@ -158,6 +135,7 @@ class Audit {
   take(fact: Fact): void {
     if (fact === this.#last) return;
     this.#last = fact;
+    this.#sets.read(fact);
     switch (fact.type) {
       case "submitted":
         return this.#answers.noteSubmitted(fact);
@@ -261,7 +239,7 @@ class Audit {
     const transactions: AuditedBlock["transactions"][number][] = [];
     for (const { hash, bytes } of block.transactions) {
       const known = this.#answers.submitted.get(hash);
-      if (known === undefined && isKeygenMessage(this.#cluster, bytes)) {
+      if (known === undefined && (this.#hasMembers ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
         transactions.push({ hash, payload: undefined, isKeygen: true });
         continue;
       }
@@ -310,7 +288,9 @@ class Audit {
     if (height === undefined || height.block.blockHash !== entry.blockHash) return;
     const flaw = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts);
     const wrongRoot =
-      height.root !== undefined && height.root !== entry.stateRoot ? `state root ${entry.stateRoot}, predicted ${height.root}` : undefined;
+      !this.#hasMembers && height.root !== undefined && height.root !== entry.stateRoot
+        ? `state root ${entry.stateRoot}, predicted ${height.root}`
+        : undefined;
     const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.told);
     const what = flaw ?? bundleDifference(height, entry.bundleReceipts) ?? wrongBuilt ?? wrongRoot;
     if (what !== undefined) {
@@ -330,7 +310,7 @@ class Audit {
       const receipts = next.reported?.receipts ?? (isOver ? predictedReceipts(next) : undefined);
       if (receipts === undefined) return;
       this.#followed += 1;
-      const isHonestProposer = this.#cluster.honest.has(block.header.proposer);
+      const isHonestProposer = this.#cluster.honest.has(this.#sets.proposerOf(block.header));
       const bundleReceipts = next.reported?.bundleReceipts ?? predictedBundle(next);
       const twice = this.#once.take({ block, receipts, bundleReceipts, isHonestProposer });
       if (twice !== undefined) this.#report("executedOnce", { kind: "safety", atUs, validators, detail: twice });
@@ -377,7 +357,7 @@ class Audit {
     const head = this.#heights.get(this.#predictor.height);
     if (head === undefined) return;
     const root = this.#predictor.root();
-    if (head.reported !== undefined && head.reported.stateRoot !== root) {
+    if (!this.#hasMembers && head.reported !== undefined && head.reported.stateRoot !== root) {
       const detail = `At the head, height ${this.#predictor.height}: state root ${head.reported.stateRoot}, predicted ${root}.`;
       this.#report("outcomes", { kind: "safety", atUs, validators: [], detail });
     }

@@ -1,7 +1,8 @@
 /** Who takes part in a simulated ledger and what they own at genesis: all keys from the scenario's seed, before the chain id exists.
  *  Fixture accounts are rich or poor in just the way that brings the rarer result codes within reach (CW4). Never used for real value. */
 
-import { toHex } from "../../types/bytes.ts";
+import { sha256 } from "../../crypto/hashes.ts";
+import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type ChainParameters, FIRST_RULES_PARAMETERS, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { MarketParameters } from "../../types/markets.ts";
@@ -71,6 +72,8 @@ export interface Cast {
   readonly searchers: readonly Searcher[];
   /** Undefined: the chain has no markets. */
   readonly trade: Trade | undefined;
+  /** Owners of members, by validator: the accounts of their keys. None where the scenario asks for no change of the set. */
+  readonly owners: readonly Actor[];
   /** Issuer of the fee asset, whose own debits almost fill their range. */
   readonly mint: Actor;
   /** Issuer of the other assets. */
@@ -137,7 +140,7 @@ export function workloadGenesis(options: { readonly scenario: Scenario; readonly
   ];
   const inTrade = cast.trade === undefined ? [] : [cast.trade.venue, ...cast.trade.traders];
   const spenders = [...[...cast.clients, ...cast.sealers, ...cast.searchers].flatMap(({ main, wild }) => [main, wild]), ...inTrade];
-  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders];
+  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...cast.owners];
   const balances = [
     ...rich.map(({ account }) => ({ account, asset: FEE_ASSET, amount: FUNDS })),
     ...cast.clients.map(({ poor }) => ({ account: poor.account, asset: FEE_ASSET, amount: BigInt(feeOf(1)) })),
@@ -151,6 +154,10 @@ export function workloadGenesis(options: { readonly scenario: Scenario; readonly
   balances.push({ account: cast.vault, asset: FEE_ASSET, amount: RANGE - 1n - MINT_ROOM - issued });
   return { assets, balances, ...(cast.trade === undefined ? {} : { markets: marketFiguresOf(cast.trade.venue.account) }) };
 }
+
+/** The Ed25519 secret keys of the scenario's validators. */
+export const validatorKeysOf = ({ weights }: Scenario): readonly Uint8Array[] =>
+  weights.map((_, index) => sha256(asciiBytes(`sealstone/simulator/ed25519/${index}`)));
 
 /** The secret keys of the scenario's builders. */
 export function builderKeysOf({ seed, builders = [] }: Scenario): readonly Uint8Array[] {
@@ -190,5 +197,6 @@ export function createCast(options: { readonly scenario: Scenario; readonly ed25
     venue: actor(tradeStream),
     traders: Array.from({ length: TRADERS }, () => actor(tradeStream)),
   };
-  return { ...shared, clients, sealers, builders, searchers, trade };
+  const owners = scenario.members?.changes[0] === undefined ? [] : validatorKeysOf(scenario).map(actorOf);
+  return { ...shared, clients, sealers, builders, searchers, trade, owners };
 }

@@ -3,9 +3,9 @@
 import type { Proposal } from "../../types/block.ts";
 import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { CheckedCluster } from "../checks/checker.ts";
 import { turnsAgain } from "../checks/lane_again.ts";
 import { faultyMax } from "../checks/sealed_blocks.ts";
+import type { Sets } from "../checks/sets.ts";
 import type { Answers } from "./answers.ts";
 import type { ChainBlock } from "./final_chain.ts";
 
@@ -17,8 +17,7 @@ export interface LaneTurns {
   of(block: ChainBlock): readonly string[] | undefined;
 }
 
-export function createLaneTurns({ weights }: Pick<CheckedCluster, "weights">, { submitted }: Pick<Answers, "submitted">): LaneTurns {
-  const threshold = faultyMax(weights.length) + 1;
+export function createLaneTurns(sets: Sets, { submitted }: Pick<Answers, "submitted">): LaneTurns {
   /** What was proposed, by root. */
   const listsByRoot = createBoundedMap<string, readonly InclusionList[]>(LISTS_MAX);
   return {
@@ -31,6 +30,7 @@ export function createLaneTurns({ weights }: Pick<CheckedCluster, "weights">, { 
         const truth = submitted.get(hash)?.truth;
         return truth?.type === "content" ? truth.seed : undefined;
       });
+      const threshold = faultyMax(sets.countOf(header.epoch)) + 1;
       return turnsAgain({ height: header.height, lists, lane, seeds, threshold });
     },
   };

@@ -17,6 +17,7 @@ import {
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { createMarketMoney, type MarketMoney } from "./market_money.ts";
+import { isMemberRequest } from "./member_requests.ts";
 import type { AuditedBlock } from "./predictors.ts";
 
 /** The fee was charged and operations ran. */
@@ -226,7 +227,7 @@ class Receipts implements ReceiptLedger {
     const unpaid =
       this.#move({ payer: sender, payee: FEE_ACCOUNT, asset: feeAsset, amount: kept }) ??
       this.#move({ payer: sender, payee, asset: feeAsset, amount: fee - kept });
-    return unpaid ?? this.#operations(payload, receipt, timeMs);
+    return unpaid ?? (isMemberRequest(payload) ? undefined : this.#operations(payload, receipt, timeMs));
   }
 
   #operations({ sender, nonce, operations }: Actions, receipt: TransactionReceipt, timeMs: number): string | undefined {

@@ -5,7 +5,7 @@
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
+import { type MemberChange, type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { createCourier, type Order, type Submission } from "./courier.ts";
@@ -13,6 +13,7 @@ import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
 import { startMarketTraffic } from "./market_traffic.ts";
+import { type KeyChangeOf, startMemberTraffic } from "./member_traffic.ts";
 import { sendDear, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { compose, operation, type Traffic } from "./traffic.ts";
@@ -26,6 +27,8 @@ export interface Workload {
   readonly nextDueUs: number | undefined;
   /** Nothing new will come, and every transaction has its outcome. */
   readonly isSettled: boolean;
+  /** Changes of the validator set that were asked for and are still due. */
+  readonly owedChanges: readonly MemberChange[];
   /** Transactions without an outcome. */
   readonly openCount: number;
   /** What clients hand to validators now, in order. */
@@ -44,6 +47,8 @@ export interface WorkloadOptions {
   readonly ed25519: Ed25519Keys;
   /** Needed where the scenario seals. */
   readonly sealing?: SealingParts;
+  /** Needed where the validator set changes. */
+  readonly keyChangeOf?: KeyChangeOf;
 }
 
 /** Transactions still begin so long after the fault phase, for the core to have work. */
@@ -97,7 +102,11 @@ export function createWorkload(options: WorkloadOptions): Workload {
   const sealed = startSealedTraffic(options, traffic, () => endsAtUs);
   registerBuilders(options, traffic);
   const hearTrade = startMarketTraffic(scenario, { traffic, sealed, endsAtUs: () => endsAtUs });
+  const members = scenario.members && options.keyChangeOf && startMemberTraffic(scenario, traffic, options.keyChangeOf);
   return {
+    get owedChanges() {
+      return members?.owed ?? [];
+    },
     get nextDueUs() {
       return courier.nextDueUs;
     },
@@ -116,6 +125,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
       if (sealed !== undefined && fact.type === "keyLive" && !byzantineValidators.has(fact.validator)) sealed.key = fact.key;
       courier.observe(fact);
       hearTrade?.(fact);
+      members?.observe(fact);
     },
   };
 }

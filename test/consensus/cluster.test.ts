@@ -3,8 +3,8 @@
 
 import t from "tap";
 import { createAgreementChecker } from "../../simulator/checks/agreement.ts";
-import { createDispatcher } from "../../simulator/checks/all.ts";
 import { createCommitExcludesTimeoutChecker } from "../../simulator/checks/commit_excludes_timeout.ts";
+import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
 import { createFinalClaims } from "../../simulator/checks/final_claims.ts";
 import { createNoCrashChecker } from "../../simulator/checks/no_crash.ts";
 import { createNoHonestAccusedChecker } from "../../simulator/checks/no_honest_accused.ts";

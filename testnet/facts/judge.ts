@@ -1,9 +1,10 @@
 /** The simulator's checkers on a real cluster: they hear what its validators tell, and the faults that the testnet tells. What a Byzantine validator says of
  *  itself proves nothing; its signatures count as honest ones got them. */
 
-import { createConductCheckers, createDispatcher, createSealingCheckers } from "../../simulator/checks/all.ts";
+import { createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
 import { createStallChecker } from "../../simulator/checks/stall.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact, FactType } from "../../simulator/trace/facts.ts";

@@ -46,7 +46,7 @@ t.test("R17: whoever stopped after a start that an operator vouched for does not
     for (let slice = slices.next(); ; slice = slices.next()) if (slice.done === true) return slice.value;
   };
   const self = ValidatorIndex.of(SELF);
-  const parts = { world, node: SELF, disk: emptyDisk(world, SELF), self, config: replicaConfigOf(world.scenario), cheat: undefined };
+  const parts = { world, disk: emptyDisk(world, SELF), self, config: replicaConfigOf(world.scenario), cheat: undefined };
   const assembly = assemble({ ...parts, resumesSigning: true });
   if (!assembly.ok) throw new Error(assembly.reason);
   const { replica } = assembly;

@@ -3,8 +3,9 @@
 
 import { bodyRootOf, hashHeader, hashTransaction, sha256 } from "../../../crypto/hashes.ts";
 import type { Durable } from "../../../replica/interface.ts";
-import { createCheckers, createDispatcher } from "../../../simulator/checks/all.ts";
+import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactOf, FactType } from "../../../simulator/trace/facts.ts";

@@ -1,9 +1,10 @@
 /** What moves and what must not: progress, stalls, cut-off groups, crashes, bounds, and the arithmetic under all of it. */
 
 import t from "tap";
-import { createCheckers, createDispatcher } from "../../../simulator/checks/all.ts";
+import { createCheckers } from "../../../simulator/checks/all.ts";
 import { createBoundsChecker } from "../../../simulator/checks/bounds.ts";
 import type { Checker } from "../../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
 import { createGrowthChecker } from "../../../simulator/checks/growth.ts";
 import { createNoCrashChecker } from "../../../simulator/checks/no_crash.ts";
 import { createNoProgressWhenCutChecker } from "../../../simulator/checks/no_progress_when_cut.ts";

@@ -252,6 +252,15 @@ export const SAMPLE_FACTS: { readonly [Type in FactType]: readonly Fact[] } = {
   ],
   started: [{ type: "started", atUs: 0, validator: 1, life: 1, finalHeight: 4, isSigning: true, restoredHeight: 3 }],
   stopped: [{ type: "stopped", atUs: 9, validator: 1, why: "crash", lostWrites: 1 }],
+  epochBegan: [
+    {
+      type: "epochBegan",
+      atUs: 9,
+      validator: 1,
+      domain: { chainId: hashOf(1), epoch: Epoch.of(1), validatorSetHash: hashOf(2) },
+      seats: [1, 2, 4],
+    },
+  ],
   inputDropped: [{ type: "inputDropped", atUs: 9, validator: 1, from: 2, input: "vote" }],
   refusedStart: [{ type: "refusedStart", atUs: 9, validator: 1, reason: "damaged: segment 3" }],
   halted: [{ type: "halted", atUs: 9, validator: 1, error: "assertion: x" }],

@@ -16,6 +16,7 @@ const WORDS: { readonly [Type in FactType]: string } = {
   stopped: "V1 crashes; a write under way was lost",
   refusedStart: "V1 refuses to start: damaged: segment 3",
   halted: "V1 halts: assertion: x",
+  epochBegan: "V1 is in epoch 1, whose seats have V1, V2 and V4",
   inputDropped: "V1 has no room for all inputs that wait, and drops one of V2 (vote)",
   sent: "V3 sends the proposal of V2 at height 7 in view 12 to V1; it takes 20 ms and 31 ms (copies)",
   delivered: "V1 receives the proposal of V2 at height 7 in view 12 from V3",

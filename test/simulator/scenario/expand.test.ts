@@ -104,7 +104,11 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     ["fault", FAULT_TYPES.split(" "), ({ faults }) => faults.map(({ action }) => action.type)],
     ["strategy", STRATEGIES.filter((name) => !IN_DRILLS_ALONE.has(name)), ({ byzantine }) => byzantine.map(({ strategy }) => strategy)],
     ["trigger", ["time", "height", "view", "leader", "save"], ({ faults }) => faults.map(({ when }) => when.on)],
-    ["content", SAVE_CONTENTS, ({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.content : ""))],
+    [
+      "content",
+      SAVE_CONTENTS.filter((content) => content !== BETWEEN_EPOCHS),
+      ({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.content : "")),
+    ],
     ["edge", ["before", "after"], ({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.edge : ""))],
     [
       "kind",

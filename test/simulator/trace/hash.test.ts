@@ -77,8 +77,9 @@ t.test("createTraceHash: times above 2^32 µs, all 53 bits count", async (t) => 
 
 t.test("createTraceHash: the samples, one digest on every runtime", async (t) => {
   const hash = createTraceHash();
-  for (const fact of ALL_SAMPLES) hash.observe(fact);
-  t.equal(hash.count, ALL_SAMPLES.length);
+  const ofOneSet = ALL_SAMPLES.filter(({ type }) => type !== "epochBegan");
+  for (const fact of ofOneSet) hash.observe(fact);
+  t.equal(hash.count, ofOneSet.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
   t.equal(hash.digest, "caf5b371f8b4094ef83b8ac2fa615d3a");

@@ -1,0 +1,42 @@
+/** Boundaries: what the stories of `epochs/` hold every node to, of the honest ones of a run. And nothing sealed stands between a closing block and the
+ *  height that it names as executed. E3, E5 to E9, E15. */
+
+import { toHex } from "../../types/bytes.ts";
+import { createEpochChecks } from "../epochs/checks.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { FactOf } from "../trace/facts.ts";
+import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { accuserOf } from "./violations.ts";
+
+const accuse = accuserOf("sealedLane", "safety");
+
+export function createBoundariesChecker({ honest, ed25519PublicKeys }: CheckedCluster, { members }: Pick<Scenario, "members">): Checker {
+  const genesis = ed25519PublicKeys.slice(0, members?.seats).map((key) => ({ ed25519PublicKey: toHex(key) }));
+  let found: Omit<Violation, "atUs"> | undefined;
+  const check = createEpochChecks((violation) => {
+    found ??= violation;
+  }, genesis);
+  const sealedHeights = new Set<number>();
+
+  function onFinalized({ atUs, validator, blocks }: FactOf<"finalized">): Violation | undefined {
+    for (const { height, executedHeight, sealedCount, bundleCount, end } of blocks.map(({ header }) => header)) {
+      if (sealedCount + bundleCount > 0) sealedHeights.add(height);
+      const unopened = end && [...sealedHeights].find((sealed) => sealed > executedHeight && sealed <= height);
+      if (unopened === undefined) continue;
+      const detail = `The closing block of height ${height} names executed height ${executedHeight}, and height ${unopened} has sealed content.`;
+      return accuse(atUs, [validator], detail);
+    }
+    return undefined;
+  }
+
+  return {
+    invariant: "agreement",
+    interests: ["finalized", "signedVote", "signedProposal", "started", "epochBegan", "saved"],
+    observe(fact) {
+      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
+      check(fact);
+      if (found !== undefined) return { ...found, atUs: fact.atUs };
+      return fact.type === "finalized" ? onFinalized(fact) : undefined;
+    },
+  };
+}

@@ -1,0 +1,184 @@
+/** Gives each epoch of a chain checkers of its own, and each fact to those of the epoch that it is of: views come again in the next epoch, and seats are
+ *  numbered anew. What happens to processes and links all of them hear, from the beginning of the run. Judges nothing itself. */
+
+import type { Durable } from "../../replica/interface.ts";
+import type { SafetyRecord } from "../../types/safety_record.ts";
+import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
+import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { createDispatcher } from "./dispatcher.ts";
+import { createHeaderHasher } from "./final_chain.ts";
+import { type Sets, seatOf } from "./sets.ts";
+
+interface Judge {
+  readonly cluster: CheckedCluster;
+  readonly checkers: readonly Checker[];
+  readonly hear: (fact: Fact) => void;
+}
+
+export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
+  const judges: Judge[] = [];
+  /** What the checkers of a new epoch have to hear first. */
+  const past: Fact[] = [];
+  const lives = new Map<number, FactOf<"started">>();
+  /** The epoch that each node stands in. */
+  const places = new Map<number, number>();
+  /** By node: the records that it has saved, by epoch and view, until a later block is final there. */
+  const records = new Map<number, Map<string, SafetyRecord>>();
+  const blockEpochs = new Map<string, number>();
+  const hashOf = createHeaderHasher();
+  let found: Violation | undefined;
+
+  function note(epoch: number, violation: Violation | undefined): void {
+    found ??= violation && { ...violation, detail: `In epoch ${epoch}: ${violation.detail}` };
+  }
+
+  function open(cluster: CheckedCluster): void {
+    const checkers = checkersOf(cluster);
+    const report = (_: Checker, violation: Violation): void => note(cluster.domain.epoch, violation);
+    const judge = { cluster, checkers, hear: createDispatcher(checkers, { validators: cluster.weights.length, report }) };
+    judges.push(judge);
+    for (const fact of past) tell(judge, fact);
+  }
+
+  /** Of what all epochs hear. */
+  function tell({ cluster, hear }: Judge, fact: Fact): void {
+    if (fact.type === "started") hear({ ...fact, isSigning: fact.isSigning && seatOf(cluster, fact.validator) >= 0 });
+    else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) hear(fact);
+  }
+
+  /** E9: to the epochs that it has left, it is an observer from here on. */
+  function onEpoch({ validator, atUs, domain: { epoch } }: FactOf<"epochBegan">): void {
+    places.set(validator, epoch);
+    const life = lives.get(validator);
+    if (life !== undefined) for (const { hear } of judges.slice(0, epoch)) hear({ ...life, atUs, isSigning: false });
+  }
+
+  /** Each epoch hears of each write, since checkers count them. */
+  function onSaved(fact: FactOf<"saved">): void {
+    for (const { blockHash, block } of fact.durable.blocks) blockEpochs.set(blockHash, block.header.epoch);
+    noteRecords(fact);
+    for (const [epoch, { hear }] of judges.entries()) hear({ ...fact, durable: partOf(fact.durable, epoch, blockEpochs) });
+  }
+
+  function noteRecords({ validator, durable }: FactOf<"saved">): void {
+    const held = records.get(validator) ?? new Map<string, SafetyRecord>();
+    records.set(validator, held);
+    for (const record of durable.records) held.set(`${record.epoch} ${record.view}`, record);
+    for (const { view, certificate } of durable.finality) {
+      const { epoch } = certificate.ballot;
+      for (const [key, record] of held) if (record.epoch < epoch || (record.epoch === epoch && record.view <= view)) held.delete(key);
+    }
+  }
+
+  /** Records of the views above a closing block stay until the next epoch has a final block. */
+  function onSizes(fact: FactOf<"sizes">): void {
+    const epoch = places.get(fact.validator) ?? 0;
+    const former = [...(records.get(fact.validator)?.values() ?? [])].filter((record) => record.epoch < epoch);
+    judges[epoch]?.hear({ ...fact, records: fact.records - former.length });
+  }
+
+  function onFinalized(fact: FactOf<"finalized">): void {
+    for (const [epoch, { hear }] of judges.entries()) {
+      const blocks = fact.blocks.filter(({ header }) => header.epoch === epoch);
+      if (blocks.length > 0) hear({ ...fact, blocks });
+    }
+  }
+
+  function epochOf(fact: Exclude<Fact, FactOf<"fault" | "phase">>): number | undefined {
+    switch (fact.type) {
+      case "sent":
+        return epochOfMessage(fact.message, blockEpochs) ?? places.get(fact.from);
+      case "delivered":
+        return epochOfMessage(fact.message, blockEpochs) ?? places.get(fact.to);
+      case "signedVote":
+        return fact.vote.ballot.epoch;
+      case "signedProposal":
+        blockEpochs.set(hashOf(fact.proposal.header), fact.proposal.header.epoch);
+        return fact.proposal.header.epoch;
+      case "certificate":
+        return fact.certificate.ballot.epoch;
+      case "evidence":
+        return epochOfEvidence(fact.evidence);
+      default:
+        return places.get(fact.validator);
+    }
+  }
+
+  function route(fact: Fact): void {
+    switch (fact.type) {
+      case "started":
+      case "stopped":
+      case "halted":
+      case "fault":
+      case "phase":
+      case "submitted":
+      case "keyLive":
+        if (fact.type === "started") lives.set(fact.validator, fact);
+        past.push(fact);
+        for (const judge of judges) tell(judge, fact);
+        return;
+      case "epochBegan":
+        return onEpoch(fact);
+      case "saved":
+        return onSaved(fact);
+      case "sizes":
+        return onSizes(fact);
+      case "finalized":
+        return onFinalized(fact);
+      default:
+        return judges[epochOf(fact) ?? 0]?.hear(fact);
+    }
+  }
+
+  return {
+    invariant: "agreement",
+    hearsBuilders: true,
+    observe(fact) {
+      sets.read(fact);
+      while (judges.length < sets.epochs.length) open(sets.epochs[judges.length] as CheckedCluster);
+      route(fact);
+      return found;
+    },
+    finish(atUs) {
+      for (const [epoch, { checkers }] of judges.entries()) for (const checker of checkers) note(epoch, checker.finish?.(atUs));
+      return found;
+    },
+  };
+}
+
+function partOf(durable: Durable, epoch: number, blockEpochs: ReadonlyMap<string, number>): Durable {
+  const isOfEpoch = ({ blockHash }: { readonly blockHash: string }): boolean => blockEpochs.get(blockHash) === epoch;
+  return {
+    ...durable,
+    records: durable.records.filter((record) => record.epoch === epoch),
+    blocks: durable.blocks.filter(isOfEpoch),
+    finality: durable.finality.filter(({ certificate }) => certificate.ballot.epoch === epoch),
+    operations: durable.operations.filter(isOfEpoch),
+    evidence: durable.evidence.filter((evidence) => epochOfEvidence(evidence) === epoch),
+    shares: durable.shares.filter(isOfEpoch),
+  };
+}
+
+function epochOfEvidence(evidence: Durable["evidence"][number]): number {
+  return evidence.type === "doubleVote" ? evidence.first.ballot.epoch : evidence.first.header.epoch;
+}
+
+/** Undefined: it does not say. */
+function epochOfMessage(message: WireMessage, blockEpochs: ReadonlyMap<string, number>): number | undefined {
+  switch (message.type) {
+    case "proposal":
+      return message.proposal.header.epoch;
+    case "vote":
+      return message.vote.ballot.epoch;
+    case "certificate":
+      return message.certificate.ballot.epoch;
+    case "list":
+      return message.list.epoch;
+    case "signatures":
+      return message.held?.epoch ?? 0;
+    case "response":
+      return message.response.type === "timeoutCertificates" ? message.response.certificates[0]?.ballot.epoch : undefined;
+    default:
+      return "blockHash" in message ? blockEpochs.get(message.blockHash) : undefined;
+  }
+}

@@ -1,0 +1,111 @@
+/** Connects Byzantine validators with the cluster. Strategies think in seats, links are between nodes: a strategy knows the holders of its epoch's seats by
+ *  the numbers of these, and all other nodes by the numbers after them. */
+
+import type { ReplicaStatus } from "../../replica/interface.ts";
+import { toHex } from "../../types/bytes.ts";
+import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
+import { type ByzantineMachine, createByzantineValidator } from "../byzantine/byzantine_validator.ts";
+import type { ByzantineContext } from "../byzantine/strategy.ts";
+import { nodeCountOf } from "../scenario/check.ts";
+import type { FactOf } from "../trace/facts.ts";
+import type { Host } from "./host.ts";
+import { signProposal, signVote } from "./signing.ts";
+import type { World } from "./world.ts";
+
+/** A Byzantine validator's strategy decided to act in a view. */
+export interface ByzantineAct {
+  readonly validator: number;
+  readonly strategy: string;
+  readonly view: number;
+}
+
+interface HonestPart {
+  readonly status: () => ReplicaStatus;
+  readonly secretShare: () => Uint8Array | undefined;
+}
+
+export interface Traitors {
+  /** Undefined: the node is honest. */
+  machineOf(node: number, honest: HonestPart): ByzantineMachine | undefined;
+  noteEpoch(fact: FactOf<"epochBegan">): void;
+}
+
+/** Where a Byzantine validator stands. */
+interface Standpoint {
+  readonly domain: World["domain"];
+  readonly count: number;
+  /** Nodes, by the numbers under which its strategies know them. */
+  readonly order: readonly number[];
+}
+
+export function createTraitors(parts: {
+  readonly host: Host;
+  readonly isUp: (node: number) => boolean;
+  readonly onActs: (act: ByzantineAct) => void;
+}): Traitors {
+  const { host, isUp, onActs } = parts;
+  const { world } = host;
+  const { scenario } = world;
+  const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
+  const first: Standpoint = { domain: world.domain, count: world.validators.set.validators.length, order: everybody };
+  const standpoints = new Map<number, Standpoint>();
+  const traitors = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
+  const shared = new Map<string, unknown>();
+
+  function machineOf(node: number, { status, secretShare }: HonestPart): ByzantineMachine | undefined {
+    const roles = scenario.byzantine.filter(({ validator }) => validator === node);
+    if (roles.length === 0) return undefined;
+    const here = (): Standpoint => standpoints.get(node) ?? first;
+    const numberOf = (other: number): ValidatorIndex => ValidatorIndex.of(here().order.indexOf(other));
+    const seat = () => ({ domain: here().domain, self: numberOf(node) });
+    const sealing = {
+      ...{ suite: world.suite, secretShare, account: world.checked.ed25519PublicKeys[node] as Uint8Array },
+      sign: (message: Uint8Array) => world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
+      get domain() {
+        return here().domain;
+      },
+    };
+    const machine = createByzantineValidator({
+      ...{ seed: scenario.seed, roles, shared, status, colluders: colludersOf(world), aggregate: world.bls.aggregate },
+      get self() {
+        return numberOf(node);
+      },
+      get count() {
+        return here().count;
+      },
+      get byzantineValidators() {
+        return traitors.map(numberOf).sort((left, right) => left - right);
+      },
+      signVote: (ballot) => signVote(world, node, ballot, seat()),
+      signProposal: (unsigned) => signProposal(world, node, unsigned, seat()),
+      sealing: world.sealing === undefined ? undefined : sealing,
+      send(to, message, delayMs) {
+        if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000);
+      },
+      onActs: (strategy, view) => onActs({ validator: node, strategy, view }),
+      onAct: (strategy, view, what) =>
+        host.emit({ type: "byzantineAct", atUs: host.scheduler.nowUs, validator: node, strategy, view, what }),
+    });
+    return {
+      ...machine,
+      outgoing: (message, route) => machine.outgoing(message, { ...route, to: numberOf(route.to) }),
+      incoming: (message, from) => machine.incoming(message, numberOf(from)),
+    };
+  }
+
+  return {
+    machineOf,
+    noteEpoch({ validator, domain, seats }) {
+      standpoints.set(validator, { domain, count: seats.length, order: [...new Set([...seats, ...everybody])] });
+    },
+  };
+}
+
+/** Builders with a strategy of a Byzantine validator, whose keys Byzantine validators may use. */
+function colludersOf({ scenario, builderSecretKeys, ed25519 }: World): ByzantineContext["colluders"] {
+  return (scenario.builders ?? []).flatMap(({ strategy }, index) => {
+    const secretKey = builderSecretKeys[index];
+    if (secretKey === undefined || strategy === "plain" || strategy === "aggressive") return [];
+    return [{ account: toHex<AccountId>(ed25519.publicKeyOf(secretKey)), sign: (message) => ed25519.sign(secretKey, message) }];
+  });
+}

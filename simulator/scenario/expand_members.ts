@@ -1,0 +1,77 @@
+/** SC7 Draws how the validator set of a seed changes, and the faults that wait for a boundary: a few views in all, which others would seldom meet. */
+
+import type { Stream } from "../trace/streams.ts";
+import { DEFAULT_MEMBERS } from "./defaults.ts";
+import type { Fault, FaultAction, MemberChange, MembersPlan, MessageKind, Protocol } from "./manifest.ts";
+
+const WISHES = ["replace", "replace", "add", "leave", "expel", "newKeys", "newStore"] as const;
+/** No fault phase is shorter. */
+const ASKED_MS_MAX = 3_000;
+/** What ends an epoch and tells of it. */
+const BOUNDARY_KINDS: readonly MessageKind[] = [
+  "proposal",
+  "vote",
+  "commit",
+  "certificate",
+  "boundary",
+  "status",
+  "response",
+  "signatures",
+];
+
+/** `validators`: with those that have no seat at genesis. */
+export function drawMembers(stream: Stream): { readonly members: MembersPlan; readonly validators: number } {
+  const seats = stream.pick([4, 4, 4, 4, 5, 5, 6, 7, 7, 8]);
+  const holders = stream.shuffled(Array.from({ length: seats }, (_, index) => index));
+  let validators = seats;
+  const changes = holders.slice(0, stream.between(1, 3)).flatMap((validator): MemberChange[] => {
+    const atMs = stream.below(ASKED_MS_MAX);
+    const wish = stream.pick(WISHES);
+    if (wish === "newStore") return [{ type: "rotate", atMs, validator, to: validator }];
+    if (wish === "newKeys") return [{ type: "rotate", atMs, validator, to: validators++ }];
+    if (wish === "add") return [{ type: "join", atMs, validator: validators++ }];
+    const going = { type: wish === "expel" ? "expel" : "leave", atMs, validator } as const;
+    if (wish !== "replace" && seats > 4) return [going];
+    return [going, { type: "join", atMs: stream.below(ASKED_MS_MAX), validator: validators++ }];
+  });
+  const answerMs = stream.between(1_500, 4_000);
+  const parameters = { ...DEFAULT_MEMBERS, epochMsMin: stream.pick([1, 300, 1_000, 2_000]), answerMs, absentMs: 2 * answerMs };
+  const beginning = stream.chance(0.1) ? { fromHeight: stream.between(2, 20) } : {};
+  return { members: { seats, ...beginning, parameters, changes }, validators };
+}
+
+/** On some chains whoever is far behind begins with a snapshot of others (E30). */
+export function drawJoining(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead"> {
+  if (!stream.chance(0.2)) return {};
+  const commonHeightsApart = stream.pick([4, 8, 16]);
+  return { commonHeightsApart, joiningLead: 2 * commonHeightsApart };
+}
+
+export function drawBoundaryFaults(stream: Stream, validators: number): readonly Fault[] {
+  const all = Array.from({ length: validators }, (_, index) => index);
+  const some = (): number[] =>
+    stream
+      .shuffled(all)
+      .slice(0, stream.between(2, validators))
+      .sort((left, right) => left - right);
+  const crashOf = (validator: number): FaultAction => ({ type: "crash", validator, unsynced: stream.pick(["kept", "lost", "torn"]) });
+  return Array.from({ length: stream.below(5) }, (): Fault => {
+    const [validator, forMs, nth] = [stream.below(validators), stream.between(20, 2_000), stream.pick([1, 1, 1, 2])];
+    const when = { on: "closing", nth } as const;
+    switch (stream.below(6)) {
+      case 0: {
+        const edge = stream.pick(["before", "after"] as const);
+        return { when: { on: "save", validator, content: "boundary", edge, nth }, action: crashOf(validator), forMs };
+      }
+      case 1:
+        return { when, action: stream.chance(0.5) ? crashOf(validator) : { type: "pause", validator }, forMs };
+      case 2:
+        return { when, action: { type: stream.pick(["cut", "stall"] as const), from: some(), to: some() }, forMs };
+      default: {
+        const kinds = BOUNDARY_KINDS.filter((kind) => stream.chance(kind === "commit" ? 0.8 : 0.4));
+        const harm = { loss: stream.pick([1, 1, 0.6]), duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] } as const;
+        return { when, action: { type: "link", from: all, to: some(), kinds, ...harm }, forMs };
+      }
+    }
+  });
+}

@@ -1,0 +1,96 @@
+/** Seeds in which the validator set changes: what they draw, their files, and that the checkers of later epochs can fail. The gate runs a batch of them. */
+
+import t from "tap";
+import { sha256 } from "../../../crypto/hashes.ts";
+import { createCheckers } from "../../../simulator/checks/all.ts";
+import type { Violation } from "../../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
+import { createWorld } from "../../../simulator/cluster/world.ts";
+import { runScenario } from "../../../simulator/run.ts";
+import { scenarioMistakes } from "../../../simulator/scenario/check.ts";
+import { describeScenario } from "../../../simulator/scenario/describe.ts";
+import { expandEpochSeed } from "../../../simulator/scenario/expand.ts";
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import { readValue } from "../../../simulator/scenario/read.ts";
+import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { writeScenario } from "../../../simulator/scenario/write.ts";
+import type { Fact } from "../../../simulator/trace/facts.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
+import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
+
+const SCENARIOS = Array.from({ length: 200 }, (_, index) => expandEpochSeed(index + 1));
+
+const JOIN = { type: "join", atMs: 0, validator: 4 } as const;
+const LEAVE = { type: "leave", atMs: 0, validator: 0 } as const;
+const FILE = { version: 1, validators: 5, members: { seats: 4, changes: [JOIN, LEAVE] }, phases: { faultsMs: 1_500 } };
+
+function scenarioOf(file: unknown): Scenario {
+  const parsed = parseScenario(file);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.mistakes));
+  return parsed.scenario;
+}
+
+t.test("SC5, SC7: expandEpochSeed: every seed is a scenario that can pass, and means what it always meant", async (t) => {
+  t.same(SCENARIOS.flatMap(scenarioMistakes), []);
+  const kinds = SCENARIOS.flatMap(({ members, sealing }) => members?.changes.map(({ type }) => `${type} ${sealing !== undefined}`) ?? []);
+  t.equal(new Set(kinds).size, 8, "each kind of change, with sealing and without");
+  const triggers = SCENARIOS.flatMap(({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.content : when.on)));
+  t.ok(triggers.includes("closing") && triggers.includes("boundary"), "faults wait for the end of an epoch");
+  t.equal(toHex(sha256(asciiBytes(SCENARIOS.map(describeScenario).join("\n")))).slice(0, 16), "77e405703476708f");
+});
+
+t.test("writeScenario: a scenario with members is read back as it was", async (t) => {
+  for (const scenario of SCENARIOS.slice(0, 30)) {
+    const read = readValue(writeScenario(scenario), "yaml");
+    t.same(scenarioOf(read.ok ? read.value : undefined), scenario, scenario.name);
+  }
+});
+
+t.test("SC7: parseScenario: changes that cannot be, are named", async (t) => {
+  const withChanges = (...changes: readonly object[]) => ({ ...FILE, members: { seats: 4, changes } });
+  const silent = [1, 2].map((validator) => ({ validator, strategy: "silentLeader" }));
+  const rows = [
+    [withChanges({ ...JOIN, validator: 3 }), "members.changes[0].validator", /no seat at genesis/],
+    [withChanges({ ...LEAVE, validator: 4 }), "members.changes[0].validator", /has a seat at genesis: 0 to 3/],
+    [withChanges(JOIN, { ...LEAVE, type: "rotate", to: 4 }), "members.changes[1].to", /must be named once/],
+    [withChanges({ ...JOIN, atMs: 1_500 }), "members.changes[0].atMs", /within the fault phase/],
+    [{ ...FILE, members: { seats: 6 } }, "members.seats", /must not exceed the 5 validators/],
+    [{ ...FILE, application: "null" }, "members", /asks for the ledger/],
+    [{ ...FILE, validators: 7, members: { seats: 7, changes: [LEAVE] }, byzantine: silent }, "expect", /smallest set can do without 1/],
+  ] as const;
+  for (const [file, path, message] of rows) t.match(parseScenario(file), { ok: false, mistakes: [{ path, message }] }, path);
+});
+
+t.test(
+  "CW5: createCheckers: the facts of a run in which owners replace a member, each time with one lie about the last epoch",
+  async (t) => {
+    const scenario = scenarioOf(FILE);
+    const facts: Fact[] = [];
+    t.equal(runScenario(scenario, { observers: [(fact) => facts.push(fact)] }).violation, undefined);
+    const began = facts.findLast((fact) => fact.type === "epochBegan");
+    t.same(began?.seats, [1, 2, 3, 4]);
+    const isVote = (fact: Fact): boolean => fact.type === "signedVote" && fact.vote.ballot.kind === "vote" && fact.validator === 4;
+    const vote = facts.findLast(isVote);
+    const old = facts.findLast((fact) => fact.type === "signedVote" && fact.validator === 0);
+    if (vote?.type !== "signedVote" || old === undefined) throw new Error("the newcomer and the member that goes have voted");
+
+    function judge(lie: readonly Fact[], judged = scenario): string | undefined {
+      const found: Violation[] = [];
+      const checkers = createCheckers({ cluster: createWorld(judged, "fast").checked, scenario: judged });
+      const dispatch = createDispatcher(checkers, { validators: 5, report: (_, violation) => found.push(violation) });
+      for (const fact of facts) for (const each of fact === vote ? [fact, ...lie] : [fact]) dispatch(each);
+      return found[0]?.detail;
+    }
+
+    const other = { ...vote.vote.ballot, blockHash: "ee".repeat(32) as BlockHash };
+    t.equal(judge([]), undefined);
+    t.match(judge([{ ...vote, vote: { ...vote.vote, ballot: other } }]), /Node 4 signed two votes/);
+    t.match(judge([{ ...vote, vote: { ...vote.vote, validator: ValidatorIndex.of(0) } }]), /^In epoch \d: .* in the name of validator 0/);
+    t.match(judge([old]), /Node 0 signed a \w+ of epoch \d, and the present one is/);
+    t.match(judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [JOIN] } })), /takes the seat of validator 0, which is honest/);
+    t.match(
+      judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [LEAVE] } })),
+      /gives validator 4 a seat that nobody has asked for/,
+    );
+  },
+);
