@@ -3,6 +3,7 @@
 
 import type { Output } from "../command/output.ts";
 import type { BundleTraffic } from "./builders.ts";
+import type { BuiltCounts } from "./built_counter.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
@@ -10,6 +11,11 @@ import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import type { BuildersResult } from "./summary.ts";
+
+/** What each half of the drill has to show, and how much longer it may take for that. */
+const HALF_BLOCKS_MIN = 10;
+const PROLONGED_MS_MAX = 20_000;
+const LOOK_MS = 100;
 
 export interface BuildersContext {
   readonly options: TestnetOptions;
@@ -47,17 +53,31 @@ export async function withBids(context: Pick<BuildersContext, "cluster" | "clien
   return { ...run, bids: await countBids(context) };
 }
 
-/** Lets half of the time pass with builders and half without. */
+/** Lets half of the time pass with builders and half without. Under load, a half that was too short to show anything is longer. */
 export async function killBuildersHalfway(context: BuildersContext, run: BuildersRun, durationMs: number): Promise<BuildersRun> {
-  const { cluster, monitor, output, pause } = context;
+  const { options, cluster, monitor, output, pause } = context;
   await pause(durationMs / 2);
+  const hasBuilt = (counts: BuiltCounts): boolean =>
+    builtBy(counts) >= HALF_BLOCKS_MIN && (options.bundles === 0 || counts.bundleTransactions > 0);
+  if (!options.noBids) await prolong(context, hasBuilt);
   const counted = await withBids(context, run);
   await cluster.killBuilders();
   await monitor.takeBlocks();
-  const { height, lostViews, byBuilder, bySelf } = monitor.built;
-  const built = [...byBuilder.values()].reduce((total, count) => total + count, 0);
+  const { height, lostViews, bySelf } = monitor.built;
+  const built = builtBy(monitor.built);
   output.say(`killed all builders at height ${height}`);
   output.event({ type: "buildersKilled", height });
   await pause(durationMs / 2);
+  await prolong(context, (counts) => counts.height >= height + HALF_BLOCKS_MIN);
   return { ...counted, killedAt: { height, lostViews, built, blocks: built + bySelf } };
 }
+
+async function prolong({ options, monitor, nowMs, pause }: BuildersContext, isEnough: (counts: BuiltCounts) => boolean): Promise<void> {
+  const untilMs = nowMs() + PROLONGED_MS_MAX;
+  while (options.load > 0 && !isEnough(monitor.built) && nowMs() < untilMs) {
+    await pause(LOOK_MS);
+    await monitor.takeBlocks();
+  }
+}
+
+const builtBy = ({ byBuilder }: BuiltCounts): number => [...byBuilder.values()].reduce((total, count) => total + count, 0);
