@@ -24,7 +24,8 @@ export interface NetworkLimits {
   /** A peer that could not be reached for so long is reported, and again so long after. */
   readonly unreachableMs: number;
   readonly unreachableRepeatMs: number;
-  /** How often `noPeers` is repeated while it lasts. */
+  /** `noPeers` is reported when it has lasted longer than dialing takes at an ordinary start, and repeated while it lasts. */
+  readonly noPeersMs: number;
   readonly noPeersRepeatMs: number;
   /** A connection is renewed after this many noise frames in one direction (the cipher's nonce ends at 2^32). */
   readonly connectionFramesMax: number;
@@ -138,6 +139,7 @@ export const NETWORK_LIMITS: NetworkLimits = {
   dialYieldMs: 400,
   unreachableMs: 10_000,
   unreachableRepeatMs: 60_000,
+  noPeersMs: 2_000,
   noPeersRepeatMs: 10_000,
   connectionFramesMax: 2 ** 31,
 

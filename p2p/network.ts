@@ -75,7 +75,7 @@ class LibP2pNetwork implements Network {
   readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
   readonly #throttled = new Set<PeerKey>();
   #ticker: ReturnType<typeof setInterval> | undefined;
-  #noPeersReportedMs: number | undefined;
+  #noPeersDueMs: number | undefined;
   #isStopping = false;
 
   constructor(parts: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
@@ -387,11 +387,12 @@ class LibP2pNetwork implements Network {
 
   #reportNoPeers(nowMs: number): void {
     if (this.#peers.count > 0 || this.#options.peers.length === 0) {
-      this.#noPeersReportedMs = undefined;
+      this.#noPeersDueMs = undefined;
       return;
     }
-    if (this.#noPeersReportedMs !== undefined && nowMs - this.#noPeersReportedMs < this.#options.limits.noPeersRepeatMs) return;
-    this.#noPeersReportedMs = nowMs;
+    this.#noPeersDueMs ??= nowMs + this.#options.limits.noPeersMs;
+    if (nowMs < this.#noPeersDueMs) return;
+    this.#noPeersDueMs = nowMs + this.#options.limits.noPeersRepeatMs;
     this.#report("noPeers", "connected with nobody; dialing goes on", undefined);
   }
 }

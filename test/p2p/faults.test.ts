@@ -98,6 +98,18 @@ t.test("noPeers: nobody answers, it says so and keeps trying until somebody does
   await until("linked in the end", () => lonely.links.get(1) === true);
 });
 
+t.test("noPeers: while dialing may still succeed, nothing is said", async (t) => {
+  const validators = validatorsOf(2);
+  const probe = await startNode({ validators, self: ValidatorIndex.of(1) });
+  const peers = [addressesOf(probe, 1)];
+  await probe.network.stop();
+  const limits = { ...TEST_LIMITS, noPeersMs: 600_000, unreachableMs: 600 };
+  const lonely = await startNode({ validators, self: ValidatorIndex.of(0), peers, limits });
+  t.teardown(() => stopAll([lonely]));
+  await until("several ticks have passed", () => lonely.events.some(({ code }) => code === "peerUnreachable"));
+  t.notOk(lonely.events.some(({ code }) => code === "noPeers"));
+});
+
 /** Validator 1 as a bare host that has shaken hands with `node` and does no more by itself. */
 async function connectRaw(node: TestNode) {
   const options = hostOptions(1);
