@@ -85,6 +85,8 @@ export interface SealedSummary {
 export interface MarketsSummary {
   /** Two-sided ones that were executed with success. */
   readonly quotesPerSecond: number;
+  /** The same over the last ten seconds: in the first ones, validators spend a third of their time compiling. */
+  readonly latestQuotesPerSecond: number;
   /** From sending until a validator's events tell the receipt, or the first trade of a sealed order. */
   readonly medianMs: Readonly<Record<"quote" | "fill" | "transfer", number | null>>;
   /** Orders and sides of quotes that validators took. */

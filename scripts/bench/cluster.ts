@@ -138,9 +138,16 @@ const PLANS: readonly RunPlan[] = [
     name: "quotes",
     about: "24,000 two-sided quotes per second offered, 192 under one signature, beside two takers",
     args: ["--markets", "12", "--makers", "32", "--takers", "2", "--quotes", "24000"],
-    secondsMin: 10,
+    secondsMin: 30,
     read: ({ markets }) => [
       { name: "quote updates", value: markets?.quotesPerSecond ?? null, unit: "op/s", relativeTo: "hash64Us", target: "≥ 20000" },
+      {
+        name: "quote updates, last ten seconds",
+        value: markets?.latestQuotesPerSecond ?? null,
+        unit: "op/s",
+        relativeTo: "hash64Us",
+        target: undefined,
+      },
       { name: "from quote to receipt, p50", value: markets?.medianMs.quote ?? null, unit: "ms", relativeTo: undefined, target: undefined },
     ],
   },

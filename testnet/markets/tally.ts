@@ -28,12 +28,15 @@ export interface MarketTally {
 const UNDER_WAY_MAX = 16_384;
 /** Medians are of the latest ones. */
 const WAITS_MAX = 4_096;
+const LATEST_MS = 10_000;
 
 export function createMarketTally(): MarketTally {
   const counters: MarketCounters = { orders: 0, open: 0 };
   const underWay = createBoundedMap<string, { readonly type: Sent["type"]; readonly atMs: number }>(UNDER_WAY_MAX);
   const waitsMs: Record<Sent["type"], number[]> = { quotes: [], transfer: [], order: [] };
   const totals = { quotes: 0, fills: 0, volume: 0 };
+  /** Quotes that were executed, the oldest first. */
+  const latest: { readonly atMs: number; readonly quotes: number }[] = [];
   let firstMs: number | undefined;
   let lastMs = 0;
 
@@ -45,6 +48,17 @@ export function createMarketTally(): MarketTally {
     if (waitsMs[sent.type].push(nowMs - sent.atMs) > WAITS_MAX) waitsMs[sent.type].shift();
     return sent.type;
   }
+
+  function noteQuotes(quotes: number, atMs: number): void {
+    totals.quotes += quotes;
+    latest.push({ atMs, quotes });
+    while ((latest[0]?.atMs ?? atMs) <= atMs - LATEST_MS) latest.shift();
+  }
+
+  const latestQuotes = (): number => latest.reduce((sum, { atMs, quotes }) => (atMs > lastMs - LATEST_MS ? sum + quotes : sum), 0);
+  /** Over the last `spanMs`, or the whole run if that is shorter. */
+  const perSecond = (count: number, spanMs: number): number =>
+    Math.round((1_000 * count) / Math.max(1, Math.min(spanMs, lastMs - (firstMs ?? lastMs))));
 
   return {
     counters,
@@ -63,13 +77,14 @@ export function createMarketTally(): MarketTally {
       if (event.type !== "receipt") return;
       const type = end(event.hash, nowMs);
       if (type !== undefined) counters.open += 1;
-      if (type === "quotes") totals.quotes += event.operationCodes.slice(1).filter((code) => code === 0).length;
+      if (type === "quotes") noteQuotes(event.operationCodes.slice(1).filter((code) => code === 0).length, nowMs);
     },
     summary: () => ({
       orders: counters.orders,
       fills: totals.fills,
       volume: Math.round(totals.volume),
-      quotesPerSecond: Math.round((1_000 * totals.quotes) / Math.max(1, lastMs - (firstMs ?? lastMs))),
+      quotesPerSecond: perSecond(totals.quotes, Number.POSITIVE_INFINITY),
+      latestQuotesPerSecond: perSecond(latestQuotes(), LATEST_MS),
       medianMs: { quote: medianOf(waitsMs.quotes), fill: medianOf(waitsMs.order), transfer: medianOf(waitsMs.transfer) },
     }),
   };
