@@ -72,7 +72,7 @@ export function corruptError(what: string, cause?: unknown): StoreError {
 export function unreadableError(name: string, fault: string): StoreError {
   const message =
     `${name}: ${fault}. This part of the history cannot be shown or served; everything newer is unharmed, and the node goes on. ` +
-    `It is the operator's move: check the disk, and put ${name} back from any copy of this directory: a finished segment never changes.`;
+    `It is the operator's move: check the disk, and put ${name} back from any copy of this directory in which it has the same size: a finished segment never changes.`;
   return new StoreError({ code: "corrupt", message });
 }
 

@@ -17,7 +17,7 @@ import { type FileLock, hookFiles, trackFiles } from "./files.ts";
 import { openIndex } from "./index_filling.ts";
 import type { AdoptedHistory, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
 import type { LogPositions } from "./journal_codec.ts";
-import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
+import { FIRST_LAZY_FRAMES, STORE_LIMITS, type StoreLimits } from "./limits.ts";
 import { isFinalityAlone, type JournalChange, type StoredFinality } from "./live_state.ts";
 import type { StoredOperation } from "./operation_log.ts";
 import { historyBytes, nextBeginning, removePruned } from "./pruning.ts";
@@ -347,8 +347,8 @@ class FileStore implements Store {
 
   #rotateJournal(): void {
     this.#syncLazy();
-    const { journal, evidence } = this.#parts;
-    journal.rotate({ ...this.#synced, evidence: evidence.end });
+    this.#parts.journal.rotate({ ...this.#synced, evidence: this.#parts.evidence.end });
+    this.#framesSinceSync = Math.max(0, this.#limits.framesPerLazySync - FIRST_LAZY_FRAMES);
   }
 
   #syncLazy(): void {

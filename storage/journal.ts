@@ -11,7 +11,7 @@ import { corruptError, StoreError, versionError } from "./errors.ts";
 import { type Files, nameOf, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 import { CHECKSUM_BYTES, checksumIn, containsFrame, FRAME_TYPES, type Frame, frameHeader } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
-import { decodeJournalFrame, encodeJournalFrame, type JournalFrame, type LogPositions } from "./journal_codec.ts";
+import { decodeJournalFrame, encodeJournalFrame, type JournalFrame, type LogPositions, POSITION_NAMES } from "./journal_codec.ts";
 import { type JournalChange, LiveState, type StoredFinality } from "./live_state.ts";
 import { checkSegmentHeader, encodeSegmentHeader, segmentName, segmentsAmong } from "./segment_header.ts";
 import type { FrameLocation, LogPosition } from "./segmented_log.ts";
@@ -29,9 +29,13 @@ export interface JournaledBlock {
   readonly payload: Uint8Array;
 }
 
+/** For each log, the last end that the journal names before the present one: a record begins there. Left out where it names none. */
+export type EarlierEnds = Partial<Record<(typeof POSITION_NAMES)[number], LogPosition>>;
+
 export interface JournalOpening {
   readonly journal: Journal;
   readonly positions: LogPositions;
+  readonly earlier: EarlierEnds;
   /** Finality of all frames since the checkpoint, ascending: the finality log may lack its end. */
   readonly finality: readonly StoredFinality[];
   /** Those beyond the synced end of the block log, in its order. */
@@ -94,9 +98,9 @@ export class Journal {
       // What a killed process wrote may still be in memory only: from here on we rely on it.
       file.sync();
       for (const old of present.slice(0, -1)) files.remove(`${directory}/${segmentName("journal", old)}`);
-      const { live, positions, finality, blocks, chain, sequence, checkpointEnd } = scan;
+      const { live, positions, earlier, finality, blocks, chain, sequence, checkpointEnd } = scan;
       const journal = new Journal(options, { live, file, segment, chain, sequence, checkpointEnd });
-      return { journal, positions, finality, blocks, repairs };
+      return { journal, positions, earlier, finality, blocks, repairs };
     } catch (error) {
       file.close();
       throw error;
@@ -205,6 +209,7 @@ function writeSegment(
 interface JournalScan {
   readonly live: LiveState;
   readonly positions: LogPositions;
+  readonly earlier: EarlierEnds;
   readonly finality: readonly StoredFinality[];
   readonly blocks: readonly JournaledBlock[];
   readonly chain: Uint8Array;
@@ -232,6 +237,7 @@ function scanSegment(file: OpenFile, expected: { readonly storeId: Uint8Array; r
   live.restore(checkpoint.change, checkpoint.oldestHeight);
   const finality: StoredFinality[] = [];
   const blocks: JournaledBlock[] = [];
+  const earlier: EarlierEnds = {};
   let state = { positions: checkpoint.positions, sequence: checkpoint.sequence, chain: second.frame.checksum.slice(), end: second.end };
   for (let result = scanner.next(); result.type !== "end"; result = scanner.next()) {
     if (result.type === "failure" && result.reason === "unknownVersion")
@@ -248,10 +254,11 @@ function scanSegment(file: OpenFile, expected: { readonly storeId: Uint8Array; r
       const stored = frame.change.blocks[index];
       if (stored !== undefined) blocks.push({ location: stored.location, payload: masked(payload, expected.storeId) });
     }
+    for (const log of POSITION_NAMES) if (frame.positions[log].length !== state.positions[log].length) earlier[log] = state.positions[log];
     state = { positions: frame.positions, sequence: frame.sequence, chain: result.frame.checksum.slice(), end: result.end };
   }
   const isUnsynced = ({ location }: JournaledBlock): boolean => isBeyond(location, state.positions.blocks);
-  return { live, finality, blocks: blocks.filter(isUnsynced), checkpointEnd: second.end, ...state };
+  return { live, earlier, finality, blocks: blocks.filter(isUnsynced), checkpointEnd: second.end, ...state };
 }
 
 /** Whoever writes a transaction must not be able to write a frame: in a torn tail it would look like damage (`judgeTail`). Nobody else knows the

@@ -135,7 +135,7 @@ const JOURNAL_VERSION_WITH_BLOCKS = 4;
 const JOURNAL_VERSION_WITH_BEGINNING = 5;
 /** By position; 0 stands for the end of a stop, the code after the last one for no change. */
 const STOP_KINDS = ["vote", "commit", "timeout", "proposal", "store"] as const satisfies readonly SigningStop["kind"][];
-const POSITION_NAMES = ["blocks", "finality", "operations", "evidence"] as const;
+export const POSITION_NAMES = ["blocks", "finality", "operations", "evidence"] as const;
 
 function writeFinality(writer: ByteWriter, { entry, block }: StoredFinality): ByteWriter {
   const certificate = certificateCodec.encode(entry.certificate);

@@ -10,6 +10,9 @@ export const SHARE_BLOCKS_MAX = 64;
 /** Our shares of one block, in bytes. All live shares together: SHARE_BLOCKS_MAX times as many, 4 MiB. */
 export const BLOCK_SHARES_BYTES_MAX = storedSharesCodec.bytesMax;
 
+/** After so many frames of a new journal the other logs are synced. Until it names two ends of a log, an opening reads its whole last segment. */
+export const FIRST_LAZY_FRAMES = 8;
+
 export interface StoreLimits {
   /** A log starts a new segment when the current one has reached this many bytes. */
   readonly blockSegmentBytesMax: number;

@@ -157,7 +157,7 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   });
   if (segmentsAmong(files.list(directory), "journal").length === 0) throw lostError(`The journal of ${directory} is missing.`);
   const opening = Journal.open(journalOptions(options, storeId), options.acceptOldCopy ? 0 : acknowledged.highest);
-  const { journal, positions, finality: unlogged, blocks: journaled, repairs } = opening;
+  const { journal, positions, earlier, finality: unlogged, blocks: journaled, repairs } = opening;
   const isMissing = acknowledged.missing[0];
   if (isMissing !== undefined && journal.sequence > 0 && !options.acceptMissingCounter && !options.acceptOldCopy) {
     throw counterMissingError(isMissing, journal.sequence);
@@ -172,7 +172,8 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   const { beginning } = journal.live;
   const openLog = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]) => {
     const start = (log === "evidence" ? undefined : beginning?.[log]) ?? FIRST_SEGMENT;
-    return SegmentedLog.open(logOptions(options, log, storeId), { start, committed, verifiesAll: options.verifiesAll, accept });
+    const { verifiesAll } = options;
+    return SegmentedLog.open(logOptions(options, log, storeId), { start, committed, earlier: earlier[log], verifiesAll, accept });
   };
   const open = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]): SegmentedLog => {
     const opened = openLog(log, committed, accept);

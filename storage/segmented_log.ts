@@ -151,8 +151,8 @@ export class SegmentedLog {
     }
   }
 
-  /** The payload of a frame, checked. Throws StoreError "corrupt" when the disk gives back something else: damage to finished segments is
-   *  found here, and by their header when the first record of one is read. */
+  /** The payload of a frame, checked. Throws StoreError "corrupt" when the disk gives back something else: damage to older records is
+   *  found here, and that to the header of a finished segment when its first record is read. */
   read(location: FrameLocation): Uint8Array {
     const file = location.segment === this.#segment ? this.#file : this.#reader(location.segment);
     const frame = decodeFrame(file.read(location.offset, location.length));

@@ -1,7 +1,7 @@
 /** The segment files of a log: how one begins, and what is read of them when the log is opened.
  *
- *  Opening costs what is new: finished segments have to be there, and are checked when they are read (or all of them, with `verifiesAll`). What is
- *  *committed* (named by a synced journal frame) of the last one must be whole, or the store refuses to open. What lies beyond was
+ *  Opening costs what is new: all that is *committed* (named by a synced journal frame) has to be there, and what its last sync added must be whole, or
+ *  the store refuses to open. Older records are checked when they are read (or all of them, with `verifiesAll`). What lies beyond was
  *  never acknowledged, or can be derived again: it is cut off, or kept as far as it is valid, as the owner of the log says. */
 
 import { corruptError, versionError } from "./errors.ts";
@@ -45,7 +45,9 @@ export interface LogOptions {
 export interface LogOpening {
   readonly start: LogStart;
   readonly committed: LogPosition;
-  /** Read every finished segment too. */
+  /** An end that the log had before: the check begins there. Undefined: with the segment. */
+  readonly earlier: LogPosition | undefined;
+  /** Read every record. */
   readonly verifiesAll: boolean;
   /** Called for each valid frame beyond `committed`; the first one that is not accepted is cut off with all after it. */
   readonly accept: (payload: Uint8Array, location: FrameLocation) => boolean;
@@ -149,17 +151,20 @@ interface Tail {
   readonly cutBytes: number;
 }
 
-/** Checks the committed part of the last committed segment, then follows the log as far as frames are accepted. */
+/** Checks the end of what is committed, then follows the log as far as frames are accepted. */
 export function openTail(options: LogOptions, start: Before & { readonly opening: LogOpening }): Tail {
-  const { committed, accept } = start.opening;
+  const { committed, earlier, verifiesAll, accept } = start.opening;
   let segment = committed.segment;
   let file = options.files.open(`${options.directory}/${segmentName(options.log, segment)}`);
   if (file.size < committed.length) {
     file.close();
     throw corruptError(`${nameOf(file.path)} has ${file.size} bytes where the journal has acknowledged ${committed.length}.`);
   }
-  const strict = new FrameScanner(file, { from: 0, limit: committed.length, chain: start.chain });
-  let chain = checkHeader(options, { file, segment, previousLength: start.previousLength, result: strict.next() });
+  const header = new FrameScanner(file, { from: 0, limit: SEGMENT_HEADER_BYTES, chain: start.chain }).next();
+  let chain = checkHeader(options, { file, segment, previousLength: start.previousLength, result: header });
+  const skips = !verifiesAll && earlier?.segment === segment && earlier.length > SEGMENT_HEADER_BYTES && earlier.length < committed.length;
+  const from = skips ? { from: earlier.length, chain: undefined } : { from: SEGMENT_HEADER_BYTES, chain };
+  const strict = new FrameScanner(file, { ...from, limit: committed.length });
   for (let result = strict.next(); result.type !== "end"; result = strict.next()) {
     if (result.type === "failure") throw failureOf(file.path, result);
     chain = result.frame.checksum.slice();

@@ -9,12 +9,13 @@ import { setImmediate } from "node:timers/promises";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
 import { type ChainId, Height, type StateRoot } from "../../types/ids.ts";
 import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
 
 const FEW = 10_000;
 const HEIGHTS_PER_SAVE = 200;
-const OPENINGS = 5;
+const OPENINGS = 9;
 /** 2,304 transactions a second: all that four validators on two cores take. */
 const LOAD = { heightsPerSecond: 16, transactions: 144 } as const;
 const WINDOW_BYTES = 1e9;
@@ -38,8 +39,19 @@ async function inDirectory<Result>(work: (directory: string) => Promise<Result>)
   }
 }
 
-const open = (directory: string): Promise<Store> =>
-  openFileStore({ directory, identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" } });
+/** A save here has many heights, and a node syncs its logs every hundred or so. */
+const open = (directory: string, heightsPerSave: number): Promise<Store> =>
+  openFileStore({
+    directory,
+    identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" },
+    limits: { framesPerLazySync: Math.ceil(STORE_LIMITS.framesPerLazySync / (2 * heightsPerSave)) },
+  });
+
+/** An opening reads the whole journal, which fills and begins anew every few thousand heights. */
+function isJournalNearlyFull(directory: string): boolean {
+  const journals = fs.readdirSync(directory).filter((name) => name.startsWith("journal-"));
+  return journals.some((name) => fs.statSync(path.join(directory, name)).size > 0.97 * STORE_LIMITS.journalBytesMax);
+}
 
 async function grow(store: Store, { heights, transactions }: { readonly heights: number; readonly transactions: number }): Promise<void> {
   const saved = Array.from({ length: heights }, (_, index) => store.finalHeight + 1 + index);
@@ -61,14 +73,14 @@ async function timed<Result>(work: () => Promise<Result>): Promise<{ readonly re
   return { result, ms: (user + system) / 1_000 };
 }
 
-/** The median. */
+/** The median, where it is worst: at the first height from this one on at which the journal is nearly full. */
 async function openingAt(height: number, directory: string): Promise<number> {
-  const store = await open(directory);
-  while (store.finalHeight < height) await grow(store, { heights: HEIGHTS_PER_SAVE, transactions: 1 });
+  const store = await open(directory, HEIGHTS_PER_SAVE);
+  while (store.finalHeight < height || !isJournalNearlyFull(directory)) await grow(store, { heights: HEIGHTS_PER_SAVE, transactions: 1 });
   await store.close();
   const timesMs: number[] = [];
   while (timesMs.length < OPENINGS) {
-    const { result, ms } = await timed(() => open(directory));
+    const { result, ms } = await timed(() => open(directory, HEIGHTS_PER_SAVE));
     timesMs.push(ms);
     await result.close();
   }
@@ -77,7 +89,7 @@ async function openingAt(height: number, directory: string): Promise<number> {
 
 /** Writes what so many seconds bring, as fast as it can, with one step of pruning for each. Sizes count from the first step on. */
 async function pruneUnderLoad(seconds: number, directory: string) {
-  const store = await open(directory);
+  const store = await open(directory, LOAD.heightsPerSecond);
   const stepsMs: number[] = [];
   const sizesMB: number[] = [];
   const nothing = { manifest: Uint8Array.of(0), chunks: [], names: [], keygen: Uint8Array.of(0) };
