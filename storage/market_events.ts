@@ -110,6 +110,11 @@ export class MarketEvents {
     return this.#height;
   }
 
+  /** What its rows take. The room of forgotten ones is used again, so the file is as large as this ever was. */
+  get bytes(): number {
+    return Number(this.#statements.measure.get()?.bytes);
+  }
+
   /** The next heights, in order. Behind a gap it knows only what comes after that. */
   write(blocks: readonly WrittenBlock[]): void {
     let [first, height] = [this.#first, this.#height];
@@ -205,6 +210,9 @@ function prepareStatements(database: DatabaseSync) {
     addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
       high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
       trades = trades + excluded.trades`),
+    measure: prepare(
+      "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()",
+    ),
     setMarks: prepare("UPDATE marks SET first = ?, height = ?"),
     findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
     findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),

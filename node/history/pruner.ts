@@ -3,7 +3,6 @@
 import { messageOf } from "../../command/failure.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Logger } from "../operator/logger.ts";
-import type { HistoryIndexer } from "./indexer.ts";
 
 export interface Pruner {
   /** Resolves when no step is under way. */
@@ -18,10 +17,11 @@ const GB = 1e9;
 export function startPruner(options: {
   readonly store: Pick<Store, "prune">;
   readonly historyGb: number;
-  readonly accounts: Pick<HistoryIndexer, "bytes"> | undefined;
+  /** What is kept beside the store and forgets the same heights: the histories of accounts and of markets. */
+  readonly beside: readonly ({ readonly bytes: number } | undefined)[];
   readonly log: Pick<Logger, "info" | "warn">;
 }): Pruner {
-  const { store, historyGb, accounts, log } = options;
+  const { store, historyGb, beside, log } = options;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let step = Promise.resolve();
   let hasStopped = false;
@@ -29,7 +29,8 @@ export function startPruner(options: {
 
   async function prune(): Promise<number> {
     try {
-      const oldestHeight = await store.prune(Math.max(0, historyGb * GB - (accounts?.bytes ?? 0)));
+      const besideBytes = beside.reduce((sum, part) => sum + (part?.bytes ?? 0), 0);
+      const oldestHeight = await store.prune(Math.max(0, historyGb * GB - besideBytes));
       if (oldestHeight !== undefined) log.info({ oldestHeight }, "history pruned");
       return oldestHeight === undefined ? REST_MS : STEP_MS;
     } catch (error) {

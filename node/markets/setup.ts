@@ -22,6 +22,8 @@ const WAITING_BYTES_MAX = 2 ** 26;
 
 export interface NodeMarkets {
   readonly history: MarketHistory;
+  /** On disk: events, candles and the index of orders. */
+  readonly bytes: number;
   noteFinal(): void;
   stop(): void;
 }
@@ -50,6 +52,9 @@ export function startMarkets(options: {
     const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
     return {
       history: createMarketHistory({ events, recorder, index }),
+      get bytes() {
+        return events.bytes + places.bytes;
+      },
       noteFinal: index.noteFinal,
       stop() {
         index.stop();
