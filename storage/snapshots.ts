@@ -25,6 +25,8 @@ export class Snapshots implements StoredSnapshots {
   readonly #limits: SnapshotLimits;
   /** Two peers may send the same part, and two pages may be equal. */
   readonly #writing = new Map<string, Promise<void>>();
+  /** Parts have come from peers since our own last snapshot. No manifest names them yet. */
+  #isLoading = false;
 
   constructor(files: Files, options: { readonly directory: string; readonly limits: SnapshotLimits }) {
     this.#files = files;
@@ -33,16 +35,22 @@ export class Snapshots implements StoredSnapshots {
     files.makeDirectory(this.#parts);
   }
 
-  /** Durable when this resolves. Yields to the event loop between parts. */
+  /** Durable when this resolves. The event loop has its turn in between. */
   async save(snapshot: ReplicaSnapshot): Promise<void> {
     const { chunks, names, keygen } = snapshot;
+    let writing: Promise<void>[] = [];
     for (const [index, chunk] of chunks.entries()) {
-      await this.keepPart(names[index] as ChunkName, chunk);
+      const written = this.#write(names[index] as ChunkName, chunk);
+      if (written !== undefined) writing.push(written);
+      if (writing.length < WRITTEN_AT_ONCE && (index + 1) % LOOKED_FOR_AT_ONCE !== 0) continue;
+      await allEnded(writing);
+      writing = [];
       await setImmediate();
     }
-    await this.keepPart(nameOfBytes(keygen), keygen);
+    await allEnded(writing);
+    await this.#write(nameOfBytes(keygen), keygen);
     await this.list({ ...snapshot, keygenName: nameOfBytes(keygen) });
-    this.#dropOld();
+    await this.#dropOld();
   }
 
   /** Of parts that are there already. Drops nothing: what was loaded beside them may still be needed. */
@@ -56,6 +64,12 @@ export class Snapshots implements StoredSnapshots {
   }
 
   async keepPart(name: string, bytes: Uint8Array): Promise<void> {
+    this.#isLoading = true;
+    return this.#write(name, bytes);
+  }
+
+  /** Undefined: it is there. */
+  #write(name: string, bytes: Uint8Array): Promise<void> | undefined {
     const path = this.#pathOfPart(name);
     const begun = this.#writing.get(name);
     if (begun !== undefined || this.#files.exists(path)) return begun;
@@ -142,7 +156,7 @@ export class Snapshots implements StoredSnapshots {
     return chunk !== undefined && nameOfBytes(chunk) === name ? chunk : undefined;
   }
 
-  #dropOld(): void {
+  async #dropOld(): Promise<void> {
     const { snapshotsKept, commonSnapshotsKept, commonHeightsApart } = this.#limits;
     const { heights } = this;
     const common = heights.filter((height) => isCommon(height, commonHeightsApart)).slice(-commonSnapshotsKept);
@@ -154,7 +168,14 @@ export class Snapshots implements StoredSnapshots {
       const end = manifest?.version === MANIFEST_VERSION ? ".part" : "";
       for (const name of [...(manifest?.names ?? []), manifest?.keygenName]) named.add(`${name}${end}`);
     }
-    for (const name of this.#files.list(this.#parts)) if (!named.has(name)) this.#files.remove(`${this.#parts}/${name}`);
+    const unnamed = this.#files.list(this.#parts).filter((name) => !named.has(name));
+    for (const [index, name] of unnamed.entries()) {
+      if (this.#isLoading) break;
+      // A reader may have found it damaged meanwhile.
+      if (this.#files.exists(`${this.#parts}/${name}`)) this.#files.remove(`${this.#parts}/${name}`);
+      if ((index + 1) % REMOVED_AT_ONCE === 0) await setImmediate();
+    }
+    this.#isLoading = false;
   }
 
   /** What a crash left half written has no final name. */
@@ -166,6 +187,17 @@ export class Snapshots implements StoredSnapshots {
       if (!PART_NAME.test(name)) this.#files.remove(`${this.#parts}/${name}`);
     }
   }
+}
+
+/** Writing a file takes five turns of the event loop, and under load a turn is long: one after the other, a large state would take minutes. */
+const WRITTEN_AT_ONCE = 16;
+const LOOKED_FOR_AT_ONCE = 256;
+const REMOVED_AT_ONCE = 32;
+
+/** Rejects with the first failure, when nothing is being written any more. */
+async function allEnded(writing: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(writing);
+  await Promise.all(writing);
 }
 
 export const MANIFEST_NAME = /^\d{16}\.manifest$/;

@@ -6,7 +6,9 @@ import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSn
 import type { Store } from "../../storage/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/bid.ts";
+import { isCommon } from "../../types/common_heights.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { Message } from "../../types/message.ts";
 import type { Door } from "../ingress/door.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
@@ -172,9 +174,9 @@ function executedIn({ receipts, bundle = [] }: FinalizedBlock): readonly Transac
   return [...receipts, ...ofBundle].map(({ hash }) => hash);
 }
 
-/** One snapshot is written at a time; of those that come due meanwhile only the newest waits. A failed one is retried by the next:
- *  it costs a longer replay at the next start, nothing else. */
-function createSnapshotSaver({ store, log }: Pick<EffectsOptions, "store" | "log">): (snapshot: ReplicaSnapshot) => void {
+/** One snapshot is written at a time; of those that come due meanwhile only the newest waits, but one of a common height (E26) goes before the rest:
+ *  newcomers load it, and pruning moves on with it. A failed one is retried by the next. */
+export function createSnapshotSaver({ store, log }: Pick<EffectsOptions, "store" | "log">): (snapshot: ReplicaSnapshot) => void {
   let isWriting = false;
   let next: ReplicaSnapshot | undefined;
 
@@ -193,7 +195,8 @@ function createSnapshotSaver({ store, log }: Pick<EffectsOptions, "store" | "log
   }
 
   return (snapshot) => {
-    if (isWriting) next = snapshot;
-    else void write(snapshot);
+    const isShared = (each: ReplicaSnapshot | undefined): boolean => each !== undefined && isCommon(each.height, COMMON_HEIGHTS_APART);
+    if (!isWriting) void write(snapshot);
+    else if (isShared(snapshot) || !isShared(next)) next = snapshot;
   };
 }

@@ -1,0 +1,60 @@
+/** E28: writing snapshots beside a busy event loop, and beside parts that come from peers. Turns of the loop are counted, not time. */
+
+import { setImmediate } from "node:timers/promises";
+import t from "tap";
+import type { Files } from "../../storage/files.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
+import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
+import { FaultyDisk } from "./faulty_files.ts";
+import { snapshotOf } from "./fixtures.ts";
+
+const PAGES = 640;
+const chunks = Array.from({ length: PAGES }, (_, page) => Uint8Array.of(page, page >> 8));
+const largeAt = (height: number) => ({ ...snapshotOf(height), chunks, names: chunks.map(nameOfBytes) });
+const snapshotsOn = (files: Files): Snapshots => new Snapshots(files, { directory: "/data", limits: STORE_LIMITS });
+
+async function turnsOf(work: Promise<void>): Promise<number> {
+  let [turns, isOver] = [0, false];
+  const ended = work.finally(() => {
+    isOver = true;
+  });
+  for (; !isOver; turns++) await setImmediate();
+  await ended;
+  return turns;
+}
+
+t.test("E28: save: a large state takes far fewer turns of the event loop than it has pages, and an unchanged one hardly any", async (t) => {
+  const snapshots = snapshotsOn(new FaultyDisk().files());
+  const [first, second] = [await turnsOf(snapshots.save(largeAt(1))), await turnsOf(snapshots.save(largeAt(2)))];
+  t.ok(first >= PAGES / 32 && first <= PAGES / 8, `${first} turns`);
+  t.ok(second <= 4, `${second} turns`);
+  t.same(snapshots.load(() => true).snapshot?.chunks, chunks);
+});
+
+t.test("E28: save: one page cannot be written, it fails when the others have ended, and no manifest names it", async (t) => {
+  const files = new FaultyDisk().files();
+  let underWay = 0;
+  const replace: Files["replace"] = async (path, bytes) => {
+    if (path.includes(nameOfBytes(chunks[20] as Uint8Array))) throw new Error("the disk is full");
+    underWay++;
+    await setImmediate();
+    await files.replace(path, bytes);
+    underWay--;
+  };
+  const snapshots = snapshotsOn({ ...files, replace });
+  await t.rejects(snapshots.save(largeAt(1)), /the disk is full/);
+  t.same([underWay, snapshots.heights], [0, []]);
+});
+
+t.test(
+  "E30: save: a snapshot of our own ends while another is being loaded, what was loaded stays until the loading is given up",
+  async (t) => {
+    const snapshots = snapshotsOn(new FaultyDisk().files());
+    const loaded = Uint8Array.of(1, 2, 3);
+    await snapshots.keepPart(nameOfBytes(loaded), loaded);
+    await snapshots.save(snapshotOf(1));
+    t.same(snapshots.part(nameOfBytes(loaded)), loaded);
+    await snapshots.save(snapshotOf(2));
+    t.equal(snapshots.part(nameOfBytes(loaded)), undefined);
+  },
+);
