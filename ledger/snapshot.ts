@@ -133,12 +133,13 @@ export function planOfManifest(manifest: Uint8Array, root: StateRoot, hasher: Pa
   const pages = decoded.value.tables.flatMap(({ count, pageRoots }) =>
     pageRoots.map((pageRoot, page) => ({ name: toHex<ChunkName>(pageRoot), bytes: pageBytes(count, page) })),
   );
+  const scratch = new Uint8Array(PAGE_RECORDS * RECORD_BYTES);
   return {
     epochs: epochsIn(decoded.value.meta),
     names: pages.map(({ name }) => name),
     isChunk(index, chunk) {
       const page = pages[index];
-      return page !== undefined && chunk.length === page.bytes && toHex(pageRootOf(chunk, hasher)) === page.name;
+      return page !== undefined && chunk.length === page.bytes && toHex(pageRootOf(chunk, hasher, scratch)) === page.name;
     },
   };
 }
@@ -179,18 +180,15 @@ function marketsRootsOf(
   return { markets: rootOfMarkets(tables, recordRoot(listing.meta, hashPair), hashPair), history: history.root() };
 }
 
-/** Level by level. Where a page has no record there is an empty leaf. */
-function pageRootOf(chunk: Uint8Array, { hashPairs }: PairHasher): Uint8Array {
-  const halves = new Uint8Array(chunk.length / 2);
+/** Level by level, in `scratch`, which has the size of a page: a level of n bytes stands at n. Where a page has no record there is an empty leaf. */
+function pageRootOf(chunk: Uint8Array, { hashPairs }: PairHasher, scratch: Uint8Array): Uint8Array {
+  const levelOf = (bytes: number): Uint8Array => scratch.subarray(bytes, 2 * bytes);
+  const halves = levelOf(scratch.length / 2).subarray(0, chunk.length / 2);
   hashPairs(chunk, halves);
-  let level = new Uint8Array(PAGE_RECORDS * 32);
-  hashPairs(halves, level.subarray(0, chunk.length / 4));
-  while (level.length > 32) {
-    const above = new Uint8Array(level.length / 2);
-    hashPairs(level, above);
-    level = above;
-  }
-  return level;
+  const leaves = levelOf(PAGE_RECORDS * 32).fill(0, chunk.length / 4);
+  hashPairs(halves, leaves.subarray(0, chunk.length / 4));
+  for (let bytes = leaves.length; bytes > 32; bytes /= 2) hashPairs(levelOf(bytes), levelOf(bytes / 2));
+  return levelOf(32);
 }
 
 /** Root over nodes of one depth, padded to a power of two with empty subtrees. */

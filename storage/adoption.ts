@@ -26,9 +26,7 @@ export function beginAnew(parts: StoreParts, history: AdoptedHistory, snapshots:
     const block = blockOf(snapshots.part(blockHash));
     if (block?.header.height !== first + index) throw invalidCall(`Block ${blockHash} is to begin the history and is not there.`);
     const { height, view } = block.header;
-    const [location] = blocks.save([{ blockHash, block }]).locations;
-    if (location === undefined) throw new Error("each block has a place");
-    last = { entry: { height, blockHash, view, certificate }, block: location };
+    last = { entry: { height, blockHash, view, certificate }, block: blocks.append(blockHash, block) };
     finality.append([last]);
   }
   if (last === undefined) throw invalidCall("A history begins with its last block at least.");

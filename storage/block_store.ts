@@ -1,6 +1,7 @@
 /** Encoded blocks in append-only segments. A safety record never refers to a block that is not there: large ones are synced before the journal frame
  *  that names them is written, small ones also stand in that frame (V4). A block's place is kept by the journal, then by the finality log. */
 
+import { assert } from "../types/assert.ts";
 import { type Block, blockCodec } from "../types/block.ts";
 import { type BoundedCache, createBoundedCache } from "../types/bounded_map.ts";
 import { concatBytes, fromHex } from "../types/bytes.ts";
@@ -55,6 +56,13 @@ export class BlockStore {
 
   removeBefore(start: LogStart): Generator<void> {
     return this.#log.removeBefore(start);
+  }
+
+  /** Not durable until `sync`. */
+  append(blockHash: BlockHash, block: Block): FrameLocation {
+    const [location] = this.#log.append([[fromHex(blockHash), blockCodec.encode(block)]]);
+    assert(location !== undefined, "each block has a place");
+    return location;
   }
 
   /** Appends; syncs unless the journal can carry the blocks. */

@@ -14,7 +14,7 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     exists: (path) => fs.existsSync(path),
     open: (path) => new RealFile(path, fs.openSync(path, isReadOnly ? "r" : "r+")),
     create: (path) => new RealFile(path, fs.openSync(path, "wx+", 0o600)),
-    readAll: (path) => (fs.existsSync(path) ? new Uint8Array(fs.readFileSync(path)) : undefined),
+    readAll: (path) => (fs.existsSync(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
     rename: (from, to) => fs.renameSync(from, to),
     remove: (path) => fs.unlinkSync(path),
     syncDirectory,
@@ -99,6 +99,11 @@ class RealFile implements OpenFile {
     this.#isClosed = true;
     fs.closeSync(this.#descriptor);
   }
+}
+
+/** Copies only what shares its memory with other buffers, as small ones do. */
+function plainBytesOf(read: Uint8Array): Uint8Array {
+  return read.length === read.buffer.byteLength ? new Uint8Array(read.buffer) : new Uint8Array(read);
 }
 
 function syncDirectory(path: string): void {

@@ -8,6 +8,7 @@ import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.t
 import type { Store } from "../../storage/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
+import { runInSlices } from "../network/time_slices.ts";
 import type { Logger } from "../operator/logger.ts";
 
 export interface Joining {
@@ -29,8 +30,6 @@ const REFUSALS = {
   twoEnds:
     "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; ask their operators which block is right, and connect this node with peers that have it",
 } as const;
-/** Parts looked for before the event loop gets its turn. */
-const SLICE = 8;
 
 export function startJoining(options: {
   readonly store: Store;
@@ -77,13 +76,13 @@ export function startJoining(options: {
     keeping.add(kept);
   }
 
-  async function find(names: readonly string[]): Promise<void> {
+  function* find(names: readonly string[]): Generator<undefined, ReadonlySet<string>, undefined> {
     const found = new Set<string>();
-    for (const [index, name] of names.entries()) {
+    for (const name of names) {
       if (store.snapshots.part(name) !== undefined) found.add(name);
-      if (index % SLICE === SLICE - 1) await new Promise((resolve) => setImmediate(resolve));
+      yield;
     }
-    step({ type: "found", names: found });
+    return found;
   }
 
   async function finish(history: LoadedHistory): Promise<void> {
@@ -99,7 +98,7 @@ export function startJoining(options: {
       case "penalize":
         return network.penalize(effect.sender, effect.reason);
       case "find":
-        void find(effect.names);
+        void runInSlices(find(effect.names)).then((names) => step({ type: "found", names }));
         return;
       case "keep":
         return keep(effect.name, effect.bytes);

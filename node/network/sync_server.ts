@@ -18,6 +18,7 @@ import type { Opening } from "../../types/sealing.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/vote.ts";
 import { createSnapshotServer } from "./snapshot_server.ts";
+import { runInSlices } from "./time_slices.ts";
 
 export interface SyncServerOptions {
   readonly store: Pick<Store, "finalHeight" | "finality" | "blockAt" | "blockByHash" | "heightOf" | "operation" | "boundary" | "snapshots">;
@@ -28,7 +29,7 @@ export interface SyncServerOptions {
   readonly answerBytesMax: number;
 }
 
-/** Blocks read from the store before the event loop gets its turn. */
+/** Blocks read from the store before the event loop may get its turn. */
 const SLICE = 8;
 /** What a block's encoding holds besides its transactions and lists, at most. */
 const BLOCK_OVERHEAD_BYTES = 512 + 17 * CERTIFICATE_BYTES;
@@ -55,13 +56,7 @@ export type SlicedAnswer = Generator<undefined, SyncResponse, undefined>;
 /** The server as a node uses it: large ranges are read in slices. */
 export function createSyncServer(options: SyncServerOptions): (request: SyncRequest) => Promise<SyncResponse> {
   const answer = createSlicedSyncServer(options);
-  return async (request) => {
-    const slices = answer(request);
-    for (let slice = slices.next(); ; slice = slices.next()) {
-      if (slice.done === true) return slice.value;
-      await turn();
-    }
-  };
+  return (request) => runInSlices(answer(request));
 }
 
 /** The server without promises, for drivers with virtual time. */
@@ -272,8 +267,4 @@ function bytesOf({ header, lists, bid }: Block): number {
   const listed = lists.reduce((total, { entries }) => total + LIST_OVERHEAD_BYTES + LISTED_BYTES * entries.length, 0);
   const bidBytes = bid === undefined ? 0 : BID_OVERHEAD_BYTES + bid.bundle.length;
   return header.bodyBytes + 4 * header.transactionCount + BLOCK_OVERHEAD_BYTES + listed + bidBytes;
-}
-
-function turn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

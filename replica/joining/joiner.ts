@@ -40,11 +40,19 @@ interface Source {
   status: PeerStatus;
   pausedUntilMs: number;
   offersFromMs: number;
+  /** E29: blocks count against what a full node may fetch, and pages do not: those go on while it gives no blocks. */
+  blocksFromMs: number;
   /** It showed what our validators have not signed: from here on it is asked how epochs ended, since it may be on another chain than we. */
   questionedFrom: Epoch | undefined;
 }
 
-const createSource = (status: PeerStatus): Source => ({ status, pausedUntilMs: 0, offersFromMs: 0, questionedFrom: undefined });
+const createSource = (status: PeerStatus): Source => ({
+  status,
+  pausedUntilMs: 0,
+  offersFromMs: 0,
+  blocksFromMs: 0,
+  questionedFrom: undefined,
+});
 
 interface Asked {
   /** What it was asked for; undefined: a snapshot to load. */
@@ -148,11 +156,10 @@ export function createJoiner(options: JoinerOptions): Joiner {
       effects.push({ type: "adopt", history });
       return;
     }
-    for (let peers = freePeers(nowMs, REQUESTS_PER_PEER); peers.length > 0; peers = freePeers(nowMs, REQUESTS_PER_PEER)) {
-      for (const peer of peers) {
-        const request = current.next();
-        if (request === undefined) return;
-        ask(peer, request, nowMs);
+    for (let round = 0; round < REQUESTS_PER_PEER; round++) {
+      for (const peer of freePeers(nowMs, REQUESTS_PER_PEER)) {
+        const request = current.next({ withoutBlocks: (sources.get(peer)?.blocksFromMs ?? 0) > nowMs });
+        if (request !== undefined) ask(peer, request, nowMs);
       }
     }
   }
@@ -196,7 +203,9 @@ export function createJoiner(options: JoinerOptions): Joiner {
   }
 
   function fail({ loading: its, request, peer }: Asked, nowMs: number): void {
-    pause(peer, nowMs);
+    const source = sources.get(peer);
+    if (request.type === "blocks" && source !== undefined) source.blocksFromMs = nowMs + PAUSE_MS;
+    else pause(peer, nowMs);
     its?.putBack(request);
     if (loading === undefined || its !== loading || ++vain < VAIN_MAX) return;
     const offerer = offered?.by && sources.get(offered.by);

@@ -7,7 +7,7 @@ import { blockCodec } from "../../types/block.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { type Epoch, Height } from "../../types/ids.ts";
-import { JOINING_BLOCKS } from "../../types/limits.ts";
+import { JOINING_BLOCKS, RANGE_BLOCKS_MAX } from "../../types/limits.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
@@ -19,7 +19,8 @@ import type { Offer } from "./offers.ts";
 
 /** 64 KiB each, as a rule. */
 const PORTION_PARTS = 16;
-const PORTION_BLOCKS = 64;
+/** Of bodies. A full node may ask four times a second, so small blocks come in as few requests as can name them. */
+const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
 
 export interface KeptPart {
   readonly name: string;
@@ -30,8 +31,8 @@ export interface KeptPart {
 export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
 
 export interface Loading {
-  /** The next portion that nobody was asked for; undefined: there is none now. */
-  next(): SyncRequest | undefined;
+  /** The next portion that nobody was asked for; undefined: there is none now. `withoutBlocks`: for a peer that gives no blocks at the moment. */
+  next(wanted?: { readonly withoutBlocks: boolean }): SyncRequest | undefined;
   /** An answer to one of them. What is missing of it comes again with `next`. */
   accept(request: SyncRequest, response: SyncResponse): Accepted;
   /** Nobody answered. */
@@ -67,13 +68,27 @@ export function createLoading(
   let isHeadersAsked = false;
   const isClimbed = (): boolean => lowest === targetHeight;
 
-  /** Names that are free, of one kind; blocks in a row of heights. */
-  function take(kind: ReadonlyMap<string, unknown>, count: number): string[] {
+  const isFree = (name: string): boolean => missing.has(name) && !asked.has(name);
+
+  function takeParts(): string[] {
     const taken: string[] = [];
-    for (const name of kind.keys()) {
-      const isFree = missing.has(name) && !asked.has(name);
-      if (taken.length === count || (!isFree && taken.length > 0 && kind === blocks)) break;
-      if (isFree) taken.push(name);
+    for (const name of parts.keys()) {
+      if (taken.length === PORTION_PARTS) break;
+      if (isFree(name)) taken.push(name);
+    }
+    for (const name of taken) asked.add(name);
+    return taken;
+  }
+
+  /** In a row of heights. */
+  function takeBlocks(): HashedHeader["blockHash"][] {
+    const taken: HashedHeader["blockHash"][] = [];
+    let bytes = 0;
+    for (const { blockHash, header } of blocks.values()) {
+      if (taken.length === RANGE_BLOCKS_MAX || bytes >= PORTION_BLOCK_BYTES || (!isFree(blockHash) && taken.length > 0)) break;
+      if (!isFree(blockHash)) continue;
+      taken.push(blockHash);
+      bytes += header.bodyBytes;
     }
     for (const name of taken) asked.add(name);
     return taken;
@@ -139,7 +154,7 @@ export function createLoading(
   }
 
   return {
-    next() {
+    next({ withoutBlocks } = { withoutBlocks: false }) {
       // What is looked for may be here.
       if (isSeeking || unsought.length > 0) return undefined;
       if (!isClimbed() && !isHeadersAsked) {
@@ -147,14 +162,14 @@ export function createLoading(
         return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
       }
       const { keygenName: name } = snapshot;
-      if (missing.has(name) && !asked.has(name)) {
+      if (isFree(name)) {
         asked.add(name);
         return { type: "keygen", name };
       }
-      const hashes = take(blocks, PORTION_BLOCKS) as HashedHeader["blockHash"][];
+      const hashes = withoutBlocks ? [] : takeBlocks();
       const first = blocks.get(hashes[0] ?? "");
       if (first !== undefined) return { type: "blocks", fromHeight: first.header.height, hashes, openingsFrom: 0 };
-      const names = take(parts, PORTION_PARTS) as (typeof plan.names)[number][];
+      const names = takeParts() as (typeof plan.names)[number][];
       return names.length === 0 ? undefined : { type: "parts", names };
     },
     accept,
@@ -171,9 +186,10 @@ export function createLoading(
       for (const name of names) missing.delete(name);
     },
     get history() {
+      if (!isClimbed() || missing.size > 0) return undefined;
       const loaded = [...blocks.values()];
       const head = loaded.at(-1)?.header;
-      if (!isClimbed() || missing.size > 0 || head === undefined) return undefined;
+      if (head === undefined) return undefined;
       return {
         snapshot,
         blocks: loaded.map(({ blockHash }) => blockHash),

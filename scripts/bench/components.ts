@@ -32,9 +32,9 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "joining",
-    about: `a newcomer loads ${SNAPSHOT_ACCOUNTS} accounts from one validator over loopback, until it is in step`,
+    about: `a newcomer loads ${SNAPSHOT_ACCOUNTS} accounts from four validators over loopback, until it is in step`,
     relativeTo: "hash64Us",
-    run: async () => (await import("./joining_bench.ts")).benchJoining({ accounts: SNAPSHOT_ACCOUNTS }),
+    run: async () => (await import("./joining_bench.ts")).benchJoining({ accounts: SNAPSHOT_ACCOUNTS, validators: 4, blocksAfter: 0 }),
   },
   {
     name: "history",

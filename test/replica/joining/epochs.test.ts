@@ -4,7 +4,7 @@ import t from "tap";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import type { JoinerEffect } from "../../../replica/joining/interface.ts";
 import { createJoiner, type JoinerOptions } from "../../../replica/joining/joiner.ts";
-import type { SnapshotPlan } from "../../../types/application.ts";
+import type { ChunkName, SnapshotPlan } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/block.ts";
 import type { BoundaryProof } from "../../../types/boundary.ts";
@@ -165,4 +165,53 @@ t.test("E25, E27: createJoiner: who lies about epochs is not asked again", async
     pass(ENDED_MS);
     t.same(blamed, ["a"], `${what}: ${asked.join(", ")}`);
   }
+});
+
+/** A peer with 640 blocks of this size below its snapshot, and 64 pages. It refuses blocks, as one does of whom a full node has asked too much. */
+function meetRefusing(bodyBytes: number) {
+  const chain: BlockHeader[] = [];
+  for (let height = 1; height <= 641; height++) {
+    const parent = chain.at(-1);
+    const place = { epoch: Epoch.ZERO, height: Height.of(height), view: View.of(height), executedHeight: Height.of(height - 1) };
+    chain.push({
+      ...header,
+      ...place,
+      bodyBytes,
+      parentView: View.of(height - 1),
+      parentHash: parent === undefined ? header.parentHash : hashHeader(parent),
+    });
+  }
+  const naming = chain.pop() as BlockHeader;
+  const names = Array.from({ length: 64 }, (_, page) => toHex<ChunkName>(counting(32, page)));
+  const blockCounts: number[] = [];
+  const answer = (request: SyncRequest): SyncResponse => {
+    if (request.type === "snapshot")
+      return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(PART)] };
+    if (request.type === "headers") return { type: "headers", headers: chain, certificate: undefined };
+    if (request.type === "parts") return { type: "parts", parts: request.names.map(() => PART) };
+    if (request.type !== "blocks") return honest(request);
+    blockCounts.push(request.hashes.length);
+    return { type: "blocks", blocks: [], openings: [] };
+  };
+  const met = meet({ planOf: () => ({ ...plan, names }) }, { a: answer });
+  met.hear("a", 0);
+  return { ...met, blockCounts };
+}
+
+t.test(
+  "E29, E30: createJoiner: a peer that gives no blocks at the moment is asked for pages meanwhile, and for blocks after a pause",
+  async (t) => {
+    const { joiner, pass, blockCounts } = meetRefusing(0);
+    t.match(joiner.progress, { partsLoaded: 64 + 1, parts: 64 + 1 + 640 });
+    t.equal(blockCounts.length, 1);
+    pass(ENDED_MS);
+    t.equal(blockCounts.length, 1 + 2, "two requests at a time");
+  },
+);
+
+t.test("E30: createJoiner: small blocks are asked for by the hundreds, large ones by 2 MiB", async (t) => {
+  t.same(
+    [0, 2 ** 15, 2 ** 23].map((bodyBytes) => meetRefusing(bodyBytes).blockCounts),
+    [[256], [64], [1]],
+  );
 });
