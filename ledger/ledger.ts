@@ -89,6 +89,8 @@ export interface AccountAnswer {
 
 export interface Ledger extends Application {
   queryAccount(query: { readonly account: AccountId; readonly asset: number }): AccountAnswer;
+  /** The same without a proof, which is most of its cost. */
+  readAccount(query: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
   /** All accounts as they are now, for proofs against today's root at any later time. Cheap; see `RecordTable.freeze`. */
   freezeAccounts(): FrozenAccounts;
   /** What the account can pay as fees, below zero when an issuer overdrew it; 0 when it is not open. */
@@ -246,7 +248,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     restore,
     freezeAccounts: () => freezeAccounts(state, root),
     queryAccount: (query) => queryAccount(state, query, genesis.parameters.feeAsset),
-    ...{ feeBalanceOf, isNonceFree },
+    ...{ feeBalanceOf, isNonceFree, readAccount: (query) => readAccount(state, query, genesis.parameters.feeAsset) },
     get markets() {
       return state.markets && marketBlock && createMarketsReader(state.markets, marketBlock.book);
     },
@@ -296,7 +298,7 @@ function parseKind(
 
 function queryAccount(state: LedgerState, query: { readonly account: AccountId; readonly asset: number }, feeAsset: number): AccountAnswer {
   const key = accountKey(query.account, query.asset);
-  const { accounts, nonces } = state;
+  const { accounts } = state;
   const slot = accounts.find(key);
   const slots = slot !== 0 ? [slot] : neighbours(state, key);
   const proof = accountProofCodec.encode({
@@ -304,9 +306,18 @@ function queryAccount(state: LedgerState, query: { readonly account: AccountId; 
     records: slots.map((each) => prove(state, each)),
     stateSiblings: accountSiblings(state),
   });
-  if (slot === 0) return { record: undefined, nonces: undefined, proof };
+  return { ...readAccount(state, query, feeAsset), proof };
+}
+
+function readAccount(
+  { accounts, nonces }: LedgerState,
+  query: { readonly account: AccountId; readonly asset: number },
+  feeAsset: number,
+): Omit<AccountAnswer, "proof"> {
+  const slot = accounts.find(accountKey(query.account, query.asset));
+  if (slot === 0) return { record: undefined, nonces: undefined };
   const window = query.asset === feeAsset ? nonces.window(accounts.senderOf(slot)) : undefined;
-  return { record: decodeAccountRecord(accounts.table.record(slot)), nonces: window, proof };
+  return { record: decodeAccountRecord(accounts.table.record(slot)), nonces: window };
 }
 
 /** The slots around an absent key: the one before, and the one after unless the chain ends. */

@@ -214,12 +214,12 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
     account({ account, asset, waitingNonces = [] }) {
       const owner = account as AccountId;
       const asked = { account: owner, asset };
-      const { proof, record, nonces } = ledger.queryAccount(asked);
+      const { record, nonces } = ledger.readAccount(asked);
       const builder = builderJson(ledger.builderOf?.(owner));
       const proven = provenJson(certified.latest, asked, showCertified) ?? {
         root: ledger.root,
         height: ledger.height,
-        proof: toHex(proof),
+        proof: toHex(ledger.queryAccount(asked).proof),
         ...UNCERTIFIED,
       };
       return {
@@ -316,7 +316,9 @@ async function loadPairHasher(log: Pick<Logger, "warn">): Promise<PairHasher> {
 
 /** Bytes as hex, amounts as decimal strings, absence as null, at any depth. */
 function jsonOf(value: object): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonValue(item)]));
+  const json: Record<string, unknown> = { ...value };
+  for (const name in json) json[name] = jsonValue(json[name]);
+  return json;
 }
 
 function jsonValue(value: unknown): unknown {

@@ -30,18 +30,7 @@ export interface RpcAppOptions {
 export function createRpcApp(options: RpcAppOptions): Hono {
   const { core, requestsMax } = options;
   const app = new Hono();
-  let requests = 0;
-
-  app.use(async (_context, next) => {
-    if (requests >= requestsMax) return failureResponse(busy(`${requests} requests are under way already`));
-    requests += 1;
-    try {
-      await next();
-    } finally {
-      requests -= 1;
-    }
-    return undefined;
-  });
+  app.fetch = bounded(app.fetch, requestsMax);
   addTransactionRoutes(app, core);
   addDetailsRoute(app, core);
   addStatusRoute(app, core);
@@ -68,6 +57,20 @@ export function createRpcApp(options: RpcAppOptions): Hono {
     return failureResponse({ status: 500, code: "internal", message: "the node failed to answer", canRetry: true, advice });
   });
   return app;
+}
+
+/** No middleware: with one, every answer would go through promises, and most are there at once. */
+function bounded(answer: Hono["fetch"], requestsMax: number): Hono["fetch"] {
+  let requests = 0;
+  return (...request) => {
+    if (requests >= requestsMax) return failureResponse(busy(`${requests} requests are under way already`));
+    const response = answer(...request);
+    if (!(response instanceof Promise)) return response;
+    requests += 1;
+    return response.finally(() => {
+      requests -= 1;
+    });
+  };
 }
 
 const NAMES = [

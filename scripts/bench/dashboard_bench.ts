@@ -5,10 +5,9 @@ import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
 import { loadPage } from "../../node/dashboard/files.ts";
-import { HISTOGRAM_BOUNDS_MS } from "../../node/rpc/histogram.ts";
 import { startTestnet, type Testnet } from "../../testnet/index.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
-import { finalityOf } from "./rpc_bench.ts";
+import { finalityOf, medianMs } from "./rpc_bench.ts";
 
 const PAGES = 8;
 const LOAD = 200;
@@ -94,15 +93,4 @@ async function addFinality(sums: number[], testnet: Testnet, meanwhile: () => Pr
   const before = await finalityOf(testnet);
   await meanwhile();
   for (const [bucket, count] of (await finalityOf(testnet)).entries()) sums[bucket] = (sums[bucket] ?? 0) + count - (before[bucket] ?? 0);
-}
-
-/** Between the bounds of its bucket, which are as far apart as the difference that is looked for. */
-function medianMs(counts: readonly number[]): number {
-  let left = counts.reduce((sum, count) => sum + count, 0) / 2;
-  for (const [bucket, count] of counts.entries()) {
-    const [low = 0, high = 0] = [HISTOGRAM_BOUNDS_MS[bucket - 1], HISTOGRAM_BOUNDS_MS[bucket]];
-    if (count >= left) return low + ((high - low) * left) / count;
-    left -= count;
-  }
-  return Number.NaN;
 }

@@ -3,7 +3,7 @@
 import { Agent, get } from "node:http";
 import { connect, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { quantileMs } from "../../node/rpc/histogram.ts";
+import { HISTOGRAM_BOUNDS_MS } from "../../node/rpc/histogram.ts";
 import { startTestnet, type Testnet } from "../../testnet/index.ts";
 
 const CONNECTIONS = 32;
@@ -77,7 +77,7 @@ async function benchFollowers(): Promise<Readonly<Record<string, number>>> {
     const sums = counts[isFollowed ? "followed" : "alone"];
     for (const [bucket, count] of after.entries()) sums[bucket] = (sums[bucket] ?? 0) + count - (before[bucket] ?? 0);
   }
-  const [aloneMs = 0, followedMs = 0] = [quantileMs(counts.alone, 0.5), quantileMs(counts.followed, 0.5)];
+  const [aloneMs, followedMs] = [medianMs(counts.alone), medianMs(counts.followed)];
   return {
     finalityAloneMs: aloneMs,
     finalityFollowedMs: followedMs,
@@ -125,6 +125,17 @@ interface Status {
 export async function finalityOf({ urls }: Testnet): Promise<readonly number[]> {
   const all = await Promise.all(urls.map(async (url) => ((await jsonAt(`${url}/v1/status`)) as Status).finality.histogram.counts));
   return (all[0] ?? []).map((_, bucket) => all.reduce((sum, counts) => sum + (counts[bucket] ?? 0), 0));
+}
+
+/** Between the bounds of its bucket, which are as far apart as the difference that is looked for. */
+export function medianMs(counts: readonly number[]): number {
+  let left = counts.reduce((sum, count) => sum + count, 0) / 2;
+  for (const [bucket, count] of counts.entries()) {
+    const [low = 0, high = 0] = [HISTOGRAM_BOUNDS_MS[bucket - 1], HISTOGRAM_BOUNDS_MS[bucket]];
+    if (count >= left) return low + ((high - low) * left) / count;
+    left -= count;
+  }
+  return Number.NaN;
 }
 
 const cpuMsOf = async (url: string): Promise<number> => ((await jsonAt(`${url}/v1/status`)) as Status).cpuMs;
