@@ -34,6 +34,8 @@ export interface ViewLog {
   readonly executedAtMs: number | undefined;
   /** In all blocks that were executed since the start, without those of bundles. */
   readonly transactionCount: number;
+  /** Of those, in sealed lanes. */
+  readonly sealedCount: number;
 }
 
 /** Some minutes under load, hours on an idle chain. */
@@ -47,7 +49,7 @@ export function createViewLog(): ViewLog {
   let latest: ViewRecord | undefined;
   /** The newest view that a proposal was seen of. */
   let led = 0;
-  let transactionCount = 0;
+  const executed = { transactionCount: 0, sealedCount: 0 };
   let executedAtMs: number | undefined;
 
   function recordOf(view: View, { nowMs, wallMs }: Moment): ViewRecord | undefined {
@@ -91,7 +93,8 @@ export function createViewLog(): ViewLog {
         if (record !== undefined)
           record.executed = { atMs: nowMs, transactionCount: receipts.length, sealedCount, isBuilt: built !== undefined };
         executedAtMs = nowMs;
-        transactionCount += receipts.length;
+        executed.transactionCount += receipts.length;
+        executed.sealedCount += sealedCount;
       }
     },
     viewsOf(height) {
@@ -118,7 +121,10 @@ export function createViewLog(): ViewLog {
       return found.reverse();
     },
     get transactionCount() {
-      return transactionCount;
+      return executed.transactionCount;
+    },
+    get sealedCount() {
+      return executed.sealedCount;
     },
     get executedAtMs() {
       return executedAtMs;

@@ -106,7 +106,7 @@ export interface NodeCore {
   heightOf(hash: BlockHash): Height | undefined;
   /** The views that led to a height, as far as this node saw them and remembers. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
-  readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount">;
+  readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   account(query: { readonly account: string; readonly asset: number }): AccountAnswer;
   /** Undefined on a chain without markets. */
   readonly markets: MarketsCore | undefined;

@@ -1,11 +1,12 @@
 /** What a node measures, as Prometheus reads it. Everything is read when it is asked for; between two scrapes nothing is kept up.
- *  Names and units: METRICS.md. */
+ *  Names and units: docs/operate/README.md. */
 
 import { Counter, collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
 import { otherPlansOf } from "../markets/other_plans.ts";
 import type { NodeCore } from "./core.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
 import { seatSentence } from "./seat_sentence.ts";
+import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Reading = number | undefined | readonly (readonly [labels: Labels, value: number])[];
@@ -29,8 +30,10 @@ export function createRegistry(core: NodeCore): Registry {
   const info = { version: identity.version, runtime: identity.runtime, application: identity.applicationName, chain: chainId, validator };
   gauge("info", "What runs here; always 1.", () => [[info, 1]], Object.keys(info));
   for (const [name, help, read] of readingsOf(core)) gauge(name, help, read);
+  if (core.builtBlocks !== undefined)
+    gauge("last_block_paid", "By the builder of the last block, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
   gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
-  gauge("round_trip_seconds", "To each linked validator and back.", () => roundTripsOf(core), ["validator"]);
+  for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
   gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => marketsOf(core), [
     "parameters",
   ]);
@@ -58,7 +61,12 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);
   const isRefused = (): boolean => core.members !== undefined && seatSentence(core.members, now()) !== undefined;
+  const medianMs = (times: readonly number[]): number | undefined => times[times.length >> 1];
   const readings = [
+    ["uptime_seconds", "Since the node's start.", () => secondsSince(core.identity.startedAtMs)],
+    ["last_block_age_seconds", "Since a block was executed here, or since the start.", () => ageOfLastBlock(core)],
+    ["block_finality_median_seconds", "From proposal to final, of the latest 100 views.", () => secondsOf(medianMs(blockTimesMs(core)))],
+    ["block_finality_max_seconds", "The slowest of those blocks.", () => secondsOf(blockTimesMs(core).at(-1))],
     ["final_height", "The highest final block.", () => now().finalHeight],
     ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
     ["oldest_height", "The lowest block that this node still has.", () => core.oldestHeight],
@@ -88,10 +96,13 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
 
 /** Since the start of the process. */
 function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
-  const executed = ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount] as const;
-  if (core.builtBlocks === undefined) return [executed];
+  const executed = [
+    ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount],
+    ["sealed_transactions", "Of those, the sealed ones.", () => core.views.sealedCount],
+  ] as const;
+  if (core.builtBlocks === undefined) return executed;
   return [
-    executed,
+    ...executed,
     ["blocks_by_builders", "Final blocks that a builder built.", () => core.builtBlocks?.byBuilders],
     ["blocks_by_proposers", "Final blocks that their proposer built.", () => core.builtBlocks?.bySelf],
     ["bids", "Bids that came from builders.", () => core.builtBlocks?.bidsReceived],
@@ -103,12 +114,27 @@ const marketsOf = ({ marketsPlan: plan }: NodeCore): Reading => plan && [[{ para
 
 const otherMarketsOf = (core: NodeCore): Reading => otherPlansOf(core).map(({ validator }) => [{ validator: String(validator) }, 1]);
 
-function roundTripsOf({ peers }: NodeCore): Reading {
-  return peers.flatMap(({ validator, isLinked, roundTripMs }) =>
-    validator === undefined || roundTripMs === undefined || !isLinked
-      ? []
-      : [[{ validator: String(validator) }, roundTripMs / 1_000] as const],
-  );
+const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);
+const secondsSince = (atMs: number): number => (performance.now() - atMs) / 1_000;
+const ageOfLastBlock = ({ views, identity }: NodeCore): number => secondsSince(views.executedAtMs ?? identity.startedAtMs);
+
+function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => Reading])[] {
+  const sample = (validator: number | undefined, value: number | undefined) =>
+    validator === undefined || value === undefined ? [] : [[{ validator: String(validator) }, value] as const];
+  const linked = (read: (peer: NodeCore["peers"][number]) => number | undefined) => () =>
+    core.peers.flatMap((peer) => (peer.isLinked ? sample(peer.validator, read(peer)) : []));
+  const voting = (read: (voter: Voter) => number | undefined) => () =>
+    votersLately(core).flatMap((voter) => sample(voter.validator, read(voter)));
+  return [
+    ["round_trip_seconds", "To each linked validator and back.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
+    ["peer_final_height", "What each linked validator has told last.", linked(({ status }) => status?.finalHeight)],
+    [
+      "vote_delay_seconds",
+      "From a proposal to its vote: the median of the latest 100 views.",
+      voting(({ medianMs }) => secondsOf(medianMs)),
+    ],
+    ["votes_missing_ratio", "The share of those views without its vote.", voting(({ missing }) => missing)],
+  ];
 }
 
 function peersByRole({ peers }: NodeCore): Reading {

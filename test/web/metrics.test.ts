@@ -1,116 +1,98 @@
 /** The overview in a browser against `/metrics` of the same node. The node stands still and has another value in every place, so numbers must be equal, and none
- *  can stand in for another. */
+ *  can stand in for another. A number on the page that is compared with nothing fails the test. */
 
+import process from "node:process";
 import t from "tap";
 import { OWN_RUNTIME } from "../../command/runtimes.ts";
-import { addDashboard } from "../../node/dashboard/routes.ts";
-import { createViewLog } from "../../node/driver/view_log.ts";
-import type { NodeCore } from "../../node/rpc/core.ts";
-import { createHistogram } from "../../node/rpc/histogram.ts";
-import type { PeerInfo } from "../../p2p/interface.ts";
-import type { ReplicaInput, SealingStatus } from "../../replica/interface.ts";
 import { openBrowser } from "../../scripts/bench/chromium.ts";
-import { Height, type Moment, View } from "../../types/ids.ts";
-import { appOf, fakeCore, HASH, header } from "../node/rpc/fake_core.ts";
 import { executable, hasNoBrowser } from "../testnet/example_page.ts";
+import { NAME, nodeAfter, SINCE_START } from "./still_node.ts";
 
 t.setTimeout(240_000);
 
-const NAME = '<img src="x"><b>chain</b>';
-const HEIGHT = Height.of(812);
-const BLOCKS = 15;
 /** Over which the page counts throughput. */
 const SECONDS = 5;
+/** Digits that measure nothing: names, legends and scales; and what single views did, which `/v1/views` tells in the same words. */
+const LABELS = [".rows b", "tbody th", "option", ".runtime", ".legend", ".rows .scale", ".lost-views", ".sentence", ".head-proof"];
 
-/** All blocks of the node's life were executed a second ago, whenever one asks. */
-function latestViews(): NodeCore["views"] {
-  const log = createViewLog();
-  const receipts = Array.from({ length: 7 }, () => ({ hash: HASH, code: 0, operationCodes: [] }));
-  for (let height = HEIGHT - BLOCKS + 1; height <= HEIGHT; height++) {
-    const own = { ...header, height: Height.of(height), view: View.of(height) };
-    log.note({ type: "proposal", proposal: { header: own } } as unknown as ReplicaInput, { nowMs: 0, wallMs: 0 } as Moment);
-    log.noteExecuted([{ header: own, receipts, built: undefined }], 20);
-  }
-  return {
-    transactionCount: log.transactionCount,
-    executedAtMs: performance.now(),
-    latestFrom: (_, count) => log.latestFrom(0, count).map((record) => ({ ...record, startWallMs: Date.now() - 1_000 })),
-  };
-}
+type Scrape = ReadonlyMap<string, number>;
 
-function histogramOf(valuesMs: readonly number[], times: number) {
-  const histogram = createHistogram();
-  for (let count = 0; count < times; count++) for (const valueMs of valuesMs) histogram.record(valueMs);
-  return histogram.snapshot();
-}
+const scrapeOf = (text: string): Scrape =>
+  new Map([...text.matchAll(/^(?:sealstone_)?([a-z]\S+) (\S+)$/gm)].map(([, name = "", value]) => [name, Number(value)]));
 
-/** `looks`: the page shows what came between two of them, so with each the same transactions have become final once more. */
-function nodeAfter(looks: number) {
-  const { replica, genesis } = fakeCore();
-  const openings = [true, false].map((isFinal) => ({ isFinal, positionCount: 13 }));
-  const sealing = {
-    keygen: { phase: "live", missing: [], barred: [], revealed: [] },
-    waiting: 11,
-    waitingBytes: 1,
-    openings,
-  } as unknown as SealingStatus;
-  const peers = [{ validator: 1, roundTripMs: 37 }, { builder: HASH }, { builder: HASH }].map(
-    (peer) => ({ ...peer, isLinked: true, queuedBytes: 0 }) as unknown as PeerInfo,
-  );
-  const app = appOf({
-    genesis: { ...genesis, name: NAME },
-    replica: { ...replica, finalHeight: HEIGHT, executedHeight: HEIGHT, poolTransactions: 43, poolBytes: 917, sealing },
-    builtBlocks: { byBuilders: 300, bySelf: 100, bidsReceived: 555, paid: 666n, last: undefined, bidToProposal: histogramOf([], 0) },
-    finality: histogramOf([31, 63, 63, 255], looks),
-    opening: histogramOf([15.5], 29),
-    views: latestViews(),
-    peers,
-  });
-  addDashboard(app);
-  return app;
-}
-
-/** By place on the page, what must stand there. */
-function expectedBy(text: string): ReadonlyMap<string, string> {
-  const samples = new Map([...text.matchAll(/^sealstone_(\S+) (\S+)$/gm)].map(([, name = "", value]) => [name, Number(value)]));
+/** By place on the page, what must stand there. `first`: an earlier scrape, for rates. */
+function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string> {
   const metric = (name: string): number => samples.get(name) ?? Number.NaN;
-  const quantileMs = (name: string, share: number): number => {
+  const grown = (name: string): number => metric(name) - (first.get(name) ?? Number.NaN);
+  const ms = (name: string): string => `${Math.round(1_000 * metric(name))} ms`;
+  const percent = (share: number): string => `${Math.round(100 * share)} %`;
+  const quantile = (name: string, share: number): string => {
     const [bucket] =
       [...samples].find(([key, count]) => key.startsWith(`${name}_bucket`) && count >= share * metric(`${name}_count`)) ?? [];
-    return 1_000 * Number(bucket?.split('"')[1]);
+    return `${1_000 * Number(bucket?.split('"')[1])} ms`;
   };
-  const built = metric("blocks_by_builders_total");
+  const of = (name: string, validator: number): string => `${name}{validator="${validator}"}`;
+  const voter = (validator: number): string => {
+    const missing = metric(of("votes_missing_ratio", validator));
+    return `v${validator} ${ms(of("vote_delay_seconds", validator))}${missing === 0 ? "" : ` ${percent(missing)} missing`}`;
+  };
+  const [height, built] = [metric("executed_height"), metric("blocks_by_builders_total")];
   const blocks = built + metric("blocks_by_proposers_total");
+  const executed = height - SINCE_START.height;
+  // Each view that is over has brought a block, or was lost.
+  const lost = metric("view") - 1 - SINCE_START.view - executed;
+  const told = metric(of("peer_final_height", 1));
+  const bids = `${metric('peers{role="builder"}')} builders linked, ${metric("bids_total")} bids, ${metric("builders_paid_total")} paid`;
+  const own = "tbody tr:nth-child(1) td";
   return new Map([
-    [".height .number", `${metric("executed_height")}`],
-    [".figures div:nth-child(1) dd", `${quantileMs("finality_seconds", 0.5)} ms 99 %: ${quantileMs("finality_seconds", 0.99)} ms`],
-    [".figures div:nth-child(2) dd", `${metric("transactions_total") / SECONDS} tx/s ${BLOCKS / SECONDS} blocks/s`],
+    [".height dd", `${height} ${Math.round(metric("last_block_age_seconds") / 60)} min ago`],
+    [".figures div:nth-child(2) dd", `${quantile("finality_seconds", 0.5)} 99 %: ${quantile("finality_seconds", 0.99)}`],
+    [".figures div:nth-child(3) dd", `${metric("transactions_total") / SECONDS} tx/s ${executed / SECONDS} blocks/s`],
+    [".rows li:not(.scale)", [0, 1, 2, 3].map(voter).join("|")],
+    [".votes h3", `${lost} views were lost in the last …`],
+    [".chart:nth-child(1) p span", ` slowest ${ms("block_finality_max_seconds")}| median ${ms("block_finality_median_seconds")}`],
+    [".chart:nth-child(2) p span", ` all ${metric("transactions_total")}| sealed ${metric("sealed_transactions_total")}`],
     [".cards section:nth-child(1) p", `${metric("pool_transactions")}|waiting, ${metric("pool_bytes")} B`],
     [".steps b", ["sealed_pool_transactions", "unopened_transactions", "opening_seconds_count"].map(metric).join("|")],
-    [".steps + p", `half of them opened ${quantileMs("opening_seconds", 0.5)} ms after their order was final`],
-    [".cards section:nth-child(3) p:not(:last-child)", `${(100 * built) / blocks} %|of blocks built by builders (${built} of ${blocks})`],
-    [
-      ".cards section:nth-child(3) p:last-child",
-      `${metric('peers{role="builder"}')} builders linked, ${metric("bids_total")} bids, ${metric("builders_paid_total")} paid`,
-    ],
-    ["tbody tr:nth-child(1) td:nth-child(3)", `${metric("executed_height")}`],
-    ["tbody tr:nth-child(2) td:nth-child(4)", `${1_000 * metric('round_trip_seconds{validator="1"}')} ms`],
+    [".steps + p", `half of them opened ${quantile("opening_seconds", 0.5)} after their order was final`],
+    [".cards section:nth-child(3) p:not(:last-child)", `${percent(built / blocks)}|of blocks built by builders (${built} of ${blocks})`],
+    [".cards section:nth-child(3) p:last-child", `${bids}; last abababab…ababab for ${metric("last_block_paid")}`],
+    [`${own}:nth-child(3)`, `${height}`],
+    [`${own}:nth-child(5)`, percent(grown("process_cpu_seconds_total") / grown("uptime_seconds"))],
+    [`${own}:nth-child(6)`, `${Math.round(metric("process_resident_memory_bytes") / 1e6)} MB`],
+    [`${own}:nth-child(7)`, `${Math.round(metric("uptime_seconds") / 3_600)} h`],
+    // Blocks of the last two seconds do not count: nodes are asked at different moments.
+    ["tbody tr:nth-child(2) td:nth-child(3)", `${told} ${height - executed - told} blocks behind`],
+    ["tbody tr:nth-child(2) td:nth-child(4)", ms(of("round_trip_seconds", 1))],
   ]);
 }
 
+/** Texts with digits that stand in none of these places. */
+const numbersOutside = (places: readonly string[]): string => `[...document.querySelectorAll("main *")]
+  .filter((element) => element.closest(${JSON.stringify(places.join())}) === null)
+  .flatMap(({ childNodes }) => [...childNodes].filter(({ nodeType, data }) => nodeType === Node.TEXT_NODE && /\\d/.test(data)))
+  .map(({ parentElement }) => parentElement.textContent)`;
+
 const skip = OWN_RUNTIME === "deno" ? "the browser is the same for both runtimes" : hasNoBrowser;
 
-t.test("the overview of a validator: its numbers are those of /metrics, and text from the chain stays text", { skip }, async (t) => {
+t.test("the overview of a validator: all its numbers are those of /metrics, and text from the chain stays text", { skip }, async (t) => {
+  t.capture(process, "cpuUsage", () => ({ user: Math.round(370 * performance.now()), system: 0 }));
   let looks = 1;
+  const watched = nodeAfter(looks);
   // The first request builds the page.
-  await nodeAfter(looks).request("/");
-  const metrics = await (await nodeAfter(looks).request("/metrics")).text();
+  await watched.request("/");
+  const scrape = async (): Promise<Scrape> => scrapeOf(await (await watched.request("/metrics")).text());
+  const first = await scrape();
+  /** Memory does not stand still: the page shows it as it was at one of its questions. */
+  const expectations = [expectedBy(first, first)];
   await using browser = await openBrowser(executable ?? "");
   browser.setDefaultTimeout(60_000);
   // No request reaches a socket.
   await browser.route("**", async (route) => {
     const url = route.request().url();
-    const answer = await nodeAfter(url.endsWith("/v1/status") ? ++looks : looks).request(url);
+    const isStatus = url.endsWith("/v1/status");
+    const answer = await nodeAfter(isStatus ? ++looks : looks).request(url);
+    if (isStatus) expectations.push(expectedBy(await scrape(), first));
     await route.fulfill({
       status: answer.status,
       headers: Object.fromEntries(answer.headers),
@@ -120,12 +102,16 @@ t.test("the overview of a validator: its numbers are those of /metrics, and text
   const page = await browser.newPage();
   await page.goto("http://node.invalid/");
   const endMs = Date.now() + 60_000;
-  for (const [place, expected] of expectedBy(metrics)) {
+  const places = [...expectedBy(first, first).keys()];
+  for (const place of places) {
+    const lately = () => expectations.slice(-2).map((expected) => expected.get(place));
     let shown: string;
-    do shown = (await page.locator(place).allTextContents()).join("|");
-    while (shown !== expected && Date.now() < endMs);
-    t.equal(shown, expected, place);
+    do shown = (await page.locator(place).allTextContents()).join("|").replace(/in the last .*/, "in the last …");
+    while (!lately().includes(shown) && Date.now() < endMs);
+    t.equal(shown, lately().find((text) => text === shown) ?? lately().at(-1), place);
   }
+  t.same(await page.evaluate(numbersOutside([...places, ...LABELS])), [], "no other number is on the page");
+  t.not((await page.evaluate<string[]>(numbersOutside([...places.slice(1), ...LABELS]))).length, 0, "one would be found");
   t.equal(await page.locator(".chain").textContent(), NAME);
   t.equal(await page.locator("img, .chain *").count(), 0);
   await page.close();

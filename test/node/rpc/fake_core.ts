@@ -56,7 +56,7 @@ const NO_PROOF = { root: ROOT, height: 0, proof: "", header: null, certificate: 
 const NO_ACCOUNT = { record: null, nonces: null, builder: null, executedHeight: 1, ...NO_PROOF };
 const SIGNING = { stop: undefined, resumesAbove: undefined, isResuming: false };
 
-const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined, transactionCount: 0 };
+const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined, transactionCount: 0, sealedCount: 0 };
 const NO_HISTORY = { markets: undefined, marketsPlan: undefined, history: undefined };
 const UNSEEN = {
   joining: { progress: { phase: "following" } as const },
