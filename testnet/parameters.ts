@@ -44,6 +44,8 @@ export const SENDER_UNFINISHED_MAX = 64;
 const UNFINISHED_SECONDS = 4;
 const SENDERS_PER_LANE_MIN = 4;
 const ACCOUNTS_MAX = 16_384;
+/** Accounts that the dashboard lends to people who trade along, whatever the load takes. */
+const GUESTS = 8;
 
 /** Accounts that `load` transactions a second need, given how many each may have in flight. */
 export function accountsFor(load: number, lanes: number): number {
@@ -71,7 +73,7 @@ export interface AccountUses {
 export function accountRangesOf(
   options: AccountUses,
   available = Number.POSITIVE_INFINITY,
-): Readonly<Record<"open" | "sealed" | "bundles" | "traders", AccountRange>> & { readonly count: number } {
+): Readonly<Record<"open" | "sealed" | "bundles" | "guests" | "traders", AccountRange>> & { readonly count: number } {
   const { validators, makers = 0, takers = 0 } = options;
   const traders = makers + takers;
   const wanted = {
@@ -92,11 +94,13 @@ export function accountRangesOf(
       `this network has ${available} funded accounts, too few for every kind of load; try ${kinds.join(" or ")}`,
     );
   }
+  const guests = traders === 0 ? 0 : Math.min(GUESTS, available - open - sealed - bundles - traders);
   return {
     open: { from: 0, count: open },
     sealed: { from: open, count: sealed },
     bundles: { from: open + sealed, count: bundles },
-    traders: { from: open + sealed + bundles, count: traders },
-    count: open + sealed + bundles + traders,
+    guests: { from: open + sealed + bundles, count: guests },
+    traders: { from: open + sealed + bundles + guests, count: traders },
+    count: open + sealed + bundles + guests + traders,
   };
 }

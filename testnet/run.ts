@@ -175,7 +175,10 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     if (options.builders > 0) parts.builders = await beginBuilders(buildersContext(context, parts, { cluster, monitor }), files);
     if (options.sealed > 0) await beginSealed(context, parts, { cluster, monitor, files });
     if (options.markets > 0) {
-      if (options.load === 0) parts.idleAccounts = files.accounts.slice(0, accountRangesOf(options, files.accounts.length).open.count);
+      const { open, guests } = accountRangesOf(options, files.accounts.length);
+      parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) =>
+        files.accounts.slice(from, from + count),
+      );
       const { beginMarkets } = await import("./markets/markets_run.ts");
       parts.markets = await untilEnded(
         context,
