@@ -6,7 +6,7 @@ const fileOf = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 export default {
   // Codecs that the page never uses are left out.
-  worker: { rolldownOptions: { treeshake: { manualPureFunctions: ["defineCodec", "ssz"] } } },
+  worker: { rolldownOptions: { treeshake: { manualPureFunctions: ["defineCodec", "eitherCodec", "ssz"] } } },
   resolve: {
     alias: [
       { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("proof/sha256.ts") },

@@ -155,7 +155,8 @@ async function breakAndHeal(t: Test, page: Page): Promise<void> {
   await page.getByRole("link", { name: "Chaos" }).click();
   await page.getByRole("button", { name: /^v3,/ }).dragTo(page.locator(".island.new"));
   await page.locator(".transcript li", { hasText: "partition 0,1,2/3: in force" }).waitFor();
-  await page.locator(".figures", { hasText: "Faults" }).waitFor();
+  await page.locator(".faults", { hasText: "partition 0,1,2/3" }).waitFor();
+  t.same(await page.locator(".quorum").allTextContents(), ["has a quorum", "no quorum"]);
   await page.getByRole("button", { name: /^v2,/ }).press("ArrowRight");
   await page.locator(".transcript li", { hasText: "partition 0,1/2,3: in force" }).waitFor();
   await page.locator('[data-island="1"] #validator-2:focus').waitFor();

@@ -104,7 +104,7 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
   return (
     <fieldset>
       <legend>All of them</legend>
-      <div class="acts">
+      <div class="acts common">
         <Act label="Heal" command="heal" run={run} isAllowed={faults.length > 0} />
         {LOADS.map((load) => (
           <Act
@@ -121,7 +121,7 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
         <input
           name="command"
           aria-label="Any other command"
-          placeholder="any other command, such as: delay 0-3 100..300ms"
+          placeholder="or type: delay 0-3 100..300ms"
           autocomplete="off"
           spellcheck={false}
         />

@@ -20,21 +20,25 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
     <>
       <Headline feed={feed} />
       <div class="console">
-        <section class="panel" aria-label="Break it">
-          {testnet === undefined ? (
-            <p role="status">Asking the testnet…</p>
-          ) : (
-            <>
-              <Islands status={testnet} {...{ chosen, choose, run }} />
-              <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />
-              <CommonActs status={testnet} run={run} />
-            </>
-          )}
-        </section>
-        <Transcript name={testnet?.name} />
+        <div>
+          <section class="panel" aria-label="Break it">
+            {testnet === undefined ? (
+              <p role="status">Asking the testnet…</p>
+            ) : (
+              <>
+                <Islands status={testnet} {...{ chosen, choose, run }} />
+                <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />
+                <CommonActs status={testnet} run={run} />
+              </>
+            )}
+          </section>
+          <Transcript name={testnet?.name} />
+        </div>
+        <div>
+          <Votes feed={feed} />
+          <Charts feed={feed} />
+        </div>
       </div>
-      <Votes feed={feed} />
-      <Charts feed={feed} />
     </>
   );
 }

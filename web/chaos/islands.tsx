@@ -21,6 +21,7 @@ interface Drag {
 
 /** A hand trembles by so many pixels. */
 const MOVED_MIN = 5;
+const RUNNING = ["up", "byzantine"];
 
 export function Islands({ status, chosen, choose, run }: IslandsProps) {
   const [wanted, want] = useState<Groups | undefined>(undefined);
@@ -30,6 +31,9 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
   // What a terminal says counts as much as this page.
   useEffect(() => want(undefined), [partitionCommand(inForce)]);
 
+  // The validators of a testnet have equal weights.
+  const hasQuorum = (group: readonly number[]): boolean =>
+    3 * group.filter((validator) => RUNNING.includes(status.states[validator] ?? "")).length > 2 * status.states.length;
   const keyed = useKeptFocus(partitionCommand(groups));
 
   const move = async (validator: number, to: number): Promise<void> => {
@@ -66,7 +70,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
         {[...groups, []].map((group, island) => (
           <fieldset
             key={group[0] ?? "new"}
-            class={`island ${group.length === 0 ? "new" : ""} ${drag?.over === island ? "over" : ""}`}
+            class={`island ${group.length === 0 ? "new" : hasQuorum(group) ? "" : "lacking"} ${drag?.over === island ? "over" : ""}`}
             data-island={island}
             aria-label={group.length === 0 ? "A new island" : `Island ${island + 1}`}
           >
@@ -95,6 +99,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
                 </button>
               );
             })}
+            {group.length > 0 && <small class="quorum">{hasQuorum(group) ? "has a quorum" : "no quorum"}</small>}
           </fieldset>
         ))}
       </div>

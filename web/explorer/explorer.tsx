@@ -42,6 +42,7 @@ function Search({ node }: { readonly node: string }) {
     else if (transactionIsKnown(await ask(`${node}/v1/transactions/${text}`))) location.hash = `#/transaction/${text}`;
     else if ((await ask(`${node}/v1/blocks/${text}`)) !== undefined) location.hash = `#/block/${text}`;
     else location.hash = `#/account/${text}`;
+    if (location.hash.endsWith(`/${text}`)) form.reset();
   };
   return (
     <search>

@@ -26,6 +26,7 @@ export function LatestBlocks({ feed, node }: { readonly feed: Feed; readonly nod
 }
 
 export function BlockTable({ blocks }: { readonly blocks: readonly BlockRow[] }) {
+  const most = Math.max(1, ...blocks.map(({ transactionCount }) => transactionCount));
   return (
     <div class="wide">
       <table>
@@ -46,7 +47,9 @@ export function BlockTable({ blocks }: { readonly blocks: readonly BlockRow[] })
                 <a href={`#/block/${height}`}>{numberText(height)}</a>
               </th>
               <td>{clockText(timeMs)}</td>
-              <td>{numberText(transactionCount)}</td>
+              <td class="amount" style={{ "--share": `${(90 * transactionCount) / most}%` }}>
+                {numberText(transactionCount)}
+              </td>
               <td>{numberText(sealedCount)}</td>
               <td>v{proposer}</td>
               <td>{builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>}</td>

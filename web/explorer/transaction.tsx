@@ -123,8 +123,8 @@ function Content({ node, hash, details: { sender, operations = [], operationCoun
   if (sender === undefined) return <>nobody can tell who sent it</>;
   return (
     <span class="content">
-      {operationCount !== undefined && `${countOf(operationCount, "operation")} `}from{" "}
-      <a href={`#/account/${sender}`}>{shortHash(sender)}</a> <Seal checked={checked} what="Its sender and what its operations say" />
+      sent by <a href={`#/account/${sender}`}>{shortHash(sender)}</a>{" "}
+      <Seal checked={checked} what="Its sender and what its operations say" />
     </span>
   );
 }

@@ -112,6 +112,8 @@ export function startFeed(site: Site): Feed {
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
+    // The next testnet at this address: with all that is known of the last one, its nodes would seem to lie.
+    if (site.testnet !== undefined && status.chainId !== (own[0] ?? status).chainId) return location.reload();
     hasMarkets ||= status.hasMarkets;
     // It has restarted, and counts anew.
     if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;

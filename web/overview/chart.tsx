@@ -23,6 +23,7 @@ interface ChartProps {
 }
 
 const HEIGHT = 190;
+const STEPS = [1, 10, 100, 1e3, 1e4, 1e5, 1e6].flatMap((power) => [power, 2 * power, 5 * power]);
 const FONT = "12px system-ui, sans-serif";
 
 export function Chart({ title, time, lines, bands, format }: ChartProps) {
@@ -63,7 +64,7 @@ export function Chart({ title, time, lines, bands, format }: ChartProps) {
           ))}
         </p>
       </figcaption>
-      <div ref={frame} role="img" aria-label={`${title}, the last two minutes; now: ${said.join(", ")}`} />
+      <div ref={frame} role="img" aria-label={`${title}, lately; now: ${said.join(", ")}`} />
     </figure>
   );
 }
@@ -82,12 +83,12 @@ interface Making {
 function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Options {
   const axis = { stroke: colour("soft"), font: FONT, grid: { stroke: colour("line"), width: 1 }, ticks: { show: false } };
   return {
-    ...{ width, height: HEIGHT, legend: { show: false }, padding: [8, 0, 0, 0] },
+    ...{ width, height: HEIGHT, legend: { show: false }, padding: [12, 14, 0, 0] },
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
     scales: { y: { range: (_, __, max) => [0, topOf(max)] } },
     axes: [
-      { ...axis, grid: { show: false }, size: 26, space: 90, values: (_, seconds) => seconds.map(secondsAgo) },
-      { ...axis, size: 58, space: 36, values: (_, values) => values.map(format) },
+      { ...axis, grid: { show: false }, size: 26, splits: thirds, values: (_, seconds) => seconds.map(secondsAgo) },
+      { ...axis, size: 58, space: 36, incrs: STEPS, values: (_, values) => values.map(format) },
     ],
     series: [
       {},
@@ -100,10 +101,12 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
   };
 }
 
-function secondsAgo(seconds: number): string {
-  const ago = Math.round(Date.now() / 1_000 - seconds);
-  return ago <= 3 ? "now" : `−${ago} s`;
-}
+/** Marks that stand still while the lines move. */
+const thirds = (_plot: uPlot, _axis: number, from: number, to: number): number[] =>
+  [2, 1, 0].map((part) => to - (part * (to - from + 1)) / 3);
+
+const secondsAgo = (seconds: number, _index: number, all: readonly number[]): string =>
+  seconds === all.at(-1) ? "now" : `${Math.round((all.at(-1) ?? 0) - seconds)} s ago`;
 
 function topOf(max: number | null): number {
   const high = Math.max(max ?? 0, 1);
@@ -123,10 +126,14 @@ function paintBands(plot: uPlot, bands: readonly Band[]): void {
     ctx.fillStyle = colour("fault-area");
     ctx.fillRect(left, bbox.top, Math.max(2, right - left), bbox.height);
     ctx.fillStyle = colour("fault");
-    ctx.fillRect(left, bbox.top, 2 * devicePixelRatio, bbox.height);
     const line = (index % 3) * 14 + 12;
-    const end = bbox.left + bbox.width - ctx.measureText(band.label).width - 4 * devicePixelRatio;
-    ctx.fillText(band.label, Math.min(left + 6 * devicePixelRatio, end), bbox.top + line * devicePixelRatio);
+    const above = (line - 12) * devicePixelRatio;
+    ctx.fillRect(left, bbox.top + above, devicePixelRatio, bbox.height - above);
+    const gap = 6 * devicePixelRatio;
+    const fits = left + gap + ctx.measureText(band.label).width < bbox.left + bbox.width;
+    ctx.textAlign = fits ? "left" : "right";
+    ctx.textBaseline = "alphabetic";
+    ctx.fillText(band.label, fits ? left + gap : left - gap, bbox.top + line * devicePixelRatio);
   }
   ctx.restore();
 }

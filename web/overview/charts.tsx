@@ -7,20 +7,23 @@ import { useStore } from "../store.ts";
 import { msText, numberText } from "../words.ts";
 import { Chart } from "./chart.tsx";
 
+/** What is known so far fills the picture. */
+const spanMsOf = (knownMs: number): number => [SPAN_MS / 4, SPAN_MS / 2].find((spanMs) => spanMs > knownMs) ?? SPAN_MS;
+
 export function Charts({ feed }: { readonly feed: Feed }) {
   const { views, bands, nowMs } = useStore(feed.state);
   const seconds = useMemo(
-    () => secondsOf(finalBlocksOf(views), { count: SPAN_MS / 1_000, nowMs }),
+    () => secondsOf(finalBlocksOf(views), { count: spanMsOf(nowMs - (views[0]?.startMs ?? nowMs)) / 1_000, nowMs }),
     [Math.floor(nowMs / 1_000), views.length === 0],
   );
   const { time, medianMs, worstMs, transactions, sealed } = seconds;
   return (
     <div class="charts">
       <Chart
-        title="Blocks become final after"
+        title="Time until a block is final"
         lines={[
           { name: "slowest", colour: "second", values: worstMs },
-          { name: "half of them", colour: "accent", values: medianMs },
+          { name: "median", colour: "accent", values: medianMs },
         ]}
         format={msText}
         {...{ time, bands }}

@@ -5,6 +5,7 @@ import type { Feed } from "../feed/feed.ts";
 import { prove } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
 import { Seal } from "../proof/seal.tsx";
+import { numberText } from "../words.ts";
 
 const EVERY_MS = 5_000;
 /** The page is there first. */
@@ -26,5 +27,10 @@ export function HeadProof({ feed }: { readonly feed: Feed }) {
       clearTimeout(timer);
     };
   }, [feed]);
-  return <Seal checked={checked} what={checked?.ok === true ? `Block ${checked.value}` : "The newest block"} />;
+  return (
+    <p class="head-proof">
+      {checked?.ok === true && <small>block {numberText(checked.value)} </small>}
+      <Seal checked={checked} what="This block" />
+    </p>
+  );
 }

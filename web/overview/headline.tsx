@@ -22,11 +22,8 @@ export function Headline({ feed }: { readonly feed: Feed }) {
           <p class="sentence">{sentence}</p>
         </div>
       </div>
-      <div class="height">
-        <Height feed={feed} />
-        <HeadProof feed={feed} />
-      </div>
       <dl class="figures">
+        <Height feed={feed} />
         <Figure
           name="Finality"
           value={msText(finality.medianMs)}
@@ -37,10 +34,13 @@ export function Headline({ feed }: { readonly feed: Feed }) {
           value={`${numberText(Math.round(perSecond))} tx/s`}
           more={`${countOf(Math.round(lastSecond.length / 5), "block")}/s`}
         />
-        {testnet !== undefined && testnet.faults.length > 0 && (
-          <Figure name="Faults" value={String(testnet.faults.length)} more={testnet.faults.map(({ fault }) => fault).join(", ")} />
-        )}
       </dl>
+      <ul class="faults" aria-label="Faults">
+        {testnet?.faults.map(({ fault }) => (
+          <li key={fault}>{fault}</li>
+        ))}
+      </ul>
+      <HeadProof feed={feed} />
     </section>
   );
 }
@@ -73,10 +73,11 @@ function Height({ feed }: { readonly feed: Feed }) {
     });
   }, [feed]);
   return (
-    <p>
-      <span class="name">Height</span>
-      <span class="number" ref={height} />
-      <span class="age" ref={age} />
-    </p>
+    <div class="height">
+      <dt>Height</dt>
+      <dd>
+        <span class="number" ref={height} /> <small class="age" ref={age} />
+      </dd>
+    </div>
   );
 }

@@ -59,6 +59,7 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
               <th scope="col">Processor</th>
               <th scope="col">Memory</th>
               <th scope="col">Up for</th>
+              <th scope="col">Runs on</th>
             </tr>
           </thead>
           <tbody>
@@ -77,9 +78,7 @@ function Row({ row, level }: { readonly row: Seen; readonly level: number }) {
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
   return (
     <tr class={isUp ? "" : "down"}>
-      <th scope="row">
-        {name} {own !== undefined && <small>{own.runtime.split(" ")[0]}</small>}
-      </th>
+      <th scope="row">{name}</th>
       <td>
         <i class={isUp ? "dot good" : "dot bad"} /> {state}
       </td>
@@ -91,6 +90,7 @@ function Row({ row, level }: { readonly row: Seen; readonly level: number }) {
       <td>{own?.cpuShare === undefined ? "–" : `${Math.round(100 * own.cpuShare)} %`}</td>
       <td>{own === undefined ? "–" : bytesText(own.memoryBytes)}</td>
       <td>{own === undefined ? "–" : spanText(own.uptimeMs)}</td>
+      <td class="runtime">{own?.runtime ?? "–"}</td>
     </tr>
   );
 }

@@ -23,7 +23,8 @@ export interface Palette {
 }
 
 export const DELAYS_MS = [10, 30, 100, 300, 1_000] as const;
-export const COLUMN = 6;
+const COLUMN = 6;
+const COLUMN_MAX = 18;
 const GAP = 1;
 export const BARS_HEIGHT = 64;
 const BARS_GAP = 8;
@@ -34,6 +35,9 @@ export const pictureHeight = ({ validators, rowHeight }: Pick<VotesLook, "valida
   BARS_HEIGHT + BARS_GAP + validators * rowHeight;
 
 export const columnsIn = (width: number): number => Math.floor(width / COLUMN);
+
+/** The few views of a young or idle chain take more room each. */
+export const columnWidth = (width: number, count: number): number => Math.min(COLUMN_MAX, width / Math.max(1, count));
 
 export interface Column {
   readonly view: SeenView;
@@ -64,23 +68,27 @@ export function paintVotes(
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   context.clearRect(0, 0, width, height);
   const scaleMs = scaleOf(columns);
-  const first = width - columns.length * COLUMN;
+  const each = columnWidth(width, columns.length);
+  const first = width - columns.length * each;
   const rowsTop = BARS_HEIGHT + BARS_GAP;
+  context.fillStyle = palette.none;
+  for (let row = 0.5; row < validators; row++) context.fillRect(0, Math.floor(rowsTop + row * rowHeight) - 1, first, 1);
   for (const [index, column] of columns.entries()) {
     const { view, outcome } = column;
-    const left = first + index * COLUMN;
+    const left = Math.round(first + index * each);
+    const wide = Math.round(first + (index + 1) * each) - left;
     const tookMs = tookMsOf(column);
     context.fillStyle = palette.faultArea;
-    if (column.isFaulted) context.fillRect(left, 0, COLUMN, height);
+    if (column.isFaulted) context.fillRect(left, 0, wide, height);
     if (outcome === "lost") {
       context.fillStyle = palette.lostArea;
-      context.fillRect(left, 0, COLUMN, height);
+      context.fillRect(left, 0, wide, height);
       context.fillStyle = palette.lost;
-      context.fillRect(left, 0, COLUMN - GAP, 4);
+      context.fillRect(left, 0, wide - GAP, 4);
     } else if (tookMs !== undefined) {
       const bar = Math.max(2, Math.min(1, tookMs / scaleMs) * BARS_HEIGHT);
       context.fillStyle = tookMs > scaleMs ? (palette.delays.at(-2) ?? "") : palette.bar;
-      context.fillRect(left, BARS_HEIGHT - bar, COLUMN - GAP, bar);
+      context.fillRect(left, BARS_HEIGHT - bar, wide - GAP, bar);
     }
     for (let validator = 0; validator < validators; validator++) {
       const top = rowsTop + validator * rowHeight;
@@ -88,18 +96,18 @@ export function paintVotes(
       const delayMs = voteDelayMs(view, validator);
       if (delayMs === undefined) {
         context.fillStyle = view.gaveUp.includes(validator) ? palette.lost : palette.none;
-        context.fillRect(left + 1, top + cell / 2 - 1, COLUMN - GAP - 2, 2);
+        context.fillRect(left + 1, top + cell / 2 - 1, wide - GAP - 2, 2);
       } else {
         context.fillStyle = colourOf(delayMs, palette);
-        context.fillRect(left, top, COLUMN - GAP, cell);
+        context.fillRect(left, top, wide - GAP, cell);
       }
       if (view.leader !== validator || rowHeight < 8) continue;
       context.fillStyle = palette.ink;
-      context.fillRect(left, top + cell - 2, COLUMN - GAP, 2);
+      context.fillRect(left, top + cell - 2, wide - GAP, 2);
     }
     if (view.view !== selected) continue;
     context.strokeStyle = palette.ink;
-    context.strokeRect(left - 1, 0.5, COLUMN + 1, height - 1);
+    context.strokeRect(left - 1, 0.5, wide + 1, height - 1);
   }
 }
 

@@ -8,7 +8,7 @@ import { outcomesOf, type SeenView, voteDelayMs } from "../feed/views.ts";
 import { colour, useScheme, useWidth } from "../look/scheme.ts";
 import { useStore } from "../store.ts";
 import { msText, spanText } from "../words.ts";
-import { COLUMN, type Column, columnsIn, DELAYS_MS, type Palette, paintVotes, pictureHeight, scaleOf } from "./paint_votes.ts";
+import { type Column, columnsIn, columnWidth, DELAYS_MS, type Palette, paintVotes, pictureHeight, scaleOf } from "./paint_votes.ts";
 import { countShown, eachFrame } from "./playout.ts";
 
 const DELAY_COLOURS = ["delay-1", "delay-2", "delay-3", "delay-4", "delay-5", "delay-6"] as const;
@@ -43,7 +43,7 @@ export function Votes({ feed }: { readonly feed: Feed }) {
         <div class="score">
           <ol class="rows" style={{ "--row": `${rowHeight}px` }}>
             <li class="scale">
-              to final<small>top: {msText(scaleMs)}</small>
+              time to final<small>0 to {msText(scaleMs)}</small>
             </li>
             {weights.map((_, validator) => (
               <Row key={validator} validator={validator} views={recent} isNarrow={rowHeight < 12} />
@@ -155,7 +155,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
   const viewAt = (clientX: number): SeenView | undefined => {
     const columns = columnsAt(feed.state.value, width, Date.now());
     const right = canvas.current?.getBoundingClientRect().right ?? 0;
-    return columns[columns.length - 1 - Math.floor((right - clientX) / COLUMN)]?.view;
+    return columns[columns.length - 1 - Math.floor((right - clientX) / columnWidth(width, columns.length))]?.view;
   };
   const step = (by: number): void => {
     const { views } = feed.state.value;
