@@ -38,10 +38,9 @@ export function Candles({ node, market }: { readonly node: string; readonly mark
   useEffect(() => plot.current?.setData(dataOf(candles)), [candles]);
 
   const last = candles.at(-1);
+  const [high, low] = [Math.max(...candles.map((each) => each.high)), Math.min(...candles.map((each) => each.low))];
   const said =
-    last === undefined
-      ? "no trades yet"
-      : `last ${numberText(last.close)}, highest ${numberText(last.high)}, lowest ${numberText(last.low)}`;
+    last === undefined ? "no trades yet" : `last ${numberText(last.close)}, highest ${numberText(high)}, lowest ${numberText(low)}`;
   return (
     <section class="panel candles" aria-label="Prices over time">
       <div class="spans">

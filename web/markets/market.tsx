@@ -4,7 +4,7 @@ import { Nothing } from "../explorer/facts.tsx";
 import { useAnswer } from "../explorer/use_answer.ts";
 import type { Feed } from "../feed/feed.ts";
 import { useStore } from "../store.ts";
-import { numberText } from "../words.ts";
+import { countOf, numberText } from "../words.ts";
 import { bookOf, marketsOf } from "./answers.ts";
 import { Book } from "./book.tsx";
 import { Candles } from "./candles.tsx";
@@ -35,8 +35,8 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
         <h1>Market {market.market}</h1>
         <p class="large">{last === undefined ? "–" : numberText(last)}</p>
         <p class="soft">
-          asset {market.base} for asset {market.quote}; a lot is {numberText(market.lot)} grains, and costs {numberText(market.tickValue)} a
-          tick
+          ticks for a lot. A lot is {countOf(market.lot, "grain")} of asset {market.base}, a tick {countOf(market.tickValue, "grain")} of
+          asset {market.quote}.
           {market.state !== "open" && (
             <b class="warn"> {market.state === "noTakers" ? "nobody may take yet" : "orders can only be cancelled"}</b>
           )}

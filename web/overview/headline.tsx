@@ -25,7 +25,7 @@ export function Headline({ feed }: { readonly feed: Feed }) {
       <dl class="figures">
         <Height feed={feed} />
         <Figure
-          name="Finality"
+          name="Sent to final"
           value={msText(finality.medianMs)}
           more={finality.slowMs === undefined ? "no transactions" : `99 %: ${msText(finality.slowMs)}`}
         />
