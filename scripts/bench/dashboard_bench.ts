@@ -86,7 +86,7 @@ async function askAsPage(origin: string, { urls }: Testnet): Promise<void> {
       );
     }
   };
-  await Promise.all([repeat("0/v1/views/latest?count=20", 250), ...urls.map((_, node) => repeat(`${node}/v1/status`, 1_000))]);
+  await Promise.all([repeat("0/v1/views/latest?count=24", 500), ...urls.map((_, node) => repeat(`${node}/v1/status`, 1_000))]);
 }
 
 async function addFinality(sums: number[], testnet: Testnet, meanwhile: () => Promise<unknown>): Promise<void> {

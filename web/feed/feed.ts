@@ -1,4 +1,4 @@
-/** Keeps the page up to date: asks one node for its latest views four times a second, and all of them each second how they stand. What is told is put
+/** Keeps the page up to date: asks one node for its latest views twice a second, and all of them each second how they stand. What is told is put
  *  together into one state that all parts of the page show. */
 
 import { ask } from "../ask.ts";
@@ -46,11 +46,13 @@ export interface Feed {
 
 /** What charts show. */
 export const SPAN_MS = 120_000;
-const VIEWS_EVERY_MS = 250;
+const VIEWS_EVERY_MS = 500;
 const STATUS_EVERY_MS = 1_000;
 /** A page that nobody sees. */
 const HIDDEN_EVERY_MS = 5_000;
 const VIEWS_ASKED = 512;
+/** Enough for the first answer, which does not wait for the past. */
+const VIEWS_FIRST = 16;
 /** So many blocks behind the others, a node is no good witness. */
 const BEHIND_MAX = 40;
 const LOOKS_KEPT = 10;
@@ -91,8 +93,14 @@ export function startFeed(site: Site): Feed {
   }
 
   async function askViews(): Promise<void> {
+    const { next: from, views } = window;
+    if (views.length === 0) await takeViews({ from, count: VIEWS_FIRST });
+    await takeViews({ from, count: VIEWS_ASKED });
+  }
+
+  async function takeViews({ from, count }: { readonly from: number; readonly count: number }): Promise<void> {
     const node = viewpoint;
-    const json = await ask(`${site.nodes[node]}/v1/views/latest?from=${window.next}&count=${VIEWS_ASKED}`);
+    const json = await ask(`${site.nodes[node]}/v1/views/latest?from=${from}&count=${count}`);
     const nowMs = Date.now();
     const latest = latestViewsOf(json, nowMs);
     if (node !== viewpoint) return;

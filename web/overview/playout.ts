@@ -1,8 +1,8 @@
-/** Answers come four times a second and bring several blocks each. They are shown a moment later, each at its own time, so that everything moves evenly. */
+/** Answers come twice a second and bring several blocks each. They are shown a moment later, each at its own time, so that everything moves evenly. */
 
 import type { SeenView } from "../feed/views.ts";
 
-const DELAY_MS = 400;
+const DELAY_MS = 700;
 
 /** How many of the views are to be seen by now. */
 export function countShown(views: readonly SeenView[], nowMs: number): number {
