@@ -2,7 +2,6 @@
 
 import { type BlockHeader, isClosing, isTail } from "../types/block.ts";
 import type { BoundaryProof } from "../types/boundary.ts";
-import { Epoch } from "../types/ids.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
 import { hashHeader, validatorSetContext } from "./hashes.ts";
 
@@ -14,7 +13,8 @@ export function nextSetOf(proof: BoundaryProof): ValidatorSetContext | undefined
   const { closing, tail, nextSet, certificate } = proof;
   const { ballot } = certificate;
   const proven = provenHeaderOf(proof);
-  if (!isClosing(closing) || nextSet.epoch !== Epoch.next(closing.epoch)) return undefined;
+  // Nothing is verified yet, and the epoch may be one that has no next.
+  if (!isClosing(closing) || nextSet.epoch - closing.epoch !== 1) return undefined;
   const isOfClosing = tail === undefined || (isTail(tail) && tail.end?.closingHash === hashHeader(closing) && tail.epoch === closing.epoch);
   const isOfProven = ballot.kind === "commit" && ballot.epoch === proven.epoch && ballot.view === proven.view;
   if (!isOfClosing || !isOfProven || ballot.height !== proven.height || ballot.blockHash !== hashHeader(proven)) return undefined;

@@ -151,6 +151,11 @@ t.test("E25, E27: createJoiner: who lies about epochs is not asked again", async
       request.type === "boundaries" ? { type: "boundaries", proofs: [endOf(0, { mark: 9, next: 2 })] } : honest(request),
     "an end whose parts do not belong together": (request) =>
       request.type === "boundaries" ? { type: "boundaries", proofs: boundaries } : honest(request),
+    "an end of the last epoch that can be counted": (request) => {
+      const end = endOf(0, { mark: 1, next: 2 });
+      const closing = { ...end.closing, epoch: Epoch.of(Number.MAX_SAFE_INTEGER) };
+      return request.type === "boundaries" ? { type: "boundaries", proofs: [{ ...end, closing }] } : honest(request);
+    },
     "a snapshot that another set has signed": (request) => (request.type === "snapshot" ? offerIn(2, { mark: 2 }) : honest(request)),
     "a part that the state does not name": (request) => {
       const part = Uint8Array.of(1, 0, 0, 0, 7, 9);
