@@ -6,6 +6,7 @@ import type { SeatNews } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import { offenceOf } from "../types/evidence.ts";
+import type { AccountId } from "../types/ids.ts";
 import type { Accusation, Report } from "../types/member_report.ts";
 import type { LiableSet } from "../types/member_table.ts";
 import { type Member, type SigningKeys, sharesKey } from "../types/members.ts";
@@ -50,6 +51,11 @@ export class MemberConduct {
     this.#block = block;
     this.#noteSets(block);
     this.#noteTurns(block);
+  }
+
+  /** Has it a seat in this block's set, or in the one that waits? */
+  isInSet(id: AccountId): boolean {
+    return this.#block !== undefined && seatsIn(this.#block.seats).some((seat) => seatOf(seat).member === id);
   }
 
   /** Would it count at this time, if all its signatures hold? Cheap, and changes nothing. */

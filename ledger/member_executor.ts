@@ -147,7 +147,9 @@ export class MemberExecutor {
         ? isAdmitted || admitting.some((voice) => this.#counts(voice, timeMs))
         : bond + unbonding > 0n;
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
-    const [oldest] = waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
+    waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
+    // A seat without a member could never be taken away.
+    const oldest = waiting.find(({ id }) => !this.conduct.isInSet(id));
     if (oldest !== undefined) this.#members.remove(oldest.id);
     return oldest !== undefined;
   }

@@ -28,6 +28,8 @@ class MembersWorld {
   });
   readonly chainId = chainIdOf(this.genesis);
   readonly ledger = this.twin();
+  /** The members of the set that waits. */
+  next: readonly AccountId[] | undefined;
   #nonce = 0;
   #timeMs = GENESIS_TIME_MS;
 
@@ -63,7 +65,7 @@ class MembersWorld {
       ...{ transactions, opened: [], built: undefined, bundle: undefined },
       epoch: {
         digest: new Uint8Array(32).fill(9),
-        seats: seatNewsOf(this.genesis, news.seated),
+        seats: { ...seatNewsOf(this.genesis, news.seated), next: this.next && seatNewsOf(this.genesis, this.next).after },
         ...(news.seated === undefined ? {} : { seated: news.seated }),
       },
     }).receipts;
@@ -129,6 +131,21 @@ t.test("E13: a full table forgets who waits without a voice, oldest first, and n
   t.same(world.ask([[CAROL, register(4)]]).map(codeOf), [OPERATION_CODES.ok]);
   const ids = world.members.all.map(({ id }) => id);
   t.same([ids.includes(first), ids.length, ids.includes(CAROL)], [true, MEMBERS_MAX, true]);
+});
+
+t.test("E13: a full table does not forget who is about to get a seat, whatever has become of its voices", async (t) => {
+  const world = new MembersWorld();
+  world.ask([]);
+  world.ask([[ALICE, register(3)]]);
+  world.ask([[VALIDATOR_ACCOUNT, approve(ALICE)]]);
+  world.next = [VALIDATOR_ACCOUNT, ALICE];
+  // Asking again takes the voices away. A seat without a member could be neither expelled nor convicted.
+  world.ask([[ALICE, register(3)]]);
+  const fill = STRANGERS.map((stranger, index) => [stranger, { ...register(3), ...keysOf(index) }] as const);
+  for (let from = 0; from < fill.length; from += 256) world.ask(fill.slice(from, from + 256));
+  world.ask([], { seated: world.next });
+  t.equal(world.members.all.length, MEMBERS_MAX);
+  t.equal(world.members.all.find(({ id }) => id === ALICE)?.isSeated, true);
 });
 
 /** No two alike. */
