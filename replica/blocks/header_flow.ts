@@ -68,8 +68,10 @@ export function acceptHeaders(
   if (climb === undefined && !isProof) return seekHeaders(context);
   const page = climb === undefined ? undefined : judgePage(response.headers, nextOf(climb));
   if (climb === undefined || page === undefined || page.length === 0) {
-    // A peer that claims heights and has nothing to show for them may be honest: it catches up itself.
-    if (response.headers.length > 0) penalizePeer(context, peer, "wrongResponse");
+    // A peer that claims heights and has nothing to show for them may be honest: it catches up itself. And one that began with a snapshot has one
+    // certificate for all blocks below it, which may be of a later epoch than ours (E11).
+    const isOfLaterEpoch = context.epochs !== undefined && (response.certificate?.ballot.epoch ?? 0) > context.place.domain.epoch;
+    if (response.headers.length > 0 && !isOfLaterEpoch) penalizePeer(context, peer, "wrongResponse");
     context.blocks.syncPeers.noteFailure(peer, context.nowMs);
     return failHeaders(context, request);
   }

@@ -5,6 +5,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import { seatAnswerSigningBytes, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
 import { armTimer, type Context } from "../context.ts";
@@ -84,6 +85,8 @@ export function tendAnswers(context: Context): void {
 
 const NOTHING = new Uint8Array(0);
 
-function isOutOfStep({ blocks: { syncPeers, execution, finalQueue } }: Context): boolean {
-  return finalQueue.length > LAG_MAX || syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX));
+/** Anybody may claim heights, so claims count only where our last block is not of this moment. */
+function isOutOfStep({ wallMs, blocks: { syncPeers, execution, finalQueue, finalHeader } }: Context): boolean {
+  const isFresh = finalHeader !== undefined && Math.abs(wallMs - finalHeader.timeMs) <= BLOCK_TIME_DRIFT_MS_MAX;
+  return finalQueue.length > LAG_MAX || (!isFresh && syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX)));
 }
