@@ -19,6 +19,8 @@ export { hashHeader };
 export interface ChainTrust {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;
+  /** Others are known to have taken over: what these have certified is history, and says nothing of today. */
+  readonly isReplaced?: boolean;
   /** Left out: BLS on @noble/curves, which runs everywhere. */
   readonly bls?: Pick<BlsSuite, "verifyAggregate"> | undefined;
 }

@@ -1,6 +1,6 @@
 /** Is this the validators' sealing key? A header names the key that was live when it was made, and a commit certificate over the header
  *  makes it final: more than two thirds of the weight signed. So a node that shows another key is found out (CL1, CL6).
- *  Says nothing about how old the header is. */
+ *  The header may be old, but not of validators that are known to be replaced: a fresh key may have taken the place of theirs (E19). */
 
 import "./codecs.ts";
 
@@ -14,7 +14,8 @@ import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./cert
 export type KeyTrust = ChainTrust;
 
 /** malformedKey: a point of wrong length, or not one share for each validator. wrongThreshold: not n − f shares open. otherKey: the key's
- *  parts hash to another id than it names. otherKeyInHeader: the header names another key. */
+ *  parts hash to another id than it names. otherKeyInHeader: the header names another key. replacedValidators: those of an earlier epoch
+ *  have certified it. */
 export type KeyProofFlaw =
   | "malformedKey"
   | "wrongThreshold"
@@ -22,6 +23,7 @@ export type KeyProofFlaw =
   | "malformedHeader"
   | "otherKeyInHeader"
   | "malformedCertificate"
+  | "replacedValidators"
   | CertificateFlaw;
 
 export type KeyProofResult =
@@ -29,6 +31,7 @@ export type KeyProofResult =
   { readonly ok: true; readonly key: SealingKey; readonly header: BlockHeader } | { readonly ok: false; readonly reason: KeyProofFlaw };
 
 export function verifyKeyProof(proof: KeyProof, trust: KeyTrust): KeyProofResult {
+  if (trust.isReplaced === true) return { ok: false, reason: "replacedValidators" };
   const { validators } = trust.validators.set;
   // E17: a later set holds a key that an earlier one of any size has made, and its certificate vouches for the id.
   const isLaterSet = validators.some(({ seat }) => seat !== undefined);

@@ -36,6 +36,9 @@ export interface ValidatorSets {
   hasEndedWith(header: BlockHeader): Promise<boolean>;
 }
 
+/** The first headers of an epoch name no sealing key (E3), so for a moment the newest proof of it is one of the epoch before. */
+const HANDOVER_MS = 60_000;
+
 export function createValidatorSets(options: {
   readonly genesis: ChainTrust;
   /** "genesis": all ends are believed, however old. */
@@ -114,7 +117,9 @@ export function createValidatorSets(options: {
       const closing = ends[header.epoch - first]?.closing;
       const isAfterEnd = closing !== undefined && (header.height > closing.height || header.timeMs > closing.timeMs);
       if (isAfterEnd || isTail(header)) return { ok: false, reason: "wrongEpoch" };
-      return isRetired(header.epoch) ? { ok: false, reason: "retiredSet" } : answer;
+      if (isRetired(header.epoch)) return { ok: false, reason: "retiredSet" };
+      const isReplaced = closing !== undefined && options.nowMs() - closing.timeMs > HANDOVER_MS;
+      return isReplaced ? { ok: true, trust: { ...answer.trust, isReplaced } } : answer;
     },
     async hasEndedWith(header) {
       const next = await at(Epoch.next(header.epoch));

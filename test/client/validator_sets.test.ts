@@ -2,13 +2,14 @@
 
 import t from "tap";
 import type { ChainTrust } from "../../client/certified_header.ts";
+import { verifyKeyProof } from "../../client/key_proof.ts";
 import { type Checkpoint, createValidatorSets } from "../../client/validator_sets.ts";
 import { chainIdOf, hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
 import { boundaryCodec } from "../../types/boundary.ts";
 import { Epoch, Height, TimestampMs, ZERO_HASH } from "../../types/ids.ts";
 import { ANY_STORE } from "../../types/members.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
-import { certify, genesisWith, header } from "./fake_node.ts";
+import { certify, genesisWith, header, keyProof } from "./fake_node.ts";
 
 const genesis = genesisWith([]);
 const trust: ChainTrust = {
@@ -69,6 +70,25 @@ const setsWith = (proofs: readonly Uint8Array[], checkpoint: Checkpoint | undefi
 t.test("E25: old keys end their epoch with the time of today, or never: a checkpoint shows both", async (t) => {
   t.equal(await follow(proof([0, 1, 2]), { ...CHECKPOINT, validatorSetHash: trust.validators.hash }), "otherCheckpoint");
   t.match(await setsWith([], CHECKPOINT).at(genesis.epoch), { reason: "wrongEpoch" });
+});
+
+t.test("E19, E25: verifyKeyProof: validators that are known to be replaced vouch for no sealing key", async (t) => {
+  const before = header({ timeMs: TimestampMs.of(NOW_MS - 3_600_000) });
+  async function verdictOf(sets: ReturnType<typeof setsWith>): Promise<string> {
+    const known = await sets.of(before);
+    const proven = known.ok ? verifyKeyProof(keyProof(genesis, before), known.trust) : known;
+    return proven.ok ? "ok" : proven.reason;
+  }
+  t.equal(await verdictOf(setsWith([proof([0, 1, 2])], CHECKPOINT)), "retiredSet", "below a checkpoint, however young the end");
+  for (const [ageMs, verdict] of [
+    [1_000, "ok"],
+    [61_000, "replacedValidators"],
+  ] as const) {
+    const sets = setsWith([proof([0, 1, 2], ageMs)], undefined);
+    t.equal(await verdictOf(sets), "ok", "nothing is known of the end");
+    await sets.at(nextSet.epoch);
+    t.equal(await verdictOf(sets), verdict, `${ageMs} ms after it`);
+  }
 });
 
 t.test(
