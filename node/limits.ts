@@ -95,7 +95,7 @@ export const HEIGHT_DISTANCES: HeightDistances = {
 /** Paces of the machine that are not the chain's business. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
-  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes">,
+  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint">,
   { pacing, distances }: { readonly pacing: Pick<ViewPacing, "delayMs">; readonly distances: HeightDistances },
 ): ReplicaConfig {
   const { bids, returnedLanes: returned } = chosen;
@@ -120,6 +120,7 @@ export function replicaConfig(
     observerGraceMs: 250,
     republishMs: 2_000,
     returnedLanes: returned && { fromHeight: Height.of(returned.fromHeight), toHeight: Height.of(returned.toHeight) },
+    checkpoint: chosen.checkpoint,
     takesBids: bids,
   };
 }

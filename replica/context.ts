@@ -17,6 +17,7 @@ import type { Republisher } from "./blocks/republish.ts";
 import type { Builders } from "./builders/builders.ts";
 import type { Epochs } from "./epochs/epochs.ts";
 import type { ReplicaTimer } from "./interface.ts";
+import type { Checkpoint } from "./joining/interface.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Place } from "./place.ts";
 import type { Sealing } from "./sealing/sealing.ts";
@@ -41,6 +42,8 @@ export interface ReplicaConfig {
   readonly republishMs: number;
   /** SL6: sealed lanes of these heights are executed unopened; both ends included. */
   readonly returnedLanes?: { readonly fromHeight: Height; readonly toHeight: Height } | undefined;
+  /** E25: a final block that the operator trusts. "genesis": the ends of all epochs are believed, however old. */
+  readonly checkpoint?: Checkpoint | "genesis" | undefined;
   /** Do we let builders build our blocks? */
   readonly takesBids: boolean;
 }
@@ -89,6 +92,9 @@ export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): Fin
   const last = finalQueue.at(-1);
   return last === undefined ? execution.final : { ...last.header, blockHash: last.blockHash };
 }
+
+/** E25: there a certificate proves nothing by itself. */
+export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);
 
 /** Asks for something once; the answer or the failure comes back under the request's number. */
 export function sendRequest(

@@ -13,6 +13,7 @@ import { createAtHand } from "./blocks/at_hand.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
+import { createCheckpointWalk } from "./blocks/checkpoint.ts";
 import { createExecution } from "./blocks/execution.ts";
 import { RECENTLY_FINAL_MAX } from "./blocks/final_flow.ts";
 import { createParser } from "./blocks/parse.ts";
@@ -155,6 +156,7 @@ function createBlocks(
     certifiedTip: undefined,
     hasDiverged: false,
     catchUp: createCatchUp(finalHead.height),
+    checkpoint: createCheckpointWalk(config.checkpoint),
     syncPeers: createSyncPeers({ pauseMs: config.syncDelayMs }),
   };
 }

@@ -36,6 +36,7 @@ import type { SigningStop, StopChange } from "../types/signing_stop.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
 import type { Ballot, Certificate, SignedVote } from "../types/vote.ts";
+import type { CheckpointObstacle } from "./blocks/checkpoint.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../types/building.ts";
 
@@ -236,6 +237,8 @@ export interface ReplicaStatus {
   /** Votes, commit votes and timeouts that consensus keeps (R10). */
   readonly votesHeld: number;
   readonly isCatchingUp: boolean;
+  /** E25: why it is, where a checkpoint has a part in it. */
+  readonly obstacle?: CheckpointObstacle;
   readonly hasDiverged: boolean;
   /** Our key signed something that our records do not know (failure 10): nothing more is signed. */
   readonly hasStoppedSigning: boolean;

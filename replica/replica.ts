@@ -13,7 +13,7 @@ import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { acceptBid, isBundleWaiting, materialFor, tellBuildable } from "./builders/bid_flow.ts";
 import { type Author, buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import type { Context } from "./context.ts";
-import { isRequested, recountWork, sendRequest } from "./context.ts";
+import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { effectToLink, inputFromLink } from "./epochs/border.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
@@ -150,7 +150,8 @@ function accept(context: Context, input: ReplicaInput): void {
     case "vote":
     case "certificate":
     case "signatures":
-      return context.feed(input);
+      // E25: up to the checkpoint blocks come by catching up alone, and there is nothing left to sign.
+      return isBelowCheckpoint(context) ? undefined : context.feed(input);
     case "signaturesAsked":
       sendListAgain(context, input.by);
       return context.feed(input);

@@ -16,8 +16,11 @@ import { keyIdAt } from "./sealing/sealing.ts";
 export function statusOf(context: Context): ReplicaStatus {
   const { status } = context.consensus;
   const { final } = context.blocks.execution;
+  const obstacle = context.blocks.checkpoint.obstacleAt(final.height, context.wallMs);
   const isCatchingUp =
-    isSeekingHeaders(context) || (isRequested(context, "blocks", undefined) && context.blocks.finalQueue.length > LEAD_AT_ONCE);
+    obstacle !== undefined ||
+    isSeekingHeaders(context) ||
+    (isRequested(context, "blocks", undefined) && context.blocks.finalQueue.length > LEAD_AT_ONCE);
   return {
     epoch: status.epoch,
     finalHeight: status.finalHeight,
@@ -31,6 +34,7 @@ export function statusOf(context: Context): ReplicaStatus {
     poolBytes: context.pool.bytes,
     votesHeld: status.votesHeld,
     isCatchingUp,
+    ...(obstacle === undefined ? {} : { obstacle }),
     hasDiverged: context.blocks.hasDiverged,
     hasStoppedSigning: status.hasStoppedSigning,
     stop: status.stop,

@@ -20,6 +20,7 @@ import type { Cleanup } from "../ending.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import { type NodeMarkets, startMarkets } from "../markets/setup.ts";
 import { withMembers } from "../operator/chain_members.ts";
+import { requireCheckpoint } from "../operator/checkpoint.ts";
 import type { NodeConfig } from "../operator/config.ts";
 import { type NodeIdentity, readIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -85,6 +86,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     acceptOldCopy: options.resumeSigning,
   });
   cleanups.push({ name: "store", run: () => store.close() });
+  requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
   const markets = startMarkets({ config, chainId, application, store, log });
   cleanups.push({ name: "markets", run: async () => markets?.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });

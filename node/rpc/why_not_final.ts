@@ -5,6 +5,7 @@ import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../replica/interface.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import { isQuorum } from "../../types/validator_set.ts";
+import { OTHER_CHAIN } from "../operator/checkpoint.ts";
 import { type ClockView, clockSentence, describeSpan } from "./clock_sentence.ts";
 import type { NodeCore } from "./core.ts";
 import { seatSentence } from "./seat_sentence.ts";
@@ -55,9 +56,19 @@ const DIVERGED =
   'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
   "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
 
+/** E25. */
+const OBSTACLES = {
+  checkpointAwaited:
+    'catching up to the "checkpoint" of the configuration; if the height does not grow, no peer has that block: compare it with what `sealstone checkpoint` prints',
+  checkpointNeeded:
+    'the validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint", and start this node again',
+  otherChain: OTHER_CHAIN,
+} as const;
+
 export function whyNotFinal(view: FinalityView): string | null {
   const { replica, self } = view;
   if (replica.hasDiverged) return DIVERGED;
+  if (replica.obstacle !== undefined) return OBSTACLES[replica.obstacle];
   if (replica.hasStoppedSigning) return stopSentence(replica);
   if (replica.isCatchingUp) return `catching up: executed height ${replica.executedHeight}, asking peers for final blocks`;
   if (replica.waitingFor === "idle") return null;

@@ -7,6 +7,7 @@ import type { Certificate } from "../../types/vote.ts";
 import type { AtHand } from "./at_hand.ts";
 import type { Bodies, Body } from "./bodies.ts";
 import type { CatchUp } from "./catch_up_state.ts";
+import type { CheckpointWalk } from "./checkpoint.ts";
 import type { Execution } from "./execution.ts";
 import type { PendingWork } from "./pending_work.ts";
 import type { SyncPeers } from "./sync_peers.ts";
@@ -39,5 +40,6 @@ export interface Blocks {
   /** A quorum certified a state that differs from ours. */
   hasDiverged: boolean;
   readonly catchUp: CatchUp;
+  readonly checkpoint: CheckpointWalk;
   readonly syncPeers: SyncPeers;
 }

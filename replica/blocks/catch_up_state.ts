@@ -4,6 +4,7 @@ import type { Block, BlockHeader } from "../../types/block.ts";
 import type { BlockHash, Height } from "../../types/ids.ts";
 import type { Opening } from "../../types/sealing.ts";
 import type { PeerKey } from "../../types/sender.ts";
+import type { SyncRequest } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
 
 export interface HashedHeader {
@@ -16,6 +17,8 @@ export interface Climb {
   readonly certificate: Certificate;
   /** E6: the certificate is of this tail block, which names the closing block that `chain` begins with. */
   readonly tail?: BlockHeader | undefined;
+  /** Who has shown the certificate; undefined: consensus has. */
+  readonly from?: PeerKey | undefined;
   /** Descending from the certificate's block. As many as one certificate covers, and it takes a quorum to make one. */
   readonly chain: HashedHeader[];
 }
@@ -35,6 +38,8 @@ export interface CatchUp {
   final: Climb | undefined;
   /** Below a QC. */
   certified: Climb | undefined;
+  /** E25: the request for a page below the checkpoint that was made last. */
+  walking: SyncRequest | undefined;
   /** How many peers were asked for a proof that is nearer than the one of `final`. */
   proofsAsked: number;
   /** The last request for a proof brought nothing: what is certified is fetched before claims are followed again. */
@@ -53,6 +58,7 @@ export function createCatchUp(height: Height): CatchUp {
   return {
     ...{ commit: undefined, quorum: undefined, final: undefined, certified: undefined, proofsAsked: 0, ancestry: [], served: new Map() },
     mark: { finalHeight: height, executedHeight: height },
+    walking: undefined,
     isStuck: false,
     isProofVain: false,
   };

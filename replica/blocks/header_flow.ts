@@ -1,6 +1,7 @@
 /** Which blocks are there that we lack? Pages of headers, from a certified block down to what we have. Each page is checked by hash when it comes, so
  *  it does not matter who sends it, and there is no limit to the length (failure 7, R7). One request at a time. */
 
+import { upToClosing } from "../../consensus/finality.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHeader, isClosing, isTail } from "../../types/block.ts";
 import { type BlockHash, Height } from "../../types/ids.ts";
@@ -8,7 +9,7 @@ import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
-import { type Context, finalHeadOf, isRequested, penalizePeer, sendRequest } from "../context.ts";
+import { type Context, finalHeadOf, isBelowCheckpoint, isRequested, penalizePeer, sendRequest } from "../context.ts";
 import { seekBlocks } from "./block_flow.ts";
 import type { Climb, HashedHeader } from "./catch_up_state.ts";
 import type { FinalPosition } from "./execution.ts";
@@ -31,10 +32,13 @@ export function seekHeaders(context: Context): void {
   } = context;
   if (context.blocks.hasDiverged || isRequested(context, "headers", undefined)) return;
   const head = finalHeadOf(context);
+  const obstacle = context.blocks.checkpoint.obstacleAt(head.height, context.wallMs);
+  if (obstacle === "checkpointNeeded" || obstacle === "otherChain") return;
   forgetPassed(context, head);
   const queued = context.blocks.finalQueue.at(-1);
   // Above a closing block is the next epoch, whose certificates count once the block is executed.
   if (context.blocks.finalQueue.length >= QUEUED_MAX || (queued !== undefined && isClosing(queued.header))) return;
+  if (catchUp.final !== undefined && hasMet(catchUp.final, head)) return askBelowCheckpoint(context);
   const { commit, quorum } = catchUp;
   const isClaimed = context.blocks.syncPeers.claimedHeight(context.nowMs) > head.height;
   // A CC near enough is as good as any that peers could show.
@@ -59,10 +63,11 @@ export function acceptHeaders(
   const {
     blocks: { catchUp },
   } = context;
+  if (request === catchUp.walking) return acceptBelowCheckpoint(context, { request, headers: response.headers, peer });
   // A proof of its own may come in place of what leads to the block that was named: nodes of release 35ac78c have no other way.
   const isProof = request.last === undefined || response.certificate !== undefined;
   const climb = isProof
-    ? climbOf(context, request, response.certificate)
+    ? climbOf(context, request, { certificate: response.certificate, from: peer })
     : [catchUp.final, catchUp.certified].find((each) => each !== undefined && nextOf(each) === request.last);
   // What was asked for may have become final meanwhile.
   if (climb === undefined && !isProof) return seekHeaders(context);
@@ -89,7 +94,10 @@ export function acceptHeaders(
 
 /** It is asked for again by a timer, so that a failure at once is no loop. */
 export function failHeaders(context: Context, request: HeadersRequest): void {
-  context.blocks.catchUp.isProofVain = request.last === undefined;
+  const { catchUp } = context.blocks;
+  catchUp.isProofVain = request.last === undefined;
+  // E25: old keys can certify a block to which no headers lead.
+  if (isBelowCheckpoint(context) && catchUp.final !== undefined && request !== catchUp.walking) catchUp.final = undefined;
   armSync(context);
 }
 
@@ -108,9 +116,13 @@ export function judgePage(headers: readonly BlockHeader[], last: BlockHash): rea
 }
 
 /** What a peer proves `fromHeight` by. */
-function climbOf(context: Context, { fromHeight }: HeadersRequest, certificate: Certificate | undefined): Climb | undefined {
+function climbOf(
+  context: Context,
+  { fromHeight }: HeadersRequest,
+  { certificate, from }: { readonly certificate: Certificate | undefined; readonly from: PeerKey },
+): Climb | undefined {
   if (certificate?.ballot.kind !== "commit" || certificate.ballot.height < fromHeight) return undefined;
-  return context.isCertificateValid(certificate) ? { certificate, chain: [] } : undefined;
+  return context.isCertificateValid(certificate) ? { certificate, from, chain: [] } : undefined;
 }
 
 /** E11: a chain of headers that a proof begins. */
@@ -126,7 +138,8 @@ const nextOf = ({ certificate, chain }: Climb): BlockHash => chain.at(-1)?.heade
 function askPage(context: Context, climb: Climb): void {
   const fromHeight = Height.next(finalHeadOf(context).height);
   const isFinal = climb.certificate.ballot.kind === "commit";
-  const candidates = isFinal ? context.blocks.syncPeers.candidates(climb.certificate.ballot.height, context.nowMs) : [];
+  const holders = isFinal ? context.blocks.syncPeers.candidates(climb.certificate.ballot.height, context.nowMs) : [];
+  const candidates = climb.from !== undefined && isBelowCheckpoint(context) ? [climb.from] : holders;
   sendRequest(context, { request: { type: "headers", fromHeight, last: nextOf(climb) }, candidates, blockHash: undefined });
 }
 
@@ -137,25 +150,66 @@ function askProof(context: Context): void {
   sendRequest(context, { request: { type: "headers", fromHeight, last: undefined }, candidates, blockHash: undefined });
 }
 
+/** E25: a climb has met our final head, and waits to be held against the checkpoint. */
+function askBelowCheckpoint(context: Context): void {
+  const { catchUp, checkpoint, syncPeers } = context.blocks;
+  const { wanted } = checkpoint;
+  if (wanted === undefined) return;
+  catchUp.walking = { type: "headers", ...wanted };
+  sendRequest(context, {
+    request: catchUp.walking,
+    candidates: syncPeers.candidates(wanted.fromHeight, context.nowMs),
+    blockHash: undefined,
+  });
+}
+
+function acceptBelowCheckpoint(
+  context: Context,
+  { request, headers, peer }: { readonly request: HeadersRequest; readonly headers: readonly BlockHeader[]; readonly peer: PeerKey },
+): void {
+  const { catchUp, checkpoint, syncPeers } = context.blocks;
+  const page = request.last === undefined ? undefined : judgePage(headers, request.last);
+  // Nobody is blamed: the checkpoint may be mistyped, and nodes of release 35ac78c show other headers than were named.
+  if (page === undefined || !checkpoint.follow(page)) {
+    syncPeers.noteFailure(peer, context.nowMs);
+    return failHeaders(context, request);
+  }
+  syncPeers.noteAnswer(peer);
+  if (catchUp.final !== undefined && hasMet(catchUp.final, finalHeadOf(context))) finish(context, catchUp.final);
+  seekHeaders(context);
+  seekBlocks(context);
+}
+
+const hasMet = ({ chain }: Climb, head: FinalPosition): boolean =>
+  (chain.at(-1)?.header.height ?? Number.POSITIVE_INFINITY) <= head.height + 1;
+
 function isNearerSought(context: Context, { chain }: Climb): boolean {
   const pages = Math.floor(chain.length / PAGE_HEADERS_MAX);
   return pages > 0 && context.blocks.catchUp.proofsAsked < PROOFS_ASKED_AT_ONCE + Math.floor(pages / PAGES_PER_PROOF);
 }
 
-/** The chain has met our final head: all of it is final. */
-function finish(context: Context, { certificate, chain, tail }: Climb): void {
+/** The chain has met our final head: all of it is final, unless the checkpoint says otherwise (E25). */
+function finish(context: Context, { certificate, chain, tail, from }: Climb): void {
   const {
-    blocks: { catchUp },
+    blocks: { catchUp, checkpoint, syncPeers },
   } = context;
   const head = finalHeadOf(context);
   while ((chain.at(-1)?.header.height ?? Number.POSITIVE_INFINITY) <= head.height) chain.pop();
   const lowest = chain.at(-1);
   if (lowest !== undefined && lowest.header.height > head.height + 1) return;
+  const blocks = chain.toReversed();
+  const verdict = checkpoint.judge(upToClosing(blocks).blocks, context.wallMs);
+  if (verdict === "unknown") return;
   catchUp.final = undefined;
   catchUp.proofsAsked = 0;
+  if (verdict === "foreign" && from !== undefined) {
+    penalizePeer(context, from, "wrongResponse");
+    syncPeers.noteOtherChain(from, context.nowMs);
+  }
+  if (verdict !== "right" || lowest === undefined) return;
+  if (lowest.header.parentHash !== head.blockHash && isBelowCheckpoint(context)) checkpoint.noteOtherChain();
   // E6: under a valid certificate, too, a tail block never becomes final.
-  if (lowest?.header.parentHash === head.blockHash && !isTail(lowest.header))
-    queueProven(context, { blocks: chain.toReversed(), certificate, tail });
+  if (lowest.header.parentHash === head.blockHash && !isTail(lowest.header)) queueProven(context, { blocks, certificate, tail });
 }
 
 /** The chain has met a block that consensus holds. */

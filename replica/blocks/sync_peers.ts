@@ -24,6 +24,9 @@ export interface SyncPeers {
   forget(peer: PeerKey): void;
   noteFailure(peer: PeerKey, nowMs: number): void;
   noteAnswer(peer: PeerKey): void;
+  /** E25: it has shown another chain than that of the checkpoint, and is treated like one that has failed for long. */
+  noteOtherChain(peer: PeerKey, nowMs: number): void;
+  isBelieved(peer: PeerKey, nowMs: number): boolean;
   /** The highest final height that anybody claims who is believed now. */
   claimedHeight(nowMs: number): Height;
   /** Do more than a third of all that are heard of claim a higher final height? Fewer may all be liars. */
@@ -54,6 +57,11 @@ export function createSyncPeers(options: { readonly pauseMs: number }): SyncPeer
       const known = peers.peek(peer);
       if (known !== undefined) Object.assign(known, { failures: 0, pausedUntilMs: 0 });
     },
+    noteOtherChain(peer, nowMs) {
+      const known = peers.peek(peer);
+      if (known !== undefined) Object.assign(known, { failures: Number.MAX_SAFE_INTEGER, pausedUntilMs: nowMs + PAUSE_MS_MAX });
+    },
+    isBelieved: (peer, nowMs) => (peers.peek(peer)?.pausedUntilMs ?? Number.POSITIVE_INFINITY) <= nowMs,
     claimedHeight(nowMs) {
       let highest = Height.ZERO;
       for (const { status, pausedUntilMs } of peers.values()) {

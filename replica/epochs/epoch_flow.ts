@@ -12,7 +12,7 @@ import type { PeerKey } from "../../types/sender.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { createCatchUp } from "../blocks/catch_up_state.ts";
 import { adoptClimb } from "../blocks/header_flow.ts";
-import { type Context, finalHeadOf, penalizePeer, sendRequest } from "../context.ts";
+import { type Context, finalHeadOf, isBelowCheckpoint, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
 import { reseatSealing } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
@@ -104,6 +104,8 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
   // We are on the way down from it, or from a block below.
   const climbedFrom = blocks.catchUp.final?.chain[0]?.header.height;
   if (climbedFrom !== undefined && climbedFrom <= closing.height) return;
+  // E25: whoever has old keys must not take the place of others again and again.
+  if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
   if (nextSetOf(proof) === undefined || !context.isCertificateValid(certificate)) return penalizePeer(context, peer, "invalidCertificate");
   assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");
   const chain: HashedHeader[] = [{ blockHash: hashHeader(closing), header: closing }];
@@ -114,5 +116,5 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
     chain.push({ blockHash: hash, header });
     hash = header.parentHash;
   }
-  adoptClimb(context, { certificate, chain, tail });
+  adoptClimb(context, { certificate, chain, tail, from: peer });
 }

@@ -80,7 +80,8 @@ export function createFollower(
 
   function take(input: ReplicaInput): void {
     const waiting = [input];
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+    for (const next of waiting) {
+      assert(waiting.length < 1_000, "answers do not bring requests without end");
       const moment = { nowMs: MonotonicMs.of(nowMs), wallMs: TimestampMs.of(GENESIS_TIME_MS + afterMs + nowMs) };
       for (const effect of replica.step(next, moment).effects) {
         if (effect.type === "penalize" && effect.sender.type !== "self") blamed.push(effect.sender.peer);
