@@ -47,6 +47,7 @@ import { createKeyRivals, type KeyRivals } from "./network/key_rivals.ts";
 import { followValidators, startNetwork } from "./network/network.ts";
 import { ownStatusOf } from "./network/own_status.ts";
 import type { RenewableNetwork } from "./network/renewable_network.ts";
+import { weightsOfLinks } from "./network/seats.ts";
 import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
 import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts";
@@ -259,9 +260,9 @@ function startNodeJoining(
 const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
 
 function watchForRivals({ machine, ending, log }: Base, network: Network): KeyRivals {
-  const { identity, replica } = machine;
+  const { replica } = machine;
   return createKeyRivals({
-    weights: identity.genesis.validators.map(({ weight }) => weight),
+    weights: () => weightsOfLinks(machine),
     linked: () => network.peers.flatMap(({ validator, isLinked }) => (validator === undefined || !isLinked ? [] : [validator])),
     hasHeard: () => replica.status.waitingFor !== "start",
     elapsedMs: () => performance.now(),

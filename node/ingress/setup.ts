@@ -10,6 +10,7 @@ import { DOOR_LIMITS, INGRESS_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.t
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { createAwaitedBatches } from "../network/awaited_batches.ts";
+import { presentSeats } from "../network/seats.ts";
 import type { SyncClient } from "../network/sync_client.ts";
 import type { NodeConfig } from "../operator/config.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
@@ -38,14 +39,16 @@ function defaultSignatureWorkers(): number {
   return Math.min(4, Math.max(1, Math.floor(availableParallelism() / 2)));
 }
 
-export function createNodeDoor({ replica, identity }: Machine, network: Network): Door {
-  const { validators } = identity.genesis;
+export function createNodeDoor(machine: Machine, network: Network): Door {
+  const { replica } = machine;
   return createDoor({
     limits: DOOR_LIMITS,
     waiting: () => replica.waiting,
-    validatorCount: validators.length,
+    get validatorCount() {
+      return (machine.epochs?.machine.validators ?? machine.validators).set.validators.length;
+    },
     deltaMs: () => replica.deltaMs,
-    whyNotFinal: () => whyNotFinalAt({ replica: replica.status, self: identity.self, validators, peers: network.peers }),
+    whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...presentSeats(machine, network.peers) }),
     nowMs: () => performance.now(),
     random: Math.random,
   });

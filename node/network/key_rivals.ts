@@ -18,7 +18,8 @@ export interface KeyRivals {
 }
 
 export function createKeyRivals(options: {
-  readonly weights: readonly number[];
+  /** By link, in the present epoch. */
+  readonly weights: () => readonly number[];
   /** Validators at the other ends of our links. */
   readonly linked: () => readonly ValidatorIndex[];
   /** May this process have signed (R16)? */
@@ -28,11 +29,9 @@ export function createKeyRivals(options: {
   /** Another process was first: this one must end. Called at most once. */
   readonly onTaken: (message: string) => void;
 }): KeyRivals {
-  const { weights, log } = options;
+  const { log } = options;
   const refused = new Map<ValidatorIndex, string | undefined>();
   const named = new Map<string, { readonly by: ValidatorIndex; readonly atMs: number }>();
-  const total = weights.reduce((sum, weight) => sum + weight, 0);
-  const weightOf = (validators: readonly ValidatorIndex[]): number => validators.reduce((sum, index) => sum + (weights[index] ?? 0), 0);
   let isTaken = false;
 
   function warn(by: ValidatorIndex, address: string | undefined): void {
@@ -49,6 +48,9 @@ export function createKeyRivals(options: {
 
   function refuse(by: ValidatorIndex, address: string | undefined): void {
     refused.set(by, address);
+    const weights = options.weights();
+    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    const weightOf = (validators: readonly ValidatorIndex[]): number => validators.reduce((sum, index) => sum + (weights[index] ?? 0), 0);
     const weight = weightOf([...refused.keys()]);
     if (isTaken || 3 * weight <= total || weight <= weightOf(options.linked())) return;
     isTaken = true;

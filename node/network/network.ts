@@ -38,8 +38,12 @@ export function followValidators(
   const { epochs } = machine;
   if (epochs === undefined) return undefined;
   let own = ownNumberOf(epochs);
+  let members = machine.application.application.members?.all;
   return () => {
-    if (!epochs.links.refresh()) return;
+    // E13: an address counts at once. The table is the same object until it changes.
+    const before = members;
+    members = machine.application.application.members?.all;
+    if (!epochs.links.refresh() && members === before) return;
     const number = ownNumberOf(epochs);
     if (number === own) return network.renumber(peersOf(config, machine));
     own = number;

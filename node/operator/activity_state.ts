@@ -4,6 +4,7 @@ import type { Network } from "../../p2p/interface.ts";
 import type { Replica } from "../../replica/interface.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
+import { presentSeats } from "../network/seats.ts";
 import { describeKeygen } from "../rpc/sealing_answer.ts";
 import { seatSentence } from "../rpc/seat_sentence.ts";
 import { whyNotFinalAt } from "../rpc/why_not_final.ts";
@@ -14,7 +15,7 @@ export function activityState(parts: {
   readonly network: Pick<Network, "peers">;
   readonly tracker: Pick<TransactionTracker, "finality">;
 }): ReturnType<ActivityLogOptions["state"]> {
-  const { identity, replica, epochs, application } = parts.machine;
+  const { replica, epochs, application } = parts.machine;
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
@@ -25,7 +26,7 @@ export function activityState(parts: {
     peers: peers.length,
     isCatchingUp: status.isCatchingUp,
     hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
-    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, self: identity.self, validators: identity.genesis.validators, peers }),
+    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...presentSeats(parts.machine, peers) }),
     p50Ms,
     p99Ms,
   };

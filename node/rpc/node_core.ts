@@ -5,7 +5,7 @@ import type { Replica } from "../../replica/interface.ts";
 import type { JoiningProgress } from "../../replica/joining/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { receiptAt } from "../../storage/receipt_places.ts";
-import { type Height, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
+import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { BuiltBlocks } from "../builder/built_blocks.ts";
 import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
@@ -16,6 +16,7 @@ import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
+import { presentSeats } from "../network/seats.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
 import type { RecentSummaries } from "./block_summaries.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
@@ -101,7 +102,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return store.oldestHeight;
     },
     get peers() {
-      return network.peers.map((peer) => ({ ...peer, validator: seatOfLink(parts.epochs, peer.validator) }));
+      return presentSeats(parts, network.peers).peers;
     },
     get unreachable() {
       return network.unreachable;
@@ -127,14 +128,6 @@ const membersCoreOf = (
   convictions: application.application.members?.convictions ?? [],
   boundary: (epoch) => store.boundary(epoch),
 });
-
-/** E12: people count seats, links have numbers of their own. */
-function seatOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex | undefined): ValidatorIndex | undefined {
-  if (epochs === undefined || link === undefined) return link;
-  const key = epochs.links.keyOf(link);
-  const seat = epochs.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
-  return seat < 0 ? undefined : ValidatorIndex.of(seat);
-}
 
 function toldIdentity({ self, genesis }: NodeIdentity, { application }: NodeApplication): NodeCore["identity"] {
   const what = { applicationName: application.name, runtime: runtimeName(), version: softwareVersion() };

@@ -18,7 +18,7 @@ function createRivals(options: { weights?: readonly number[]; linked?: readonly 
   const [taken, warnings]: string[][] = [[], []];
   const state = { linked: given.linked as readonly number[], nowMs: 0 };
   const rivals = createKeyRivals({
-    weights: given.weights,
+    weights: () => given.weights,
     linked: () => state.linked.map(ValidatorIndex.of),
     hasHeard: () => given.hasHeard,
     elapsedMs: () => state.nowMs,

@@ -1,0 +1,38 @@
+/** E12: people count seats, links have numbers of their own. */
+
+import type { PeerInfo } from "../../p2p/interface.ts";
+import { isOwnSeat } from "../../replica/epochs/epochs.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
+import type { Validator } from "../../types/validator_set.ts";
+import type { NodeEpochs } from "../machine/epochs.ts";
+import type { Machine } from "../machine/machine.ts";
+
+export interface PresentSeats {
+  readonly validators: readonly Validator[];
+  readonly self: number | undefined;
+  /** Validators among them by their seats. */
+  readonly peers: readonly PeerInfo[];
+}
+
+export function presentSeats({ identity, epochs }: Pick<Machine, "identity" | "epochs">, peers: readonly PeerInfo[]): PresentSeats {
+  if (epochs === undefined) return { validators: identity.genesis.validators, self: identity.self, peers };
+  const { validators } = epochs.machine.state.set;
+  const self = validators.findIndex((validator) => isOwnSeat(epochs.own, validator));
+  const seated = peers.map((peer) => ({ ...peer, validator: seatOfLink(epochs, peer.validator) }));
+  return { validators, self: self < 0 ? undefined : self, peers: seated };
+}
+
+/** Undefined: whoever is behind this link has no seat now. */
+export function seatOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex | undefined): ValidatorIndex | undefined {
+  if (epochs === undefined || link === undefined) return link;
+  const key = epochs.links.keyOf(link);
+  const seat = epochs.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  return seat < 0 ? undefined : ValidatorIndex.of(seat);
+}
+
+/** By the numbers of links; 0 for those without a seat. */
+export function weightsOfLinks(machine: Pick<Machine, "identity" | "epochs">): readonly number[] {
+  const { validators } = presentSeats(machine, []);
+  const length = machine.epochs?.links.end ?? validators.length;
+  return Array.from({ length }, (_, link) => validators[seatOfLink(machine.epochs, ValidatorIndex.of(link)) ?? -1]?.weight ?? 0);
+}
