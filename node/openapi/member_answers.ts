@@ -41,7 +41,12 @@ export const membersAnswer = z
       }),
     ),
     own: z
-      .object({ key: key(), store: store(), seat: count("its place among the seats").nullable() })
+      .object({
+        key: key(),
+        store: store(),
+        seat: count("its place among the seats").nullable(),
+        mayStop: flag("has it no seat now or next, and has the present set made a block final?"),
+      })
       .nullable()
       .meta({ description: "this node; null: it never signs" }),
   })

@@ -25,6 +25,8 @@ export interface MembersCore {
   boundary(epoch: Epoch): BoundaryProof | undefined;
 }
 
+type Progress = Pick<NodeCore["replica"], "executedHeight" | "isCatchingUp">;
+
 const FROM = "from must be an epoch";
 export const boundariesParameters = {
   query: z.object({ from: wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER, error: FROM }).default(0) }),
@@ -34,7 +36,7 @@ const ONE_SET = notFound("this chain has one validator set for good", "GET /v1/g
 
 export function addMemberRoutes(app: Hono, core: NodeCore): void {
   app.get("/v1/members", (context) => {
-    return core.members === undefined ? failureResponse(ONE_SET) : context.json(membersJson(core.members));
+    return core.members === undefined ? failureResponse(ONE_SET) : context.json(membersJson(core.members, core.replica));
   });
   app.get("/v1/boundaries", (context) => {
     const { members } = core;
@@ -51,9 +53,12 @@ export function addMemberRoutes(app: Hono, core: NodeCore): void {
   });
 }
 
-export function membersJson({ machine: { state, next, validators }, members, convictions, own }: MembersCore) {
+export function membersJson({ machine: { state, next, validators }, members, convictions, own }: MembersCore, replica: Progress) {
   const seats = state.set.validators.map(seatJson);
   const seat = state.set.validators.findIndex((validator) => isOwnSeat(own, validator));
+  const isNeeded = seat >= 0 || next?.set.validators.some((validator) => isOwnSeat(own, validator)) === true;
+  // E9: until a block of this epoch is final, it may be the only one that can prove how the last one ended.
+  const mayStop = !isNeeded && replica.executedHeight > state.startHeight && !replica.isCatchingUp;
   return {
     epoch: state.set.epoch,
     validatorSetHash: validators.hash,
@@ -71,7 +76,7 @@ export function membersJson({ machine: { state, next, validators }, members, con
     convictions: convictions.map(({ member, ed25519PublicKey: key, epoch, view, height, fine }) => ({
       ...{ member, key, epoch, view, height, fine: fine.toString() },
     })),
-    own: own === undefined ? null : { key: own.ed25519PublicKey, store: own.store, seat: seat < 0 ? null : seat },
+    own: own === undefined ? null : { key: own.ed25519PublicKey, store: own.store, seat: seat < 0 ? null : seat, mayStop },
   };
 }
 

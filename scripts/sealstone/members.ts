@@ -28,6 +28,7 @@ import {
 } from "../../types/member_request.ts";
 import { ADDRESS_BYTES_MAX } from "../../types/members.ts";
 import { readAccount } from "./keys.ts";
+import { whyNeeded, whyRotationIsVain } from "./member_advice.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";
 import { answered, baseUrlOf } from "./node_option.ts";
 
@@ -91,6 +92,11 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
       throw new CommandFailure("usage", `${operation.owner} has no account in the fee asset; pay it something first`);
   }
   const member = members.members.find((each) => each.owner === owner.id)?.member ?? owner.id;
+  const going = operation.type === "approve" && operation.isExpulsion ? operation.member : operation.type === "leave" ? member : undefined;
+  const need = going && whyNeeded(going, members);
+  if (need !== undefined) throw new CommandFailure("usage", need);
+  const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;
+  if (vain !== undefined) warn(vain);
   const fee = feeFor(genesis.parameters, { gasLimit: 1 });
   return await send({ rpc, node, owner, member, chainId, feeAsset: genesis.parameters.feeAsset, fee: BigInt(fee) }, operation);
 }

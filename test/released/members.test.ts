@@ -83,6 +83,7 @@ t.test("E17, E25, E40: another machine takes a seat: the sealing key stays, and 
   await until("the newcomer has the seat", async () => (await membersAt("v4")).own?.seat === 0);
   await until("the lane is open again", async () => "keyId" in (await jsonOf<object>(nodeOf("v4"), "sealing")));
   t.match(await traderAt("v4").send(PAYMENT, { isSealed: true }), EXECUTED);
+  await until("the old machine may stop", async () => (await membersAt("v0")).own?.mayStop === true);
   await nodeOf("v0").stop();
   t.match(await jsonOf(nodeOf("v4"), "sealing"), { keyId: recorded.sealingKey });
   const { rpc, rpcUrl } = nodeOf("v4");
