@@ -253,6 +253,8 @@ export function createLinks(options: LinksOptions): Links {
       if (peer?.link !== undefined) return peer.link.attachInbound(stream);
       const key = connection.remotePeer.toString() as PeerKey;
       refuse(stream, "consensus streams are for validators and builders");
+      // E11: a validator of genesis that has slept through the loss of its seat.
+      if (peer?.identity.key !== undefined) return;
       report("peerRefused", "consensus stream of a stranger", key);
       penalize({ type: "relay", peer: key }, "malformedMessage");
     },

@@ -108,6 +108,7 @@ class LibP2pNetwork implements Network {
     this.#batcher = createTransactionBatcher({ limits, turnEnd: this.#turnEnd, spread });
     this.#statuses = createStatusExchange({
       ...shared,
+      canSetChange: options.numbers !== undefined,
       validatorCount: () => options.numbers?.end ?? options.validators.set.validators.length,
       handlers: options.handlers,
       gossip: this.#gossip,

@@ -1,7 +1,8 @@
 /** Who stands where, who is linked with whom, and what follows from it for gossip.
  *
  *  Linked peers tell each other their status and their links: at once when a link is up, then when something changed
- *  (looked at once per interval), then anyway after a longer one. A full node asks the validators that it has no link with, and first contacts.
+ *  (looked at once per interval), then anyway after a longer one. A full node asks the validators that it has no link with, and first contacts. So does a validator
+ *  where the set can change: after a long absence it and its peers may disagree on who is one, and then no link comes up (E11).
  *  From the links follows when messages must also go by gossip (`relay.ts`). What a builder says of itself helps to serve it and goes
  *  no further: nobody catches up from builders. */
 
@@ -37,6 +38,7 @@ export function createStatusExchange(options: {
   readonly limits: NetworkLimits;
   readonly self: ValidatorIndex | undefined;
   readonly validatorCount: () => number;
+  readonly canSetChange: boolean;
   readonly peers: PeerTable;
   readonly gossip: Gossip;
   readonly handlers: NetworkHandlers;
@@ -110,6 +112,15 @@ export function createStatusExchange(options: {
     }
   }
 
+  /** Without any link, also whoever has proved a key: it may be a validator of today. */
+  function pollUnlinked(): void {
+    const isAlone = ![...peers.all].some(({ link, identity }) => link?.isUp === true && identity.validator !== undefined);
+    for (const peer of peers.all) {
+      const isAsked = isChosen(peer) || (isAlone && peer.identity.key !== undefined);
+      if (isAsked && peer.link?.isUp !== true && peer.requestsOut === 0) void poll(peer);
+    }
+  }
+
   return {
     onPeer(peer) {
       if (self === undefined && isChosen(peer)) void poll(peer);
@@ -129,6 +140,7 @@ export function createStatusExchange(options: {
       if (nowMs - lookedMs >= limits.statusIntervalMs) {
         lookedMs = nowMs;
         if (self === undefined) pollAll();
+        else if (options.canSetChange) pollUnlinked();
         exchange(nowMs);
       }
       updateRelay(nowMs);
