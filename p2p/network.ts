@@ -107,8 +107,7 @@ class LibP2pNetwork implements Network {
     const spread = createTransactionSpread({ ...shared, gossip: this.#gossip, statuses: () => this.#statuses });
     this.#batcher = createTransactionBatcher({ limits, turnEnd: this.#turnEnd, spread });
     this.#statuses = createStatusExchange({
-      ...shared,
-      canSetChange: options.numbers !== undefined,
+      ...{ ...shared, canSetChange: options.numbers !== undefined },
       validatorCount: () => options.numbers?.end ?? options.validators.set.validators.length,
       handlers: options.handlers,
       gossip: this.#gossip,

@@ -71,7 +71,7 @@ export function createFollower(
   const { node, peers, resumesSigning = false, afterMs = 10_000 } = options;
   const config = { ...replicaConfigOf(world.scenario), ...options.config };
   const self = ValidatorIndex.of(node);
-  const assembly = assemble({ world, node, disk: emptyDisk(world, node), self, config, cheat: undefined, resumesSigning });
+  const assembly = assemble({ world, disk: emptyDisk(world, node), self, config, cheat: undefined, resumesSigning });
   assert(assembly.ok, "an empty store opens");
   const { replica } = assembly;
   const blamed: PeerKey[] = [];
