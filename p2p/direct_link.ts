@@ -1,5 +1,5 @@
 /** The direct link with one peer: one long-lived consensus stream per direction over one connection.
- *  Frames wait in a bounded queue and leave once per turn in one write, as long as the stream takes them; received bytes are cut
+ *  Frames wait in a bounded queue and leave together in one write, as long as the stream takes them; received bytes are cut
  *  into frames as they come. Between validators batches of transactions have a stream of their own beside it (D7). Status, ping and pong are handled here; everything else goes to the owner. */
 
 import type { Stream, StreamMessageEvent } from "@libp2p/interface";

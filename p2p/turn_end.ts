@@ -6,21 +6,19 @@ import { setImmediate } from "node:timers";
 export interface TurnEnd {
   flush(task: () => void): void;
   release(task: () => void): void;
+  /** V9: does what has been gathered so far without waiting for the end. */
+  now(): void;
 }
 
 export function createTurnEnd(): TurnEnd {
-  let flushes: (() => void)[] = [];
-  let releases: (() => void)[] = [];
+  const flushes: (() => void)[] = [];
+  const releases: (() => void)[] = [];
   let isScheduled = false;
 
   function run(): void {
-    const due = flushes;
-    flushes = [];
-    for (const task of due) task();
-    const corked = releases;
-    releases = [];
+    runAll(flushes);
     isScheduled = false;
-    for (const task of corked) task();
+    runAll(releases);
     // A flush may be asked for by a flush or a release; it belongs to the next turn.
     if (flushes.length > 0) schedule();
   }
@@ -40,5 +38,16 @@ export function createTurnEnd(): TurnEnd {
       releases.push(task);
       schedule();
     },
+    now() {
+      // Twice: the first pass closes a batch, the second writes it. A proposal may name it.
+      runAll(flushes);
+      runAll(flushes);
+      runAll(releases);
+    },
   };
+}
+
+/** Those that are there now; what they add stays. */
+function runAll(tasks: (() => void)[]): void {
+  for (const task of tasks.splice(0)) task();
 }

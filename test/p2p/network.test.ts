@@ -332,6 +332,19 @@ t.test("V3: a CC reaches a validator before the next frame, and also when none f
   await until("the last CC", () => hasCertificate(second, 2));
 });
 
+t.test("V9: a vote leaves before the turn ends, and takes along what waits", async (t) => {
+  const nodes = await startCluster(2);
+  t.teardown(() => stopAll(nodes));
+  await until("linked", () => areLinked(nodes));
+  const [{ network }, second] = nodes as [TestNode, TestNode];
+  const queued = (): number | undefined => network.peers[0]?.queuedBytes;
+  network.broadcast(certificateMessage(1));
+  t.ok((queued() ?? 0) > 0, "a certificate waits");
+  network.broadcast(voteMessage(0, 2));
+  t.equal(queued(), 0);
+  await until("both", () => hasCertificate(second, 1) && hasVote(second, 0, 2));
+});
+
 t.test("internals: the pinned libp2p has every field that the optimisations touch", async (t) => {
   const left = await rawHost((stop) => t.teardown(stop), 1);
   const right = await rawHost((stop) => t.teardown(stop), 2);
