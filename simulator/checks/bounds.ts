@@ -3,6 +3,7 @@
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { outlastsPowerCut } from "../trace/lasting.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
@@ -26,6 +27,10 @@ interface Held {
   view: number;
   /** View of the last final block on disk. */
   finalView: number;
+  finalHeight: number;
+  /** The same view as of the last write that outlasts a power cut (V4), and whether this life has begun there and got no further. */
+  lastingView: number;
+  isSetBack: boolean;
   /** The highest view whose entry is on record. */
   admittedView: number;
   /** View up to which the machine may know finality: on disk, or by a CC that it forwarded, whose block it may still lack. */
@@ -45,7 +50,17 @@ export function createBoundsChecker(
 ): Checker {
   const { honest, weights } = cluster;
   const held = weights.map(
-    (): Held => ({ view: 0, finalView: rootViewOf(cluster), admittedView: 0, passedView: 0, provenView: new Map(), suspicion: undefined }),
+    (): Held => ({
+      view: 0,
+      finalView: rootViewOf(cluster),
+      finalHeight: 0,
+      lastingView: rootViewOf(cluster),
+      isSetBack: false,
+      admittedView: 0,
+      passedView: 0,
+      provenView: new Map(),
+      suspicion: undefined,
+    }),
   );
 
   /** The highest view that an honest validator has entered. */
@@ -55,6 +70,9 @@ export function createBoundsChecker(
     const own = held[validator] as Held;
     for (const { view, admittedBy } of durable.records) if (admittedBy !== undefined && view > own.admittedView) own.admittedView = view;
     own.finalView = durable.finality.at(-1)?.view ?? own.finalView;
+    own.finalHeight = durable.finality.at(-1)?.height ?? own.finalHeight;
+    if (durable.finality.length > 0) own.isSetBack = false;
+    if (!own.isSetBack && outlastsPowerCut(durable)) own.lastingView = own.finalView;
     own.passedView = Math.max(own.passedView, own.finalView);
     const entered = Math.max(own.admittedView, own.finalView + 1);
     for (const { view } of durable.records) {
@@ -103,7 +121,8 @@ export function createBoundsChecker(
   function onSizes(sizes: FactOf<"sizes">): Violation | undefined {
     const { atUs, validator } = sizes;
     const own = held[validator] as Held;
-    const open = Math.max(0, own.view - own.finalView);
+    const finalView = own.isSetBack ? own.lastingView : own.finalView;
+    const open = Math.max(0, own.view - finalView);
     const rows: readonly (readonly [string, number, number])[] = [
       ["waiting inputs", sizes.inputQueue, LIMITS.inputQueue],
       // The record of a view may be on disk before the view is entered.
@@ -111,7 +130,7 @@ export function createBoundsChecker(
       ["pending blocks", sizes.pendingBlocks, LIMITS.pendingBlocks + open],
       ["pooled transactions", sizes.poolTransactions, poolTransactionsMax],
       ["bytes of pooled transactions", sizes.poolBytes, LIMITS.poolBytes],
-      ["votes", sizes.votesHeld, votesMax(own)],
+      ["votes", sizes.votesHeld, votesMax({ ...own, finalView })],
       ["sealed transactions", sizes.sealed?.transactions ?? 0, sealing?.poolTransactionsMax ?? 0],
       ["bytes of sealed transactions", sizes.sealed?.bytes ?? 0, LIMITS.poolBytes],
       ["inclusion lists", sizes.sealed?.lists ?? 0, LIMITS.listViews * weights.length],
@@ -131,7 +150,7 @@ export function createBoundsChecker(
 
   return {
     invariant: "bounds",
-    interests: ["saved", "sizes", "enteredView", "certificate", "stopped", "fault", "inputDropped"],
+    interests: ["saved", "sizes", "enteredView", "certificate", "started", "stopped", "fault", "inputDropped"],
     observe(fact) {
       const wiped = held[wipedBy(fact) ?? -1];
       if (wiped !== undefined) wiped.finalView = wiped.passedView = wiped.admittedView = wiped.view = 0;
@@ -150,6 +169,9 @@ export function createBoundsChecker(
           return undefined;
         case "certificate":
           if (fact.certificate.ballot.kind === "commit") own.passedView = Math.max(own.passedView, fact.certificate.ballot.view);
+          return undefined;
+        case "started":
+          own.isSetBack = fact.finalHeight < own.finalHeight;
           return undefined;
         case "stopped":
           own.provenView.clear();

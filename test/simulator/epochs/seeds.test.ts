@@ -94,3 +94,7 @@ t.test(
     );
   },
 );
+
+t.test("V4: bounds: a power cut takes finality back, and the records below it count as open again", async (t) => {
+  t.equal(runScenario(expandEpochSeed(72)).violation, undefined);
+});
