@@ -1,7 +1,7 @@
 /** The sealed lane of a block as a function of its inclusion lists. Pure: whoever has the lists computes the same lane.
  *
  *  LN1 orderable: not ordered by an ancestor, and height <= expiry height <= height + SEALED_EXPIRY_HEIGHTS_MAX; others are as if not listed.
- *  LN2 entries in at least `threshold` = f + 1 lists come first, then the others. LN3 within each group: dearer fee class first, then the
+ *  LN2 entries in at least `threshold` = f + 1 lists come first, then the others. LN3 within each group: higher fee class first, then the
  *  one listed first, then as LN7 says. LN4 the lane ends at the first entry that does not fit: no size passes another one by.
  *  LN5 an id has one place. Two descriptions of it compete before anything is ranked: the one in more lists stays, then the one with the lower
  *  expiry height, fee class, size class. LN6 age: the first height of an unbroken run of blocks that list the id without ordering it,
@@ -10,7 +10,7 @@
  *  a lane runs is drawn later (LN8, `lane_draw.ts`).
  *
  *  What f lists that say what they like can do among n − f: name any transaction, which then stands in the second group; lift one that an
- *  honest list names into the first group, where it takes room if it is dearer; start or prolong an age; describe falsely what no more lists
+ *  honest list names into the first group, where it takes room if it pays more; start or prolong an age; describe falsely what no more lists
  *  than they describe truly. What they cannot do: remove an entry that f + 1 honest lists name, except by lifting what honest lists name and
  *  ranks before it; put one that no honest list names before it; change the order of two such entries of different fee classes. The leader and f − 1 friends
  *  can vary their lists until the lot suits them: then they choose who among equals waits for the next block, where it comes first. */

@@ -1,7 +1,7 @@
 /** The order in which the transactions of a sealed lane run. A sender can seal again and again until its id suits it, and a leader can vary and choose
  *  lists: nothing that either knows before the block is final may decide between equals.
  *
- *  LN8 from rules 2 on, a lane runs by group (LN2), then by fee class, dearer first; equals are drawn by lot with the seeds that the lane was opened with. Every
+ *  LN8 from rules 2 on, a lane runs by group (LN2), then by fee class, highest first; equals are drawn by lot with the seeds that the lane was opened with. Every
  *  ciphertext has one opening (docs/sealing.md), and nobody reads it before the lane's place is final: so each validator draws the same, and whoever does
  *  not know all seeds of a lane cannot try. Who wants two lots pays two fees. */
 

@@ -64,8 +64,8 @@ const IDLE_PART = 0.1;
 /** W3: so many times an equal part; a few transactions more than others happen by chance. */
 const EQUAL_PARTS_MAX = 2;
 /** W3: what is offered beyond the bound, in means of what waits, and how far beyond it that leads. */
-const DEAR_MEANS_MIN = 2;
-const DEAR_BOUND_PART = 1.5;
+const OUTBID_MEANS_MIN = 2;
+const OUTBID_BOUND_PART = 1.5;
 /** W5, in delays of messages: longer than any view that succeeds. */
 const STANDSTILL_DELTAS = 3;
 /** W2: waits are spread by this part, so that those who are refused together do not come back together. */
@@ -146,7 +146,7 @@ export function createDoor(options: DoorOptions): Door {
     const waitMs = waitMsNow();
     if (waitMs < waitMsMax / 2) return undefined;
     const closed = closedAt(waitMs);
-    if (closed?.code === "busy" && waitMs < DEAR_BOUND_PART * waitMsMax && entrant.offer >= DEAR_MEANS_MIN * clients.meanOffer)
+    if (closed?.code === "busy" && waitMs < OUTBID_BOUND_PART * waitMsMax && entrant.offer >= OUTBID_MEANS_MIN * clients.meanOffer)
       return undefined;
     return closed ?? (hasTooMuch(entrant) ? busy(waitMs) : undefined);
   }

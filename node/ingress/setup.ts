@@ -129,11 +129,11 @@ function entrantOf(application: Application, transaction: ParsedTransaction, con
   const { sender, bytes, sealed, keygen, seatAnswer } = transaction;
   if (sealed !== undefined || keygen !== undefined || seatAnswer !== undefined) return undefined;
   const { fee, offered } = application.feesOf?.(transaction) ?? { fee: 0n, offered: 0n };
-  const isDear = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
+  const isOutbidding = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
   return {
     client: sender === "" ? connection : sender,
     work: workOf({ count: 1, bytes: bytes.length }),
-    offer: isDear ? Number(offered / fee) : 1,
+    offer: isOutbidding ? Number(offered / fee) : 1,
   };
 }
 

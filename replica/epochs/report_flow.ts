@@ -1,5 +1,5 @@
 /** Reports on their way to the chain: evidence that we have found (E21), that we are back (E23), and what others report. They are free, so they wait beside the
- *  answers of newcomers: only what would count, and one about each key. Checking evidence is dear, so it is taken from validators alone, and from none that
+ *  answers of newcomers: only what would count, and one about each key. Checking evidence is costly, so it is taken from validators alone, and from none that
  *  has brought a wrong one in this epoch. */
 
 import { type EvidenceContext, judgeEvidence } from "../../crypto/evidence.ts";
