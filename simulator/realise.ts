@@ -1,7 +1,7 @@
 /** Writes down as data what a run did by chance, so that single pieces of it can be left out: the fate of each message that fared otherwise
  *  than on a healthy link, the views in which a Byzantine validator acted, the time at which a triggered fault struck. */
 
-import type { ByzantineAct } from "./cluster/traitors.ts";
+import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 import { runScenario } from "./run.ts";
 import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";

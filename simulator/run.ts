@@ -10,7 +10,7 @@ import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
 import { Livelock } from "./cluster/scheduler.ts";
-import type { ByzantineAct } from "./cluster/traitors.ts";
+import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
 import { nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";

@@ -19,7 +19,7 @@ import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import { startStatusExchange } from "./status_exchange.ts";
-import { type ByzantineAct, createTraitors } from "./traitors.ts";
+import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import { createTransactionChecker } from "./transaction_checker.ts";
 import { createSimulatedValidator } from "./validator.ts";
 import { kindOf, sizeOf, throughCodec, viewOf } from "./wire.ts";
@@ -81,7 +81,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const isUp = new Uint8Array(nodeCount * nodeCount);
 
   const emit = (fact: Fact): void => {
-    if (fact.type === "epochBegan") traitors.noteEpoch(fact);
+    if (fact.type === "epochBegan") byzantineNodes.noteEpoch(fact);
     for (const observer of observers) observer(fact);
   };
 
@@ -129,7 +129,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       peers.flatMap((_, other) => (other < count && isUp[node * nodeCount + other] === 1 ? [ValidatorIndex.of(other)] : [])),
   };
 
-  const traitors = createTraitors({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
+  const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
   const config = replicaConfigOf(scenario);
   const nodes: readonly SimulatedValidator[] = peers.map((_, index) => {
     const onBuildable = (opportunity: Opportunity): void => options.onBuildable?.(index, opportunity);
@@ -137,7 +137,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       index,
       host,
       config: () => host.hooks.configure?.(config) ?? config,
-      byzantineValidator: (machine) => traitors.machineOf(index, machine),
+      byzantineValidator: (machine) => byzantineNodes.machineOf(index, machine),
       ...(index < count ? {} : { onBuildable }),
     });
   });

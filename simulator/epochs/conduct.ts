@@ -1,4 +1,4 @@
-/** What stories about traitors, stores and bonds do, and what holds in all of them (E21 to E24). */
+/** What stories about Byzantine validators, stores and bonds do, and what holds in all of them (E21 to E24). */
 
 import type { Ledger } from "../../ledger/ledger.ts";
 import { assert } from "../../types/assert.ts";

@@ -1,4 +1,4 @@
-/** Stories of traitors, lost and doubled stores, bonds and absence (E14, E21 to E24). */
+/** Stories of Byzantine validators, lost and doubled stores, bonds and absence (E14, E21 to E24). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transaction.ts";

@@ -119,9 +119,9 @@ t.test("E14: chooseSeats: weights follow the bonds, and nobody gets a third", as
 t.test("E1, E22: chooseSeatsEarly: only for a seat of a convicted member that can go", async (t) => {
   const early = (count: number, members: readonly Member[]) =>
     chooseSeatsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
-  const traitor = memberOf(2, { ...convicted, isSeated: true });
+  const convict = memberOf(2, { ...convicted, isSeated: true });
   t.same(
-    [early(5, [traitor]), early(5, [memberOf(2, leaving)]), early(4, [traitor, memberOf(3, { keys: keysOf(7) })])],
+    [early(5, [convict]), early(5, [memberOf(2, leaving)]), early(4, [convict, memberOf(3, { keys: keysOf(7) })])],
     [4, undefined, undefined],
   );
 });

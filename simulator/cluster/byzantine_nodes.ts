@@ -24,7 +24,7 @@ interface HonestPart {
   readonly secretShare: () => Uint8Array | undefined;
 }
 
-export interface Traitors {
+export interface ByzantineNodes {
   /** Undefined: the node is honest. */
   machineOf(node: number, honest: HonestPart): ByzantineMachine | undefined;
   noteEpoch(fact: FactOf<"epochBegan">): void;
@@ -38,18 +38,18 @@ interface Standpoint {
   readonly order: readonly number[];
 }
 
-export function createTraitors(parts: {
+export function createByzantineNodes(parts: {
   readonly host: Host;
   readonly isUp: (node: number) => boolean;
   readonly onActs: (act: ByzantineAct) => void;
-}): Traitors {
+}): ByzantineNodes {
   const { host, isUp, onActs } = parts;
   const { world } = host;
   const { scenario } = world;
   const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
   const first: Standpoint = { domain: world.domain, count: world.validators.set.validators.length, order: everybody };
   const standpoints = new Map<number, Standpoint>();
-  const traitors = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
+  const byzantineNodes = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
   const shared = new Map<string, unknown>();
 
   function machineOf(node: number, { status, secretShare }: HonestPart): ByzantineMachine | undefined {
@@ -74,7 +74,7 @@ export function createTraitors(parts: {
         return here().count;
       },
       get byzantineValidators() {
-        return traitors.map(numberOf).sort((left, right) => left - right);
+        return byzantineNodes.map(numberOf).sort((left, right) => left - right);
       },
       signVote: (ballot) => signVote(world, node, ballot, seat()),
       signProposal: (unsigned) => signProposal(world, node, unsigned, seat()),
