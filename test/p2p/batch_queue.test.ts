@@ -20,7 +20,10 @@ function fixture() {
     send: ([first = 0]: Uint8Array) => void written.push(first),
     addEventListener: (name: string, listener: () => void) => void listeners.set(name, listener),
   };
-  const queue = createBatchQueue({ limits, turnEnd: { flush: (task) => void turns.push(task), release: () => undefined } });
+  const queue = createBatchQueue({
+    limits,
+    turnEnd: { flush: (task) => void turns.push(task), release: () => undefined, now: () => undefined },
+  });
   const endTurn = (): void => {
     for (const task of turns.splice(0)) task();
   };
