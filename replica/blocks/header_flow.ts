@@ -38,7 +38,11 @@ export function seekHeaders(context: Context): void {
   const queued = context.blocks.finalQueue.at(-1);
   // Above a closing block is the next epoch, whose certificates count once the block is executed.
   if (context.blocks.finalQueue.length >= QUEUED_MAX || (queued !== undefined && isClosing(queued.header))) return;
-  if (catchUp.final !== undefined && hasMet(catchUp.final, head)) return askBelowCheckpoint(context);
+  if (catchUp.final !== undefined && hasMet(catchUp.final, head)) {
+    if (isBelowCheckpoint(context)) return askBelowCheckpoint(context);
+    // Consensus has made final what it lacked, so no page will come that ends it.
+    catchUp.final = undefined;
+  }
   const { commit, quorum } = catchUp;
   const isClaimed = context.blocks.syncPeers.claimedHeight(context.nowMs) > head.height;
   // A CC near enough is as good as any that peers could show.

@@ -1,4 +1,4 @@
-/** Ancestors that a validator still waits for when finality takes another way: nobody has them any more, and the next ones are needed. */
+/** Ancestors that a validator still waits for when finality takes another way, or passes them: they do not come any more, and the next ones are needed. */
 
 import t from "tap";
 import { genesisBlockHash, hashHeader } from "../../../crypto/hashes.ts";
@@ -40,6 +40,16 @@ function certificateOf(cluster: Cluster, kind: "vote" | "commit", { header }: Bl
   return { ballot, signers: Signers.of(signers), signature: cluster.world.bls.aggregate(votes) as Uint8Array };
 }
 
+function answerWith(cluster: Cluster, node: ClusterNode, answerTo: (request: Request) => SyncResponse | undefined): void {
+  cluster.intercept = (_, effect) => {
+    const response = effect.type === "request" ? answerTo(effect) : undefined;
+    if (effect.type !== "request" || response === undefined) return false;
+    const { requestId } = effect;
+    cluster.after(1, () => cluster.inject(node, { type: "response", requestId, from: "peer1" as PeerKey, response }));
+    return true;
+  };
+}
+
 t.test("R7: finality takes another way than the ancestors that we wait for, those of the chain that goes on are fetched", async (t) => {
   const cluster = createCluster({ count: 4, seed: 80, config: { syncDelayMs: 50 }, isDown: true });
   const [node] = cluster.nodes as [ClusterNode];
@@ -66,13 +76,7 @@ t.test("R7: finality takes another way than the ancestors that we wait for, thos
     const blocks = request.hashes.flatMap((hash) => (lostHashes.has(hash) ? [] : [byHash.get(hash) as Block]));
     return { type: "blocks", blocks, openings: blocks.map(() => []) };
   }
-  cluster.intercept = (_, effect) => {
-    const response = effect.type === "request" ? answerTo(effect) : undefined;
-    if (effect.type !== "request" || response === undefined) return false;
-    const { requestId } = effect;
-    cluster.after(1, () => cluster.inject(node, { type: "response", requestId, from: "peer1" as PeerKey, response }));
-    return true;
-  };
+  answerWith(cluster, node, answerTo);
   const show = (kind: "vote" | "commit", block: Block) =>
     cluster.inject(node, { type: "certificate", from: directly(1), certificate: certificateOf(cluster, kind, block) });
 
@@ -86,4 +90,35 @@ t.test("R7: finality takes another way than the ancestors that we wait for, thos
   show("vote", tip);
   t.ok(cluster.run({ forMs: 10_000, until: () => node.replica.heldBlock(hashHeader(tip.header)) !== undefined }), "it holds the next ones");
   t.same(askedInVain, [], "and asks for the lost ones no more");
+});
+
+t.test("R7: consensus makes final what the headers below a CC still lacked, catching up goes on", async (t) => {
+  const cluster = createCluster({ count: 4, seed: 81, config: { syncDelayMs: 50 }, isDown: true });
+  const [node] = cluster.nodes as [ClusterNode];
+  cluster.restart(node.index);
+  const blocks = chain(cluster, { view: 1 }, 2 * FAR);
+  const hashes = blocks.map(({ header }) => hashHeader(header));
+  const blockOf = (hash: BlockHash): Block | undefined => blocks[hashes.indexOf(hash)];
+  let emptyPages = 0;
+
+  /** No page has the first header, and its block comes late. */
+  function answerTo({ request }: Request): SyncResponse | undefined {
+    if (request.type === "block") return { type: "block", block: emptyPages > 0 && request.hash === hashes[0] ? blocks[0] : undefined };
+    if (request.type === "blocks")
+      return { type: "blocks", blocks: request.hashes.flatMap((hash) => blockOf(hash) ?? []), openings: request.hashes.map(() => []) };
+    if (request.type !== "headers") return undefined;
+    const page = blocks.slice(Math.max(1, request.fromHeight - 1), hashes.indexOf(request.last as BlockHash) + 1);
+    if (page.length === 0) emptyPages++;
+    return { type: "headers", headers: page.map(({ header }) => header), certificate: undefined };
+  }
+  answerWith(cluster, node, answerTo);
+  const show = (block: Block) =>
+    cluster.inject(node, { type: "certificate", from: directly(1), certificate: certificateOf(cluster, "commit", block) });
+
+  show(blocks[0] as Block);
+  show(blocks.at(-1) as Block);
+  t.ok(cluster.run({ forMs: 5_000, until: () => emptyPages > 0 }), "it lacks one header");
+  t.ok(cluster.run({ forMs: 5_000, until: () => node.replica.status.executedHeight > 0 }), "that block comes by its hash");
+  cluster.run({ forMs: 5_000, until: () => node.replica.status.executedHeight === blocks.length });
+  t.equal(node.replica.status.executedHeight, blocks.length);
 });
