@@ -150,8 +150,11 @@ function accept(context: Context, input: ReplicaInput): void {
     case "vote":
     case "certificate":
     case "signatures":
+      if (!isBelowCheckpoint(context)) return context.feed(input);
       // E25: up to the checkpoint blocks come by catching up alone, and there is nothing left to sign.
-      return isBelowCheckpoint(context) ? undefined : context.feed(input);
+      if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
+        context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
+      return;
     case "signaturesAsked":
       sendListAgain(context, input.by);
       return context.feed(input);

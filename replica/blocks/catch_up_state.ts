@@ -1,9 +1,9 @@
 /** What catching up remembers between two steps. `catch_up.ts` has the whole picture. */
 
 import type { Block, BlockHeader } from "../../types/block.ts";
-import type { BlockHash, Height } from "../../types/ids.ts";
+import type { BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
 import type { Opening } from "../../types/sealing.ts";
-import type { PeerKey } from "../../types/sender.ts";
+import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
 
@@ -40,6 +40,8 @@ export interface CatchUp {
   certified: Climb | undefined;
   /** E25: the request for a page below the checkpoint that was made last. */
   walking: SyncRequest | undefined;
+  /** R16: validators that cannot tell, linked while we were below the checkpoint. Nobody announces them again, so consensus hears of them afterwards. */
+  readonly olderValidators: Map<ValidatorIndex, Sender>;
   /** How many peers were asked for a proof that is nearer than the one of `final`. */
   proofsAsked: number;
   /** The last request for a proof brought nothing: what is certified is fetched before claims are followed again. */
@@ -59,6 +61,7 @@ export function createCatchUp(height: Height): CatchUp {
     ...{ commit: undefined, quorum: undefined, final: undefined, certified: undefined, proofsAsked: 0, ancestry: [], served: new Map() },
     mark: { finalHeight: height, executedHeight: height },
     walking: undefined,
+    olderValidators: new Map(),
     isStuck: false,
     isProofVain: false,
   };
