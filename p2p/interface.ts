@@ -87,7 +87,7 @@ export interface Network {
   readonly addresses: readonly string[];
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachablePeer[];
-  /** Queues `message` for every direct link that carries its kind; a proposal or a vote leaves at once (V9), other frames at the turn's end. */
+  /** Queues `message` for every direct link that carries its kind; a proposal leaves at once (V9), other frames at the turn's end. */
   broadcast(message: Message): void;
   /** Nothing is queued where there is no link, or for a link that does not carry this kind (`link_roles.ts`). */
   send(validator: ValidatorIndex, message: Message): void;

@@ -80,6 +80,3 @@ const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || typ
 /** V3: a validator gets the commit votes as we do, and needs our CC only where some were kept from it. No view waits for that. */
 export const isAfterthought = (role: LinkRole, message: Message): boolean =>
   role === "peerValidator" && message.type === "certificate" && message.certificate.ballot.kind === "commit";
-
-/** V9: others wait for it, and the rest of our turn may hold a sync, a signature and a pairing. */
-export const isAwaited = ({ type }: Message): boolean => type === "proposal" || type === "vote";

@@ -19,7 +19,7 @@ import { createInquiries, INQUIRY_PROTOCOLS, type Inquiries } from "./inquiries.
 import type { Network, NetworkEvent, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { corkSocketPerTurn, frameCountOf } from "./internals.ts";
 import { assertLimits } from "./limits.ts";
-import { isAfterthought, isAwaited, isCarried, isOwnWord, isTelling, linkRoleOf, readFrame } from "./link_roles.ts";
+import { isAfterthought, isCarried, isOwnWord, isTelling, linkRoleOf, readFrame } from "./link_roles.ts";
 import { createLinks, type Links } from "./links.ts";
 import type { NetworkOptions, PeerAddresses } from "./options.ts";
 import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peer_table.ts";
@@ -203,7 +203,7 @@ class LibP2pNetwork implements Network {
       else if (link?.isToldTo === true || !isTelling(message.type)) link?.queueFrame(message.type, frame);
     }
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
-    if (isAwaited(message)) this.#turnEnd.now();
+    if (message.type === "proposal") this.#turnEnd.now(); // V9.
   }
 
   send(validator: ValidatorIndex, message: Message): void {

@@ -13,6 +13,7 @@ import { createTurnEnd } from "../../p2p/turn_end.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, transactionsTopic } from "../../p2p/wire.ts";
 import { type BlockHash, Height, ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
+import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
 import {
   addressesOf,
@@ -332,17 +333,17 @@ t.test("V3: a CC reaches a validator before the next frame, and also when none f
   await until("the last CC", () => hasCertificate(second, 2));
 });
 
-t.test("V9: a vote leaves before the turn ends, and takes along what waits", async (t) => {
+t.test("V9: a proposal leaves before the turn ends, and takes along what waits", async (t) => {
   const nodes = await startCluster(2);
   t.teardown(() => stopAll(nodes));
   await until("linked", () => areLinked(nodes));
   const [{ network }, second] = nodes as [TestNode, TestNode];
   const queued = (): number | undefined => network.peers[0]?.queuedBytes;
-  network.broadcast(certificateMessage(1));
-  t.ok((queued() ?? 0) > 0, "a certificate waits");
   network.broadcast(voteMessage(0, 2));
+  t.ok((queued() ?? 0) > 0, "a vote waits");
+  network.broadcast({ type: "proposal", proposal });
   t.equal(queued(), 0);
-  await until("both", () => hasCertificate(second, 1) && hasVote(second, 0, 2));
+  await until("both", () => hasVote(second, 0, 2) && second.messages.some(({ message }) => message.type === "proposal"));
 });
 
 t.test("internals: the pinned libp2p has every field that the optimisations touch", async (t) => {

@@ -8,7 +8,6 @@ import { createHost } from "../../p2p/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
-import { certificateMessage } from "./builder_support.ts";
 import {
   addressesOf,
   areLinked,
@@ -20,6 +19,7 @@ import {
   type TestNode,
   until,
   validatorsOf,
+  voteMessage,
 } from "./support.ts";
 
 /** Validator 1 as a bare host that speaks the old protocol only: linked, and then it says nothing, not even to a ping. */
@@ -92,6 +92,6 @@ t.test("R16: signatures are told to validators that know the message, and of the
   node.network.send(ValidatorIndex.of(1), told);
   node.network.broadcast({ type: "signaturesRequest" });
   t.equal(node.network.peers[0]?.queuedBytes, before, "nothing that it would take for malformed");
-  node.network.broadcast(certificateMessage(1));
+  node.network.broadcast(voteMessage(0, 1));
   t.not(node.network.peers[0]?.queuedBytes, before);
 });
