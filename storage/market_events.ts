@@ -185,10 +185,11 @@ export class MarketEvents {
     }));
   }
 
-  /** One short piece; false when nothing below this height is left. Candles and the tree over all heights stay. */
+  /** One short piece; false when nothing below this height is left. Candles of a minute or more and the tree over all heights stay. */
   forgetSome(below: Height): boolean {
     if (below <= this.#first) return false;
     const first = Height.of(Math.min(below, this.#first + FORGOTTEN_AT_ONCE));
+    this.#statements.forgetSeconds.run(first - 1);
     // Proofs of the first heights need the roots of all that share a kept node with them.
     this.#statements.forgetEvents.run(this.#first, first);
     this.#statements.forget.run(first - (first % 2 ** KEPT_LEVELS));
@@ -221,6 +222,11 @@ function prepareStatements(database: DatabaseSync) {
     findSlot: prepare("SELECT owner, number FROM slots WHERE slot = ? AND height <= ? ORDER BY height DESC LIMIT 1"),
     forgetEvents: prepare("UPDATE blocks SET events = x'' WHERE height >= ? AND height < ?"),
     forget: prepare("DELETE FROM blocks WHERE height < ?"),
+    // The markets are found one after the other, so that only what goes is read. The last second may go on in the next block.
+    forgetSeconds: prepare(`WITH RECURSIVE traded (market) AS (
+        SELECT min(market) FROM candles UNION ALL
+        SELECT (SELECT min(market) FROM candles WHERE market > traded.market) FROM traded WHERE market IS NOT NULL)
+      DELETE FROM candles WHERE market IN traded AND span = 1000 AND start <= (SELECT time_ms - 1000 FROM blocks WHERE height = ?)`),
     findCandles: prepare(
       "SELECT start, open, high, low, close, size, trades FROM candles WHERE market = ? AND span = ? AND start < ? ORDER BY start DESC LIMIT ?",
     ),

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { startPruner } from "../../../node/history/pruner.ts";
-import { MarketEvents } from "../../../storage/market_events.ts";
+import { type CandleSpan, MarketEvents } from "../../../storage/market_events.ts";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { IDENTITY } from "../../storage/fixtures.ts";
 
@@ -27,4 +27,21 @@ t.test("E33: startPruner: the events of markets count while they are kept, besid
   await pruner.stop();
   events.close();
   t.same(roomsMB, [250 - 30 - 2, 250 - 30 - 1]);
+});
+
+t.test("E33: forgetSome: candles of one second go with their blocks in every market, and longer ones stay", async (t) => {
+  const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: IDENTITY.chainId });
+  t.teardown(() => events.close());
+  const root = new Uint8Array(32);
+  const trades = [0, 7].map((market) => ({ market, open: 5, high: 5, low: 5, close: 5, size: 1, trades: 1 }));
+  const block = { events: new Uint8Array(0), eventsRoot: root, receiptsRoot: root, names: [], trades };
+  const timesMs = [1_000, 1_500, 2_000, 3_000, 3_500, 4_000];
+  events.write(timesMs.map((ms, index) => ({ ...block, height: Height.of(index + 1), timeMs: TimestampMs.of(ms) })));
+  events.forgetSome(Height.of(5));
+  for (const { market } of trades) {
+    const kept = (span: CandleSpan): readonly string[] =>
+      events.candles({ market, span, beforeMs: 9_000, count: 9 }).map(({ startMs, size }) => `${startMs}: ${size}`);
+    t.same(kept("1s"), ["3000: 2", "4000: 1"], "a second of which a block is kept stays whole");
+    t.same(kept("1m"), ["0: 6"]);
+  }
 });
