@@ -3,13 +3,14 @@
 import type { RpcFailure } from "../../client/http.ts";
 import { accountFromSeed } from "../../client/keys.ts";
 import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../client/market_operations.ts";
+import { linked } from "../../client/operations.ts";
 import { createTrader, type TradeResult } from "../../client/trader.ts";
 import { tryFromHex } from "../../types/bytes.ts";
 import type { Act, Done } from "./questions.ts";
 import type { Node } from "./worker.ts";
 
-/** Results with which all is as it was wished. */
-const FINE: ReadonlySet<string> = new Set(["ok", "subaccountExists"]);
+/** Results that name no fault of their own. */
+const FINE: ReadonlySet<string> = new Set(["ok", "linkedOperationFailed"]);
 
 const ADVICE: Readonly<Record<string, string>> = {
   freeTooLow: "too little is free for this; deposit more, or cancel an order",
@@ -17,6 +18,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   accountNotOpen: "the account is not open in this asset",
   orderTooSmall: "the order is worth less than the least one",
   orderNotFound: "the order has ended already",
+  subaccountExists: "the node did not know your subaccount yet; deposit again",
   subaccountNotFound: "deposit first",
 };
 
@@ -29,8 +31,12 @@ export async function perform(act: Act, { rpc, chainId }: Pick<Node, "rpc" | "ch
       return { isDone: true, text: account.id };
     case "withdraw":
       return describe(await trader.send([withdraw({ asset: act.asset, grains: act.grains })]));
-    case "deposit":
-      return describe(await trader.send([openSubaccount(), deposit({ asset: act.asset, grains: act.grains })]));
+    case "deposit": {
+      const moved = deposit({ asset: act.asset, grains: act.grains });
+      const known = await rpc.subaccount({ owner: account.id, number: 0 });
+      // A subaccount costs money, so none is opened for a deposit that fails.
+      return describe(await trader.send(known.ok ? [moved] : linked([openSubaccount(), moved])));
+    }
     case "place": {
       const { price, ...order } = act.order;
       return describe(await (price === undefined ? trader.take(order) : trader.send([placeOrder({ ...order, price })])));
