@@ -32,8 +32,8 @@ export interface LinkBreak {
 }
 
 export interface DirectLinkOwner {
-  /** May the peer send a frame of so many bytes now? One that may not is dropped, control frames like others. */
-  isAllowed(bytes: number): boolean;
+  /** May the peer send this frame now? One that may not is dropped, control frames like others. */
+  isAllowed(body: Uint8Array): boolean;
   /** A frame of `types/message.ts`: type byte and encoding. */
   onFrame(body: Uint8Array): void;
   /** An encoded batch of transactions (types/batch.ts). */
@@ -136,7 +136,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
   }
 
   function onBody(body: Uint8Array): void {
-    if (!owner.isAllowed(body.length) || isClosed) return;
+    if (!owner.isAllowed(body) || isClosed) return;
     const type = body[0] as number;
     if (type < CONTROL_STATUS) owner.onFrame(body);
     else if (!handleControl(type, body) && !isClosed) owner.onMalformed("control");

@@ -48,8 +48,12 @@ export interface NetworkLimits {
   readonly linkSilenceMs: number;
   /** Two processes prove one validator's key: who is linked has so long to answer a ping, or the other takes its place. */
   readonly takeoverMs: number;
-  /** Frames per second accepted from a validator whose score is below `scoreMin`. */
+  /** Frames per second accepted from a validator whose score is below `scoreMin`; a frame counts once for each begun `throttledFrameBytes`. */
   readonly throttledFramesPerSecond: number;
+  readonly throttledFrameBytes: number;
+  /** Shares, seeds and disputes that are read of one validator: about what a core can verify. Decoded they take six times as much. */
+  readonly openingBytesPerSecond: number;
+  readonly openingBytesAtOnce: number;
 
   /** A builder tries to open its link again this long after it was refused; a validator takes so many attempts a second from one. */
   readonly builderRetryMs: number;
@@ -153,6 +157,9 @@ export const NETWORK_LIMITS: NetworkLimits = {
   linkSilenceMs: 15_000,
   takeoverMs: 2_000,
   throttledFramesPerSecond: 50,
+  throttledFrameBytes: 32 * KIB,
+  openingBytesPerSecond: 256 * KIB,
+  openingBytesAtOnce: 1_280 * KIB,
 
   builderRetryMs: 1_000,
   builderAttemptsPerSecond: 2,
@@ -217,6 +224,7 @@ export function assertLimits(limits: NetworkLimits): void {
   assert(limits.responseBytesMax <= RESPONSE_BYTES_MAX, "responses stay within the protocol's bound");
   assert(limits.scoreMin < 0, "a neutral peer is above the bound");
   assert(limits.builderBytesPerSecond > FRAME_BYTES_MAX, "a builder may send a frame of every size");
+  assert(limits.openingBytesAtOnce > FRAME_BYTES_MAX, "openings of every size can be read");
   assert(limits.fullNodeTransactionBytesPerSecond < limits.gossipBytesPerSecondStranger, "an honest full node is no flood");
   assert(limits.builderAttemptsPerSecond * limits.builderRetryMs > 1_000, "an honest builder's attempts stay within their rate");
   assert(limits.connectionFramesMax < 2 ** 32, "a connection is renewed before its nonces end");

@@ -16,6 +16,7 @@ import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link
 import { describeError } from "./errors.ts";
 import type { NetworkEvent, NetworkHandlers } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
+import { createLinkRates } from "./link_rates.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
 import { createDeadline } from "./stream_io.ts";
 import type { TurnEnd } from "./turn_end.ts";
@@ -61,6 +62,9 @@ export function createLinks(options: LinksOptions): Links {
   const { limits, nowMs, peers, handlers, penalize, report, drop } = options;
   /** Of a builder only: validators that it has no link with. */
   const attempts = new Map<Peer, Attempt>();
+  const verdictOf = createLinkRates(limits);
+  /** Frames that were not read since the last tick. */
+  const skipped = new Map<PeerKey, number>();
 
   function createLink(peer: Peer): DirectLink {
     const link = createDirectLink({
@@ -68,7 +72,7 @@ export function createLinks(options: LinksOptions): Links {
       turnEnd: options.turnEnd,
       nowMs,
       owner: {
-        isAllowed: (bytes) => isAllowed(peer, bytes),
+        isAllowed: (body) => isAllowed(peer, body),
         onFrame: (body) => options.onFrame(peer, body),
         onBatch(batch) {
           const decoded = batchCodec.decode(alone(batch));
@@ -91,12 +95,11 @@ export function createLinks(options: LinksOptions): Links {
     return link;
   }
 
-  function isAllowed(peer: Peer, bytes: number): boolean {
-    if (peer.linkRole !== "peerBuilder") return true;
-    const atMs = nowMs();
-    if (peer.builderFrameLimiter.take(1, atMs) && peer.builderByteLimiter.take(bytes, atMs)) return true;
-    penalize(peer.sender, "flood");
-    return false;
+  function isAllowed(peer: Peer, body: Uint8Array): boolean {
+    const verdict = verdictOf(peer, body, nowMs());
+    if (verdict === "flood") penalize(peer.sender, "flood");
+    if (verdict === "skip") skipped.set(peer.key, (skipped.get(peer.key) ?? 0) + 1);
+    return verdict === "read";
   }
 
   function onUp(peer: Peer, link: DirectLink): void {
@@ -190,12 +193,15 @@ export function createLinks(options: LinksOptions): Links {
     return options.pace.take(builder) ? undefined : "the account's links begin too often";
   }
 
+  function countAttempt(peer: Peer): void {
+    if (!peer.attemptLimiter.take(1, nowMs())) penalize(peer.sender, "flood");
+  }
+
   function acceptBuilder(peer: Peer, stream: Stream): void {
     const refusal = refusalOf(peer);
     if (refusal !== undefined) {
       refuse(stream, refusal);
-      if (!peer.attemptLimiter.take(1, nowMs())) penalize(peer.sender, "flood");
-      return;
+      return countAttempt(peer);
     }
     const link = createLink(peer);
     peer.link = link;
@@ -254,13 +260,15 @@ export function createLinks(options: LinksOptions): Links {
       const key = connection.remotePeer.toString() as PeerKey;
       refuse(stream, "consensus streams are for validators and builders");
       // E11: a validator of genesis that has slept through the loss of its seat.
-      if (peer?.identity.key !== undefined) return;
+      if (peer?.identity.key !== undefined) return countAttempt(peer);
       report("peerRefused", "consensus stream of a stranger", key);
       penalize({ type: "relay", peer: key }, "malformedMessage");
     },
     tick(atMs) {
       for (const peer of [...peers.all]) if (peer.linkRole === "peerBuilder") endIfUnregistered(peer);
       tickAttempts(atMs);
+      for (const [key, count] of skipped) report("frameDropped", `${count} frames of shares and seeds not read: too many bytes`, key);
+      skipped.clear();
     },
   };
 }

@@ -296,10 +296,10 @@ class LibP2pNetwork implements Network {
   }
 
   /** Of a validator with a low score only some frames are. */
-  #isRead(peer: Peer): boolean {
+  #isRead(peer: Peer, bytes = 1): boolean {
     if (!this.#throttled.has(peer.key)) return true;
-    const nowMs = this.#options.nowMs();
-    if (this.#scores.isPoor(peer.key, nowMs)) return peer.frameLimiter.take(1, nowMs);
+    const { limits, nowMs } = this.#options;
+    if (this.#scores.isPoor(peer.key, nowMs())) return peer.frameLimiter.take(Math.ceil(bytes / limits.throttledFrameBytes), nowMs());
     return this.#throttled.delete(peer.key);
   }
 
@@ -308,7 +308,7 @@ class LibP2pNetwork implements Network {
   }
 
   #onFrame(peer: Peer, body: Uint8Array): void {
-    if (!this.#isRead(peer)) return;
+    if (!this.#isRead(peer, body.length)) return;
     const role = peer.linkRole;
     const message = readFrame(body, { role, builder: peer.identity.builder });
     if (typeof message === "string") {

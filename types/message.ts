@@ -7,7 +7,7 @@ import { type BoundaryProof, boundaryCodec } from "./boundary.ts";
 import type { DecodeFailure } from "./codec.ts";
 import { type HeldSignatures, heldSignaturesCodec } from "./held_signatures.ts";
 import { FRAME_BYTES_MAX } from "./limits.ts";
-import { decodeSealingMessage, encodeSealingMessage, type SealingMessage } from "./opening_message.ts";
+import { decodeSealingMessage, encodeSealingMessage, isOpeningKind, type SealingMessage } from "./opening_message.ts";
 import { transactionBatchCodec } from "./transaction_list.ts";
 import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./vote.ts";
 
@@ -80,6 +80,9 @@ export function encodeMessage(message: Message): Uint8Array {
       return framed(FRAME_TYPES.sealing, encodeSealingMessage(message));
   }
 }
+
+/** Does the frame say that it holds shares, seeds or a dispute? */
+export const isOpeningFrame = (frame: Uint8Array): boolean => frame[0] === FRAME_TYPES.sealing && isOpeningKind(frame[1]);
 
 /** Never throws; a peer chooses the bytes. */
 export function decodeMessage(frame: Uint8Array): DecodedMessage {
