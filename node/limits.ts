@@ -29,6 +29,9 @@ export const DOOR_LIMITS: DoorLimits = {
   waitingMax: 65_536,
 };
 
+/** W6. A sealed transaction costs about eight times as much as an open one. */
+export const SEALED_DOOR_LIMITS: DoorLimits = { ...DOOR_LIMITS, workPerSecondMin: 250 };
+
 export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, droppedMax: 8_192, waitersMax: 1_024 };
 
 export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, batchDeadlineMs: 5_000 } as const;

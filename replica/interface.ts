@@ -294,6 +294,8 @@ export interface Replica {
   readonly deltaMs: number;
   /** Open transactions that are held and not executed yet. */
   readonly waiting: { readonly count: number; readonly bytes: number };
+  /** The same of sealed ones. */
+  readonly waitingSealed: { readonly count: number; readonly bytes: number };
   /** Answers what only the machine holds: pool and proposed transactions, TCs. */
   answer(request: SyncRequest): SyncResponse | undefined;
   /** A block that is held whole in memory, final or not. */

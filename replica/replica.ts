@@ -108,6 +108,9 @@ export function createReplica(options: ReplicaOptions): Replica {
     get waiting() {
       return context.pool;
     },
+    get waitingSealed() {
+      return context.sealing?.pool ?? { count: 0, bytes: 0 };
+    },
     answer: (request) => answer(context, request),
     heldBlock: (blockHash) => heldBlock(context, blockHash),
     isJustified: (block) => context.isJustified(block),

@@ -9,6 +9,7 @@ export interface Entrant {
   readonly work: number;
   /** How many times what the chain takes it offers to pay, as far as its sender has that much. */
   readonly offer: number;
+  readonly isSealed?: boolean;
 }
 
 export interface ClientQueue {
@@ -42,6 +43,8 @@ export function createClientQueue(countMax: number): ClientQueue {
     if (known === undefined) return 0;
     waiting.delete(hash);
     count(known, -1);
+    // Very large offers leave errors of rounding behind.
+    if (waiting.size === 0) offered = 0;
     return known.work;
   }
 

@@ -1,4 +1,4 @@
-/** The door for our own clients' open transactions: it refuses early and says when to come again, so that what is taken becomes final soon however much
+/** The door for our own clients' transactions of one lane: it refuses early and says when to come again, so that what is taken becomes final soon however much
  *  is offered. It never refuses what peers bring, and knows neither signatures nor state. Time and chance are arguments.
  *
  *  W1 it closes when the work ahead takes longer than a bound. W2 every refusal says how long to wait. W3 from half the bound on, whoever has more
@@ -23,9 +23,12 @@ export interface DoorLimits {
   readonly waitingMax: number;
 }
 
+export type Lane = "open" | "sealed";
+
 export interface DoorOptions {
+  readonly lane: Lane;
   readonly limits: DoorLimits;
-  /** Open transactions that are not executed yet, whoever brought them. */
+  /** Transactions of the lane that are not executed yet, whoever brought them. */
   readonly waiting: () => { readonly count: number; readonly bytes: number };
   readonly validatorCount: number;
   /** The delay of messages that consensus reckons with. */
@@ -58,7 +61,8 @@ export interface FinalWork {
   readonly receipts: readonly { readonly hash: TransactionHash }[];
 }
 
-const WORK_UNIT_BYTES = 256;
+/** Bytes that cost as much as a transaction. Seals and shares cost the same at any size. */
+const WORK_UNIT_BYTES: Readonly<Record<Lane, number>> = { open: 256, sealed: 4_096 };
 /** A request that finds less than this part of the bound ahead is let in whole: nobody is kept waiting by a burst on an idle chain. */
 const IDLE_PART = 0.1;
 /** W3: so many times an equal part; a few transactions more than others happen by chance. */
@@ -74,10 +78,11 @@ const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
 /** In transactions of little size; measured, a transaction costs far more than one more operation in it. */
-export const workOf = ({ count, bytes }: { readonly count: number; readonly bytes: number }): number => count + bytes / WORK_UNIT_BYTES;
+export const workOf = (lane: Lane, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
+  count + bytes / WORK_UNIT_BYTES[lane];
 
 export function createDoor(options: DoorOptions): Door {
-  const { limits, nowMs } = options;
+  const { lane, limits, nowMs } = options;
   const { waitMsMax } = limits;
   const rate = createWorkRate({ windowMs: limits.rateWindowMs, perSecondMin: limits.workPerSecondMin });
   const clients = createClientQueue(limits.waitingMax);
@@ -91,10 +96,13 @@ export function createDoor(options: DoorOptions): Door {
 
   /** W1. What other validators let in is seen late: while there is a queue, each keeps to its own part as well, which is an equal one at least. */
   function waitMsAt(now: number): number {
-    const all = entering + workOf(options.waiting());
+    const all = entering + workOf(lane, options.waiting());
+    const own = entering + clients.work;
+    const part = Math.max(rate.ownPart, 1 / options.validatorCount);
+    // W6: a faulty validator can fill our pool with sealed transactions that nobody else lists, and that are never ordered.
+    if (lane === "sealed") return Math.min(all, own / part) / rate.perMs;
     const isBusy = now - lastQueueMs < limits.rateWindowMs;
-    const part = isBusy ? Math.max(rate.ownPart, 1 / options.validatorCount) : 1;
-    return Math.max(all, (entering + clients.work) / part) / rate.perMs;
+    return Math.max(all, isBusy ? own / part : own) / rate.perMs;
   }
 
   function waitMsNow(): number {
@@ -179,9 +187,9 @@ export function createDoor(options: DoorOptions): Door {
       let ownWork = 0;
       for (const { header, receipts } of blocks) {
         const { transactionCount, sealedCount, bodyBytes } = header;
-        const count = transactionCount - sealedCount;
-        if (count > 0) work += workOf({ count, bytes: (bodyBytes * count) / transactionCount });
-        for (const { hash } of receipts) ownWork += clients.remove(hash);
+        const count = lane === "sealed" ? sealedCount : transactionCount - sealedCount;
+        if (count > 0) work += workOf(lane, { count, bytes: (bodyBytes * count) / transactionCount });
+        if (clients.clientCount > 0) for (const { hash } of receipts) ownWork += clients.remove(hash);
       }
       // A standstill says nothing of what the chain can do.
       if (queuedSinceMs !== undefined && !isStill())

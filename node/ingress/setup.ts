@@ -5,8 +5,9 @@ import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { ReplicaInput } from "../../replica/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
+import { feeClassOf } from "../../types/envelope.ts";
 import type { Height } from "../../types/ids.ts";
-import { DOOR_LIMITS, INGRESS_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
+import { DOOR_LIMITS, INGRESS_LIMITS, SEALED_DOOR_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { createAwaitedBatches } from "../network/awaited_batches.ts";
@@ -18,7 +19,8 @@ import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/why_not_final.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import type { Entrant } from "./client_queue.ts";
-import { createDoor, type Door, workOf } from "./door.ts";
+import { createDoor, type Door, type DoorOptions, workOf } from "./door.ts";
+import { joinDoors } from "./lane_doors.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
@@ -41,16 +43,20 @@ function defaultSignatureWorkers(): number {
 
 export function createNodeDoor(machine: Machine, network: Network): Door {
   const { replica } = machine;
-  return createDoor({
-    limits: DOOR_LIMITS,
-    waiting: () => replica.waiting,
-    get validatorCount() {
-      return (machine.epochs?.machine.validators ?? machine.validators).set.validators.length;
-    },
-    deltaMs: () => replica.deltaMs,
-    whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...presentSeats(machine, network.peers) }),
-    nowMs: () => performance.now(),
-    random: Math.random,
+  const doorOf = (own: Pick<DoorOptions, "lane" | "limits" | "waiting">): Door =>
+    createDoor({
+      ...own,
+      get validatorCount() {
+        return (machine.epochs?.machine.validators ?? machine.validators).set.validators.length;
+      },
+      deltaMs: () => replica.deltaMs,
+      whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...presentSeats(machine, network.peers) }),
+      nowMs: () => performance.now(),
+      random: Math.random,
+    });
+  return joinDoors({
+    open: doorOf({ lane: "open", limits: DOOR_LIMITS, waiting: () => replica.waiting }),
+    sealed: doorOf({ lane: "sealed", limits: SEALED_DOOR_LIMITS, waiting: () => replica.waitingSealed }),
   });
 }
 
@@ -127,12 +133,14 @@ function mayBeFinal(application: Application, transaction: ParsedTransaction): b
 /** What is offered beyond the fee counts as far as the sender has it. */
 function entrantOf(application: Application, transaction: ParsedTransaction, connection: string): Entrant | undefined {
   const { sender, bytes, sealed, keygen, seatAnswer } = transaction;
-  if (sealed !== undefined || keygen !== undefined || seatAnswer !== undefined) return undefined;
+  if (keygen !== undefined || seatAnswer !== undefined) return undefined;
+  const size = { count: 1, bytes: bytes.length };
+  if (sealed !== undefined) return { client: sender, work: workOf("sealed", size), offer: 2 ** feeClassOf(sealed), isSealed: true };
   const { fee, offered } = application.feesOf?.(transaction) ?? { fee: 0n, offered: 0n };
   const isOutbidding = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
   return {
     client: sender === "" ? connection : sender,
-    work: workOf({ count: 1, bytes: bytes.length }),
+    work: workOf("open", size),
     offer: isOutbidding ? Number(offered / fee) : 1,
   };
 }

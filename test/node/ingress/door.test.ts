@@ -15,6 +15,7 @@ function bench(change: Partial<DoorOptions> = {}) {
   const state = { nowMs: 0, count: 0 };
   let number = 0;
   const door = createDoor({
+    lane: "open",
     limits: DOOR_LIMITS,
     waiting: () => ({ count: state.count, bytes: 0 }),
     validatorCount: 4,

@@ -59,6 +59,7 @@ export function runModel(options: ModelOptions): ModelResult {
   const shares = Array.from({ length: validators }, () => 0);
   const doors = pools.map((pool) =>
     createDoor({
+      lane: "open",
       limits: DOOR_LIMITS,
       waiting: () => ({ count: pool.size, bytes: pool.size * BYTES }),
       validatorCount: validators,

@@ -5,7 +5,7 @@ import type { TransactionIngressOptions } from "../../../node/ingress/transactio
 import type { Refusal } from "../../../types/application.ts";
 import { bench, bytesOf, hashOf, peer, settle } from "./ingress_bench.ts";
 
-t.test("W1: fromClient passes the door, and says what became of each; peers, requests and sealed transactions never meet it", async (t) => {
+t.test("W1: fromClient passes the door, and says what became of each; peers, requests and what has no entrant never meet it", async (t) => {
   const entered: string[] = [];
   const left: (string | undefined)[] = [];
   const closed: Refusal = { code: "busy", canRetry: true, advice: "later", retryAfterMs: 50 };
