@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs a validator in a container. Container engines start it again whatever it ended with. After exit code 129 that must not be: then the container
 # stays, serves nothing, and waits for an operator.
-node --max-semi-space-size=4 scripts/validator.ts "$@" &
+node --max-semi-space-size=8 scripts/validator.ts "$@" &
 validator=$!
 trap 'kill -TERM "$validator" 2>/dev/null' TERM INT
 wait "$validator"

@@ -41,7 +41,7 @@ StartLimitIntervalSec=0
 
 [Service]
 WorkingDirectory=${source}
-ExecStart=${source}/node_modules/.bin/node --max-semi-space-size=4 scripts/validator.ts --config ${SETTINGS}/${name}/config.json --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
+ExecStart=${source}/node_modules/.bin/node --max-semi-space-size=8 scripts/validator.ts --config ${SETTINGS}/${name}/config.json --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
 LoadCredential=keys.json:${SETTINGS}/${name}/keys.json
 LoadCredential=passphrase:${SETTINGS}/${name}/passphrase
 Restart=on-failure
