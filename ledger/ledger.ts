@@ -45,6 +45,7 @@ import { describeCode, refusalOf, TRANSACTION_CODES, type TransactionCodeName } 
 import { parseSealedTransaction } from "./sealed_bytes.ts";
 import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import { rootOfMetaSide } from "./state_root.ts";
+import { type TableSize, tableSizesOf } from "./table_sizes.ts";
 import { parseTransaction } from "./transaction_bytes.ts";
 import { feesOf, NO_MARKETS, spendingOf } from "./transaction_cost.ts";
 import { TransactionExecutor } from "./transaction_executor.ts";
@@ -101,6 +102,7 @@ export interface Ledger extends Application {
   readonly markets: MarketsReader | undefined;
   /** X59: the nodes that cover the entries of all heights so far, from the leaves up; undefined without markets. */
   historyEdge(): readonly Uint8Array[] | undefined;
+  tableSizes(): readonly TableSize[];
 }
 
 export function createLedger(options: LedgerOptions): Ledger {
@@ -252,7 +254,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     get markets() {
       return state.markets && marketBlock && createMarketsReader(state.markets, marketBlock.book);
     },
-    historyEdge: () => state.markets?.history.edge(),
+    ...{ historyEdge: () => state.markets?.history.edge(), tableSizes: () => tableSizesOf(state) },
   };
 }
 

@@ -308,7 +308,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   };
   const driver = createDriver({
     replica: watched,
-    store: { save: (durable) => store.save(durable).then(() => base.summaries.note(durable)) },
+    store: { save: (durable) => machine.meters.timeSave(() => store.save(durable)).then(() => base.summaries.note(durable)) },
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
@@ -337,6 +337,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     built,
     views,
     summaries: base.summaries,
+    ...{ meters: machine.meters, dataDirectory: config.dataDirectory },
     markets: machine.markets,
     epochs: machine.epochs,
     contents: history.contents,

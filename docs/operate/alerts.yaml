@@ -39,3 +39,39 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has seen {{ $value }} views in a row without a block."
+      - alert: DiskFillsUp
+        expr: >-
+          sealstone_disk_free_bytes / sealstone_disk_size_bytes < 0.05 or
+          (sealstone_disk_free_bytes / sealstone_disk_size_bytes < 0.25 and predict_linear(sealstone_disk_free_bytes[1h], 6 * 3600) < 0)
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full, or will be in six hours. With a full one it stops signing."
+          action: Free some room, or lower "history" in its configuration (docs/operate/history.md).
+      - alert: SlowDisk
+        expr: rate(sealstone_store_sync_seconds_sum[5m]) / rate(sealstone_store_sync_seconds_count[5m]) > 0.02
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A sync takes {{ $value | humanizeDuration }} on {{ $labels.instance }}, and each of its votes waits for one."
+          action: Look for others that use its disk, or move the data directory to a faster one.
+      - alert: SnapshotOverdue
+        expr: sealstone_executed_height - sealstone_snapshot_height > 10000
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has executed {{ $value }} blocks since its last snapshot. It cannot prune them, and a start executes them again."
+          action: Look for "snapshot" in its log.
+      - alert: ExecutionAtItsLimit
+        expr: rate(sealstone_ledger_execution_seconds_sum[5m]) > 0.7
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Executing blocks takes {{ $value | humanizePercentage }} of the time of {{ $labels.instance }}."
+          action: Unless it is catching up, give it a faster core.
+      - alert: LedgerTableFillsUp
+        expr: max without (instance) (sealstone_ledger_records / sealstone_ledger_records_max) > 0.9
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The table of {{ $labels.table }} is {{ $value | humanizePercentage }} full. In a full one, operations that need a new record fail."

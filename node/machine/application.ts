@@ -59,6 +59,8 @@ export interface NodeApplication {
   readonly markets: CertifiedMarkets | undefined;
   /** Tells of each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
+  /** Undefined where the application is no ledger. */
+  readonly tableSizes: Ledger["tableSizes"] | undefined;
 }
 
 export interface CertifiedMarkets {
@@ -119,6 +121,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
         marketsPlan: undefined,
         markets: undefined,
         listen: () => undefined,
+        tableSizes: undefined,
       };
     default:
       throw new CommandFailure("usage", `genesis names the application "${genesis.application}"; this release runs "ledger" and "null"`);
@@ -204,6 +207,7 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
   return {
     application,
     listen,
+    tableSizes: ledger.tableSizes,
     marketsPlan: marketsPlanOf(genesis, marketsSwitch),
     get markets() {
       const { latest } = certified;

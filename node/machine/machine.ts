@@ -10,6 +10,7 @@ import type { SealingOptions } from "../../replica/sealing/sealing.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { StoreError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
 import { domainOf, type SigningDomain } from "../../types/signing.ts";
 import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { DriverOptions } from "../driver/driver.ts";
@@ -30,6 +31,7 @@ import { seatSentence } from "../rpc/seat_sentence.ts";
 import { stopSentence } from "../rpc/stop_sentence.ts";
 import { chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
+import { createMeters, type Meters } from "./meters.ts";
 import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
 import { createSealingOptions } from "./sealing_setup.ts";
 
@@ -71,6 +73,7 @@ export interface Machine {
   readonly markets: NodeMarkets | undefined;
   /** The driver tells it what views cost, and the machine proposes accordingly. */
   readonly pacing: ViewPacing;
+  readonly meters: Meters;
 }
 
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
@@ -78,12 +81,14 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
   const application = await createApplication(chainOf(genesis, config), log);
+  const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
     identity: { chainId, validatorKey: storeKey },
     counterFile: config.counterFile,
     acceptMissingCounter: options.acceptMissingCounter,
     acceptOldCopy: options.resumeSigning,
+    files: meters.around(createRealFiles()),
   });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
@@ -112,21 +117,14 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     resumesSigning: options.resumeSigning,
   });
   store.releaseRecovered();
+  // Not before: what a start executes again would look like a burst.
+  application.listen(meters.execution);
   const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopSentence(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
-    identity,
-    domain,
-    validators,
-    application,
-    store,
-    replica,
+    ...{ identity, domain, validators, application, store, replica, signer, epochs, markets, pacing, meters },
     keygen: sealing?.keygen,
-    signer,
-    epochs,
-    markets,
-    pacing,
   });
 }
 

@@ -12,6 +12,7 @@ import {
 } from "../../replica/blocks/recovery.ts";
 import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { OperationEntry } from "../../replica/interface.ts";
+import type { Files } from "../../storage/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { ChainId, TimestampMs } from "../../types/ids.ts";
@@ -28,6 +29,8 @@ export interface OpenStoreOptions {
   readonly acceptMissingCounter: boolean;
   /** R17: an old copy opens too, with signing stopped. */
   readonly acceptOldCopy: boolean;
+  /** Left out: the real ones, unmeasured. */
+  readonly files?: Files | undefined;
 }
 
 /** How a store is opened; tests bring their own. */

@@ -2,6 +2,7 @@
 
 import type { BundleId, BundleStatus } from "../../builder/bundle.ts";
 import type { BuilderStatus } from "../../builder/interface.ts";
+import type { TableSize } from "../../ledger/table_sizes.ts";
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../replica/interface.ts";
 import type { JoiningProgress } from "../../replica/joining/interface.ts";
@@ -19,8 +20,10 @@ import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
 import type { CertifiedMarkets } from "../machine/application.ts";
+import type { MeterReadings } from "../machine/meters.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
 import type { BlockSummary } from "./block_summaries.ts";
+import type { DiskUsage } from "./disk_usage.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
 import type { MembersCore } from "./members.ts";
 import type { SealedProgress } from "./sealed_progress.ts";
@@ -137,6 +140,17 @@ export interface NodeCore {
   /** From a certain order to opened, of sealed transactions. */
   readonly opening: HistogramSnapshot;
   readonly identity: NodeIdentity;
+  readonly usage: UsageCore;
+}
+
+/** What the node's disk and ledger do and hold. */
+export interface UsageCore {
+  readonly meters: MeterReadings;
+  disk(): Promise<DiskUsage | undefined>;
+  /** Ascending. */
+  snapshotHeights(): readonly Height[];
+  /** Undefined where the application is no ledger. */
+  readonly tableSizes: (() => readonly TableSize[]) | undefined;
 }
 
 /** After the last executed block; and what this node remembers, if it does. */

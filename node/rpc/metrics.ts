@@ -1,31 +1,20 @@
 /** What a node measures, as Prometheus reads it. Everything is read when it is asked for; between two scrapes nothing is kept up.
  *  Names and units: docs/operate/README.md. */
 
-import { Counter, collectDefaultMetrics, Gauge, type Histogram, Registry } from "prom-client";
+import { collectDefaultMetrics, Registry } from "prom-client";
 import { otherPlansOf } from "../markets/other_plans.ts";
 import type { NodeCore } from "./core.ts";
-import type { HistogramSnapshot } from "./histogram.ts";
+import { metricKindsOf, type Reading } from "./metric_kinds.ts";
 import { seatSentence } from "./seat_sentence.ts";
+import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
-
-type Labels = Readonly<Record<string, string>>;
-type Reading = number | undefined | readonly (readonly [labels: Labels, value: number])[];
 
 /** Made at the first scrape: measuring the delay of the event loop wakes the process a hundred times a second. */
 export function createRegistry(core: NodeCore): Registry {
   const register = new Registry();
   const { identity, chainId } = core;
-  const gauge = (name: string, help: string, read: () => Reading, labelNames: readonly string[] = []): void => {
-    new Gauge({
-      ...{ name: `sealstone_${name}`, help, labelNames, registers: [register] },
-      collect() {
-        this.reset();
-        const reading = read();
-        if (typeof reading === "number") this.set(reading);
-        else for (const [labels, value] of reading ?? []) this.set(labels, value);
-      },
-    });
-  };
+  const kinds = metricKindsOf(register);
+  const { gauge, counter, histogram } = kinds;
   const validator = identity.validator === undefined ? "" : String(identity.validator);
   const info = { version: identity.version, runtime: identity.runtime, application: identity.applicationName, chain: chainId, validator };
   gauge("info", "What runs here; always 1.", () => [[info, 1]], Object.keys(info));
@@ -38,20 +27,12 @@ export function createRegistry(core: NodeCore): Registry {
     "parameters",
   ]);
   gauge("other_markets", "1 for each validator that is configured with other markets.", () => otherMarketsOf(core), ["validator"]);
-  for (const [name, help, read] of totalsOf(core)) {
-    new Counter({
-      ...{ name: `sealstone_${name}_total`, help, registers: [register] },
-      collect() {
-        this.reset();
-        this.inc(read() ?? 0);
-      },
-    });
-  }
-  const histogram = (name: string, help: string, read: () => HistogramSnapshot): void =>
-    register.registerMetric(histogramOf({ name: `sealstone_${name}_seconds`, help, read }));
+  for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
   histogram("finality", "From arrival here to a certain order, of open transactions.", () => core.finality);
   histogram("sealed_finality", "From arrival here to a certain order, of sealed transactions.", () => core.sealedFinality);
   histogram("opening", "From a certain order to opened, of sealed transactions.", () => core.opening);
+  addStorageMetrics(kinds, core);
+  addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
   return register;
 }
@@ -141,28 +122,4 @@ function peersByRole({ peers }: NodeCore): Reading {
   const counts = { validator: 0, builder: 0, other: 0 };
   for (const { validator, builder } of peers) counts[validator !== undefined ? "validator" : builder !== undefined ? "builder" : "other"]++;
   return Object.entries(counts).map(([role, count]) => [{ role }, count]);
-}
-
-/** Of the node's own buckets, every eighth: a factor of two from one to the next. The library has no histogram that somebody else fills. */
-const BUCKETS_MERGED = 8;
-
-function histogramOf(given: { readonly name: string; readonly help: string; readonly read: () => HistogramSnapshot }): Histogram {
-  const { name, help, read } = given;
-  const get = async () => {
-    const { count, sumMs, histogram } = read();
-    const { boundsMs, counts } = histogram;
-    const values: { readonly metricName: string; readonly labels: Record<string, string | number>; readonly value: number }[] = [];
-    let below = 0;
-    for (const [index, boundMs] of boundsMs.entries()) {
-      below += counts[index] ?? 0;
-      const isLast = index === boundsMs.length - 1;
-      // What is above the last bound lies in the last bucket.
-      if (index % BUCKETS_MERGED === 0 && !isLast)
-        values.push({ metricName: `${name}_bucket`, labels: { le: boundMs / 1_000 }, value: below });
-    }
-    values.push({ metricName: `${name}_bucket`, labels: { le: "+Inf" }, value: count });
-    values.push({ metricName: `${name}_sum`, labels: {}, value: sumMs / 1_000 }, { metricName: `${name}_count`, labels: {}, value: count });
-    return { name, help, type: "histogram", aggregator: "sum", values };
-  };
-  return { name, help, get, reset: () => undefined } as unknown as Histogram;
 }

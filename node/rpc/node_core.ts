@@ -15,11 +15,13 @@ import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
+import type { MeterReadings } from "../machine/meters.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
 import { presentSeats } from "../network/seats.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
 import type { RecentSummaries } from "./block_summaries.ts";
-import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
+import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
+import { readDiskUsage, watchDiskUsage } from "./disk_usage.ts";
 import { createLanePlaces } from "./lane_places.ts";
 import type { MembersCore } from "./members.ts";
 import type { SealedProgress } from "./sealed_progress.ts";
@@ -41,6 +43,8 @@ interface NodeParts {
   readonly markets: NodeMarkets | undefined;
   readonly epochs: NodeEpochs | undefined;
   readonly summaries: RecentSummaries;
+  readonly meters: MeterReadings;
+  readonly dataDirectory: string;
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
@@ -116,8 +120,14 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get opening() {
       return sealed.opening;
     },
-    identity: toldIdentity(identity, application),
+    ...{ identity: toldIdentity(identity, application), usage: usageOf(parts) },
   };
+}
+
+function usageOf({ meters, dataDirectory, store, application }: NodeParts): UsageCore {
+  const look = () => readDiskUsage(dataDirectory);
+  const disk = watchDiskUsage(look, () => performance.now());
+  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: application.tableSizes };
 }
 
 const membersCoreOf = (

@@ -12,7 +12,7 @@ import { startTestnet } from "../../testnet/index.ts";
 import { toHex } from "../../types/bytes.ts";
 import { checkDashboard } from "./dashboard_journeys.ts";
 import { checkPage, hasNoBrowser } from "./example_page.ts";
-import { checkAnswers } from "./live_rpc.ts";
+import { checkAnswers, checkMetrics } from "./live_rpc.ts";
 import { checkSnippets } from "./snippets.ts";
 
 interface Ended {
@@ -69,6 +69,7 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
     transactions: [{ sender: payer.id, operations: [{ kind: "transfer", account: payee.id, amount: "5" }] }],
   });
   await t.test("every answer of a node fits the description", (t) => checkAnswers(t, testnet, payee.id));
+  await t.test("the metrics tell of the payment, and of the disk", (t) => checkMetrics(t, url));
 
   await t.test("the page of the examples: pays and verifies in Chromium", { skip: hasNoBrowser }, (t) =>
     checkPage(t, testnet, { payer, payee }),

@@ -31,3 +31,16 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
     t.equal(response.status, NOT_THERE.test(path) ? 404 : 200, path);
   }
 }
+
+/** Of a node that has executed one transfer, and nothing else that has an operation. */
+export async function checkMetrics(t: Test, url: string): Promise<void> {
+  const lines = (await (await fetch(`${url}/metrics`)).text()).split("\n");
+  const read = (name: string): number => Number(lines.find((line) => line.startsWith(`sealstone_${name} `))?.split(" ")[1]);
+  t.equal(read('ledger_operations_total{result="ok"}'), 1);
+  t.equal(read('ledger_records{table="senders"}'), 1);
+  const blocks = read("ledger_execution_seconds_count");
+  t.ok(blocks > 0 && blocks <= read("final_height"), "blocks");
+  for (const name of ["store_save_seconds_count", "store_sync_seconds_count", "store_written_bytes_total", "disk_free_bytes"])
+    t.ok(read(name) > 0, name);
+  t.ok(read("disk_free_bytes") < read("disk_size_bytes"));
+}

@@ -2,6 +2,7 @@
 
 import type { Test } from "tap";
 import { createContents } from "../../../node/history/contents.ts";
+import { createMeters } from "../../../node/machine/meters.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/operator/genesis_file.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
@@ -68,6 +69,7 @@ const UNSEEN = {
   oldestHeight: Height.of(1),
   peers: [],
   unreachable: [],
+  usage: { meters: createMeters(() => 0), disk: async () => undefined, snapshotHeights: () => [], tableSizes: undefined },
 };
 const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined };
 

@@ -5,13 +5,21 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../command/runtimes.ts";
+import type { UsageCore } from "../../../node/rpc/core.ts";
 import { createHistogram } from "../../../node/rpc/histogram.ts";
-import { ValidatorIndex } from "../../../types/ids.ts";
+import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import { appOf } from "./fake_core.ts";
+import { appOf, fakeCore } from "./fake_core.ts";
 
 const OPERATE = join(PROJECT_ROOT, "docs", "operate");
 const hasPromtool = spawnSync("promtool", ["--version"]).status === 0;
+
+const USAGE: UsageCore = {
+  ...fakeCore().usage,
+  disk: async () => ({ bytes: new Map([["blocks", 70]]), freeBytes: 20, sizeBytes: 100 }),
+  snapshotHeights: () => [Height.of(4), Height.of(8)],
+  tableSizes: () => [{ table: "accounts", count: 3, countMax: 9 }],
+};
 
 async function scrape(change: Parameters<typeof appOf>[0] = {}): Promise<string> {
   return (await appOf(change).request("/metrics")).text();
@@ -30,6 +38,26 @@ t.test("GET /metrics: heights, peers by role, and histograms that add up", async
   t.match(text, /^sealstone_finality_seconds_sum 10\.07$/m);
 });
 
+t.test("GET /metrics: storage and ledger; nothing of a disk that cannot be read, or of a ledger that is not there", async (t) => {
+  const lines = (await scrape({ usage: USAGE })).split("\n");
+  for (const line of [
+    ...['store_bytes{kind="blocks"} 70', "disk_free_bytes 20", "disk_size_bytes 100", "snapshots 2", "snapshot_height 8"],
+    ...['ledger_records{table="accounts"} 3', 'ledger_records_max{table="accounts"} 9', 'ledger_operations_total{result="code0"} 0'],
+  ])
+    t.ok(lines.includes(`sealstone_${line}`), line);
+  t.notMatch(await scrape(), /^sealstone_(disk_|store_bytes|ledger_)/m);
+});
+
+t.test("the manual names every metric", async (t) => {
+  const manual = readFileSync(join(OPERATE, "README.md"), "utf8");
+  const names = (await scrape({ usage: USAGE })).match(/(?<=^# TYPE )sealstone_\w+/gm) ?? [];
+  t.ok(names.length > 40);
+  t.same(
+    names.filter((name) => !new RegExp(`\`${name}[\`{]`).test(manual)),
+    [],
+  );
+});
+
 t.test("X8: GET /metrics and /v1/status: name a validator with other markets", async (t) => {
   const markets = { fromHeight: 9, parametersHash: "ab".repeat(32) };
   const connected = { peer: "other" as PeerKey, validator: ValidatorIndex.of(2), builder: undefined, isLinked: true, addresses: [] };
@@ -40,12 +68,11 @@ t.test("X8: GET /metrics and /v1/status: name a validator with other markets", a
 });
 
 t.test("alerts and board: ask only for what a node tells", async (t) => {
-  const text = await scrape();
-  const told = new Set(text.match(/^[a-z_]+/gm));
+  const told = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+/gm));
   // On chains with sealed transactions.
   told.add("sealstone_unopened_blocks");
   for (const file of ["alerts.yaml", "board.json"]) {
-    const asked = new Set(readFileSync(join(OPERATE, file), "utf8").match(/\b(sealstone|process|nodejs)_[a-z_]+/g));
+    const asked = new Set(readFileSync(join(OPERATE, file), "utf8").match(/\b(sealstone|process|nodejs)_[a-z_\d]+/g));
     t.ok(asked.size > 3);
     t.same(
       [...asked].filter((name) => !told.has(name)),
@@ -56,7 +83,9 @@ t.test("alerts and board: ask only for what a node tells", async (t) => {
 });
 
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
-  const text = (await scrape()).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
+  const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 6 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 11 rules found/);
+  const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
+  t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });

@@ -1,0 +1,98 @@
+/** What a node counts of its own disk and ledger since it has started, for metrics. It costs a few additions for each write and each receipt, and steers nothing. */
+
+import type { Files, OpenFile } from "../../storage/files.ts";
+import type { ExecutionResult, TransactionReceipt } from "../../types/application.ts";
+import { createHistogram, type HistogramSnapshot } from "../rpc/histogram.ts";
+import type { ExecutionListener } from "./application.ts";
+
+export interface MeterReadings {
+  /** Of each write that a turn of the driver waits for, with its syncs. */
+  saves(): HistogramSnapshot;
+  /** Of each sync of a log. */
+  syncs(): HistogramSnapshot;
+  /** To logs and snapshots. What SQLite writes is not seen. */
+  writtenBytes(): number;
+  executions(): HistogramSnapshot;
+  /** How many ended with each code; only codes that occurred, and success. */
+  results(of: "transactions" | "operations"): readonly (readonly [code: number, count: number])[];
+}
+
+export interface Meters extends MeterReadings {
+  /** The same files, measured. */
+  around(files: Files): Files;
+  timeSave(save: () => Promise<void>): Promise<void>;
+  readonly execution: ExecutionListener;
+}
+
+/** Result codes of the ledger are bytes. */
+const CODES = 256;
+
+export function createMeters(elapsedMs: () => number): Meters {
+  const [saves, syncs, executions] = [createHistogram(), createHistogram(), createHistogram()];
+  const counts = { transactions: new Float64Array(CODES), operations: new Float64Array(CODES) };
+  let writtenBytes = 0;
+  let blockBeganMs = 0;
+
+  const measured = (file: OpenFile): OpenFile => ({
+    path: file.path,
+    get size() {
+      return file.size;
+    },
+    append(parts) {
+      file.append(parts);
+      for (const part of parts) writtenBytes += part.length;
+    },
+    writeAt(bytes, position) {
+      file.writeAt(bytes, position);
+      writtenBytes += bytes.length;
+    },
+    sync() {
+      const beganMs = elapsedMs();
+      file.sync();
+      syncs.record(elapsedMs() - beganMs);
+    },
+    read: (position, length) => file.read(position, length),
+    truncate: (length) => file.truncate(length),
+    close: () => file.close(),
+  });
+
+  function count(receipts: readonly TransactionReceipt[]): void {
+    const { transactions, operations } = counts;
+    for (const { code, operationCodes } of receipts) {
+      transactions[code] = (transactions[code] ?? 0) + 1;
+      for (const each of operationCodes) operations[each] = (operations[each] ?? 0) + 1;
+    }
+  }
+
+  function onExecuted({ receipts, bundle = [] }: ExecutionResult): void {
+    executions.record(elapsedMs() - blockBeganMs);
+    count(receipts);
+    for (const group of bundle) if (group.isIncluded) count(group.receipts);
+  }
+
+  return {
+    ...{ saves: saves.snapshot, syncs: syncs.snapshot, executions: executions.snapshot, writtenBytes: () => writtenBytes },
+    results: (of) => [...counts[of].entries()].filter(([code, times]) => code === 0 || times > 0),
+    around: (files) => ({
+      ...files,
+      open: (path) => measured(files.open(path)),
+      create: (path) => measured(files.create(path)),
+      async replace(path, bytes) {
+        await files.replace(path, bytes);
+        writtenBytes += bytes.length;
+      },
+    }),
+    async timeSave(save) {
+      const beganMs = elapsedMs();
+      await save();
+      saves.record(elapsedMs() - beganMs);
+    },
+    execution: {
+      beforeBlock() {
+        blockBeganMs = elapsedMs();
+      },
+      onExecuted: (_block, result) => onExecuted(result),
+      beforeSnapshot: () => undefined,
+    },
+  };
+}
