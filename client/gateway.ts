@@ -3,7 +3,7 @@
  *  node, only whoever runs this. */
 
 import { type ChainId, parseHash } from "../types/ids.ts";
-import { proveAnswer } from "./gateway_proofs.ts";
+import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, readBody, request as send } from "./http.ts";
 import { type JsonObject, objectOf } from "./json.ts";
 import { AGE_MS_MAX, createLightClient, type LightClient, type LightClientOptions } from "./light_client.ts";
@@ -44,6 +44,18 @@ const HEADERS = { "access-control-allow-origin": "*", "cache-control": "no-store
 const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch"];
 const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing; and POST ${SUBMISSIONS.join(", ")}`;
 
+const RETIRED_SET = {
+  error: {
+    code: "retiredSet",
+    message:
+      "the transaction is said to be in a block whose validators this gateway no longer believes, and no newer proof of it was shown",
+    canRetry: false,
+    advice: 'ask a gateway or a light client with `checkpoint: "genesis"`, which believes all validator sets',
+  },
+};
+/** Reasons that all honest nodes give to a gateway that is set up wrongly. */
+const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
+
 export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
   const { nodes, chainId, deadlineMs = DEADLINE_MS, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
@@ -60,6 +72,7 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     const told = attemptOf(answer.value);
     if (typeof told === "string" || told.httpStatus >= 400 || body !== undefined) return told;
     const proven = await proveAnswer(url, told.json, { light: source.light, chainId, oldestMs: nowMs() - ageMsMax });
+    if (proven === TOO_OLD) return { httpStatus: 410, json: RETIRED_SET, isLast: false };
     return typeof proven === "string" ? proven : { ...told, json: { ...told.json, proven } };
   }
 
@@ -76,8 +89,7 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
       if (typeof told === "string") failures.push({ node: source.url, reason: told });
       else refused ??= answerOf(told.httpStatus, told.json);
     }
-    const message = "no node gave an answer that its validators certified";
-    return refused ?? answerOf(502, { error: { code: "noProvenAnswer", message, nodes: failures } });
+    return refused ?? answerOf(502, noProvenAnswer(failures));
   }
 
   return {
@@ -95,6 +107,14 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
       return firstGood(url, { body: { contentType, bytes }, signal });
     },
   };
+}
+
+function noProvenAnswer(nodes: readonly { readonly node: string; readonly reason: string }[]): JsonObject {
+  const canRetry = nodes.length === 0 || !nodes.every(({ reason }) => OF_SETTINGS.includes(reason));
+  const advice = canRetry
+    ? "ask again later; `nodes` tells why each one failed"
+    : "tell whoever runs it to check the gateway's `checkpoint` and `chainId`";
+  return { error: { code: "noProvenAnswer", message: "no node gave an answer that its validators certified", canRetry, advice, nodes } };
 }
 
 function isRead({ pathname }: URL): boolean {

@@ -4,14 +4,17 @@ import "./codecs.ts";
 
 import type { AccountId, ChainId, TransactionHash } from "../types/ids.ts";
 import { verifyAccount } from "./account_proof.ts";
-import { accountStatusOf, nodeStatusOf, sealingOf, transactionStatusOf } from "./answers.ts";
+import { accountStatusOf, type ExecutedStatus, nodeStatusOf, sealingOf, transactionStatusOf } from "./answers.ts";
 import { genesisAnswerOf } from "./genesis.ts";
 import type { JsonObject } from "./json.ts";
 import { verifyKeyProof } from "./key_proof.ts";
-import type { LightClient } from "./light_client.ts";
+import type { LightClient, ProvenOutcome } from "./light_client.ts";
 
 /** What is added as `proven`, or why the answer is not passed on. */
 export type Verdict = JsonObject | string;
+
+/** The one reason that an honest node can do nothing about: only retired validators have certified the transaction. */
+export const TOO_OLD = "tooOld";
 
 export interface Judge {
   readonly light: LightClient;
@@ -62,12 +65,22 @@ async function proveTransaction(hash: TransactionHash, json: JsonObject, { light
   const told = transactionStatusOf(json);
   if (told?.type !== "executed") return told === undefined ? "malformed" : {};
   const place = told.lane === "bundle" ? undefined : await light.place(hash);
-  if (place?.ok === false) return place.reason;
+  if (place?.ok === false) return place.reason === "retiredSet" ? proveOldTransaction(hash, told, light) : place.reason;
   if (place !== undefined && (place.value.height !== told.height || place.value.index !== json.index)) return "otherAnswer";
   const placed = place === undefined ? {} : { ...place.value, timeMs: place.header.timeMs };
   const receipt = await light.receipt(hash);
   if (!receipt.ok) return ["notCertified", "inBundle", "unanswered"].includes(receipt.reason) ? placed : receipt.reason;
-  const { height, codes } = receipt.value;
+  return withOutcome(placed, receipt.value, told);
+}
+
+/** E25, X59: those who certified its block prove nothing any more, but a root over results has all heights, and today's validators certify it. */
+async function proveOldTransaction(hash: TransactionHash, told: ExecutedStatus, light: LightClient): Promise<Verdict> {
+  const receipt = await light.receipt(hash);
+  if (!receipt.ok) return receipt.reason === "retiredSet" ? TOO_OLD : receipt.reason;
+  return receipt.value.codes === undefined ? "otherAnswer" : withOutcome({}, receipt.value, told);
+}
+
+function withOutcome(placed: JsonObject, { height, codes }: ProvenOutcome, told: ExecutedStatus): Verdict {
   if (codes === undefined) return placed;
   const isAsTold = height === told.height && codes.code === told.code && codes.operationCodes.join() === told.operationCodes.join();
   return isAsTold ? { ...placed, height, ...codes } : "otherAnswer";

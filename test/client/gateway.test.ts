@@ -2,10 +2,15 @@
 
 import t from "tap";
 import { createGateway, type GatewayOptions } from "../../client/gateway.ts";
-import { FEE_ASSET } from "./fake_node.ts";
+import { validatorSetContext } from "../../crypto/hashes.ts";
+import { boundaryCodec } from "../../types/boundary.ts";
+import { toHex } from "../../types/bytes.ts";
+import { Epoch, ZERO_HASH } from "../../types/ids.ts";
+import { ANY_STORE } from "../../types/members.ts";
+import { certify, FEE_ASSET } from "./fake_node.ts";
 import * as shown from "./shown_chain.ts";
 
-const { chainId, childOf, FIRST, NOW_MS, PAYMENT, payer, receiptProof, refusal, showChain } = shown;
+const { chainId, childOf, FIRST, genesis, NOW_MS, PAYMENT, payer, receiptProof, refusal, showChain } = shown;
 const ACCOUNT = `accounts/${payer.id}?asset=${FEE_ASSET}`;
 const TRANSACTION = `transactions/${PAYMENT.hash}`;
 
@@ -54,6 +59,30 @@ t.test("createGateway: results are proven where the chain has a root over them, 
   t.match(await withCode(0), { proven: { height: 12, index: 0, code: 0, operationCodes: [0] } });
   t.match(await withCode(7), refusedFor("otherAnswer"), "a failure that is told as a success");
   t.hasStrict(await gatewayOf([{}])(TRANSACTION), { http: 200, code: 0, proven: { height: 12, code: undefined } });
+});
+
+t.test("E25: createGateway: what a retired set ordered is proven by today's root over results, or said to be too old", async (t) => {
+  const validators = genesis.validators.map((each) => ({ ...each, seat: { member: each.ed25519PublicKey as never, store: ANY_STORE } }));
+  const next = validatorSetContext({ epoch: Epoch.next(genesis.epoch), validators });
+  const closing = childOf(FIRST, { end: { nextSetHash: next.hash, closingHash: ZERO_HASH } });
+  const end = { closing, nextSet: next.set, certificate: certify(genesis, closing, { signers: [0, 1, 2] }), tail: undefined };
+  const nodeWith = (proof?: shown.Json): shown.ShownChain => ({
+    say: (path) =>
+      path === "boundaries" ? { boundaries: [toHex(boundaryCodec.encode(end))] } : path.endsWith("/proof") ? proof : undefined,
+  });
+  const checkpoint = { epoch: next.set.epoch, validatorSetHash: next.hash };
+  const ask = (...nodes: readonly shown.ShownChain[]) => gatewayOf(nodes, { checkpoint })(TRANSACTION);
+  const tooOld = { http: 410, error: { code: "retiredSet", canRetry: false, advice: /checkpoint/ } };
+
+  const { proven } = (await ask(nodeWith(), nodeWith(receiptProof(0, next)))) as shown.Json;
+  t.strictSame(proven, { height: 12, code: 0, operationCodes: [0] }, "by the second node; index and time are not proven");
+  t.match(await ask(nodeWith(receiptProof(7, next))), refusedFor("otherAnswer"));
+  t.match(await ask(nodeWith(receiptProof(0))), tooOld, "a root that the retired set certified");
+  t.match(await ask(nodeWith(), nodeWith()), tooOld, "no root");
+  t.match(await gatewayOf([nodeWith()], { checkpoint })(ACCOUNT), refusedFor("retiredSet"), "a balance of that age is the node's fault");
+  t.match(await gatewayOf([nodeWith()], { checkpoint: "genesis" })(TRANSACTION), { http: 200, proven: { height: 12, index: 0 } });
+  const mistyped = gatewayOf([nodeWith()], { checkpoint: { ...checkpoint, validatorSetHash: ZERO_HASH } });
+  t.match(await mistyped(ACCOUNT), { http: 502, error: { advice: /gateway's `checkpoint`/, nodes: [{ reason: "otherCheckpoint" }] } });
 });
 
 t.test("createGateway: no node writes `proven`, neither into a refusal nor into the answer to a submission", async (t) => {

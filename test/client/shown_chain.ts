@@ -11,6 +11,7 @@ import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { Height, type StateRoot, TimestampMs, View } from "../../types/ids.ts";
 import { CONTAINER_DEPTH, HISTORY_DEPTH, RECEIPTS_DEPTH, receiptProofCodec, STATE_FIELDS } from "../../types/market_proof.ts";
+import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import { certificateCodec } from "../../types/vote.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
@@ -45,8 +46,8 @@ export function certified(shown: BlockHeader, over = shown): { readonly header: 
 
 const hexOf = ({ header: named, certificate }: ReturnType<typeof certified>) => ({ header: toHex(named), certificate: toHex(certificate) });
 
-/** What a chain with a root over results answers: the payment's receipt, alone in a state of zeros. */
-export function receiptProof(code: number): Json {
+/** What a chain with a root over results answers: the payment's receipt, alone in a state of zeros. `set`: who certifies that state, if not the first one. */
+export function receiptProof(code: number, set?: ValidatorSetContext): Json {
   const zeros = (count: number) => Array.from({ length: count }, () => new Uint8Array(32));
   const pair = (left: Uint8Array, right: Uint8Array) => sha256(concatBytes([left, right]));
   const climb = (node: Uint8Array, position: number, depth: number) =>
@@ -60,7 +61,9 @@ export function receiptProof(code: number): Json {
     eventsRoot: new Uint8Array(32),
   });
   const executedRoot = toHex<StateRoot>(climb(history, STATE_FIELDS.history, CONTAINER_DEPTH));
-  return { proof: toHex(proof), ...hexOf(certified(childOf(FIRST, { executedRoot }))) };
+  const named = childOf(FIRST, { executedRoot, epoch: set?.set.epoch ?? FIRST.epoch });
+  const certificate = set && certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2], set }));
+  return { proof: toHex(proof), ...hexOf(certificate ? { header: blockHeaderCodec.encode(named), certificate } : certified(named)) };
 }
 
 export interface ShownChain {

@@ -63,7 +63,7 @@ export async function checkSnippets(
 
   t.same((await run(`${snippetWith("README.md", "startTestnet")}\nexport const { urls } = testnet;`)).urls, testnet.urls, "README.md");
 
-  const gateway = (await run(snippetWith("client/README.md", "createGateway").replace("…", chainId))).default as typeof globalThis;
+  const gateway = (await run(snippetWith("client/GATEWAY.md", "createGateway").replace("…", chainId))).default as typeof globalThis;
   t.match(await (await gateway.fetch(new Request("http://edge/v1/status"))).json(), { proven: { height: Number } }, "the gateway");
 
   const account = `const account = "${payee.id}";`;
