@@ -7,6 +7,7 @@ import { accountParameters, blockParameters, blocksParameters, certificateParame
 import { eventParameters } from "../rpc/events.ts";
 import { historyParameters } from "../rpc/history.ts";
 import {
+  agentParameters,
   bookParameters,
   candleParameters,
   fillParameters,
@@ -31,6 +32,7 @@ import {
   historyAnswer,
 } from "./chain_answers.ts";
 import {
+  agentAnswer,
   bookAnswer,
   candlesAnswer,
   fillsAnswer,
@@ -174,6 +176,7 @@ const MARKET_ROUTES: ZodOpenApiPathsObject = {
     takes: orderParameters,
     answer: orderAnswer,
   }),
+  "/v1/accounts/{id}/agent": get({ summary: "For whom an agent trades", takes: agentParameters, answer: agentAnswer }),
   "/v1/accounts/{id}/fills": get({ summary: "The trades of an account", takes: fillParameters, answer: fillsAnswer }),
 };
 

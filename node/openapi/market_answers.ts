@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { GONE_REASONS } from "../../types/market_event.ts";
+import { AGENT_RIGHTS } from "../../types/market_operation.ts";
 import { MARKET_STATES } from "../../types/markets.ts";
 import { count, hash, height, hex, ms } from "./values.ts";
 
@@ -91,6 +92,16 @@ export const subaccountAnswer = z
     certificate: hex("commit certificate over that header").nullable(),
   })
   .meta({ id: "Subaccount" });
+
+export const agentAnswer = z
+  .object({
+    height: height("of the state that this is read from"),
+    serves: z.object({ owner: hash("for whom its orders are"), number: count("of that subaccount") }),
+    rights: z.enum(Object.keys(AGENT_RIGHTS) as [string, ...string[]]).meta({ description: "what the owner lets it do" }),
+    market: count("the one in which it may; null: all").nullable(),
+    tillMs: ms("when its rights end, since 1970; 0: they do not"),
+  })
+  .meta({ id: "Agent" });
 
 export const orderAnswer = z
   .object({

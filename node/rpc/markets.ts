@@ -6,7 +6,7 @@ import { CANDLE_SPANS_MS, type CandleSpan } from "../../storage/market_events.ts
 import { toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import { subaccountProofCodec } from "../../types/market_proof.ts";
-import type { Market, MarketAsset, MarketsReader } from "../../types/markets.ts";
+import { ALL_MARKETS, type Market, type MarketAsset, type MarketsReader } from "../../types/markets.ts";
 import { eventJson } from "../markets/event_json.ts";
 import type { EventPlace, MarketHistory } from "../markets/market_history.ts";
 import type { MarketsCore, NodeCore } from "./core.ts";
@@ -57,6 +57,7 @@ export const latestFillsParameters = {
   path: marketInPath,
   query: z.object({ from: wholeNumber({ min: 0, max: HEIGHT_MAX, error: "from must be a height" }).default(0) }),
 };
+export const agentParameters = { path: z.object({ id: accountText(SUBACCOUNT) }) };
 export const subaccountParameters = { path: z.object(ofSubaccount) };
 export const orderParameters = {
   path: z.object({ ...ofSubaccount, order: wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER, error: "an order has a number" }) }),
@@ -72,6 +73,7 @@ export const marketEventParameters = { path: z.object({ place: placeText }) };
 
 export const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
 const NO_SUBACCOUNT = notFound("there is no such subaccount", "open it first, or name its owner and number");
+const NO_AGENT = notFound("this account is nobody's agent", "it becomes one by the operation agentServe");
 const NO_MARKET = notFound("there is no such market", "see /v1/markets");
 export const NO_HISTORY = notFound(
   "this node keeps no history of the markets",
@@ -146,7 +148,22 @@ export function addMarketRoutes(app: Hono, core: NodeCore): void {
     );
   });
 
+  addAgentRoute(app, respond);
   addAccountRoutes(app, { respond, withHistory });
+}
+
+/** X10. */
+function addAgentRoute(app: Hono, respond: Answering["respond"]): void {
+  app.get("/v1/accounts/:id/agent", (context) => {
+    const asked = readParameters(context, agentParameters, "for example /v1/accounts/<key>/agent");
+    if (asked instanceof Response) return asked;
+    return respond(context, ({ reader }, height) => {
+      const agent = reader.agent(asked.id);
+      if (agent === undefined) return failureResponse(NO_AGENT);
+      const { serves, rights, market, tillMs } = agent;
+      return { height, serves, rights, market: market === ALL_MARKETS ? null : market, tillMs };
+    });
+  });
 }
 
 /** Of whom the account is. */

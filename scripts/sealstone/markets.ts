@@ -3,6 +3,7 @@
 
 import process from "node:process";
 import type { Command } from "commander";
+import { z } from "zod";
 import {
   type AccountId,
   type Answer,
@@ -25,7 +26,7 @@ import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
 import { choiceOf, integerOf, printResult } from "../../command/options.ts";
 import { PRICE_MAX } from "../../ledger/markets/market_limits.ts";
 import type { OrderMode } from "../../types/market_operation.ts";
-import { ALL_MARKETS } from "../../types/markets.ts";
+import { ALL_MARKETS, type SubaccountId } from "../../types/markets.ts";
 import { readAccount } from "./keys.ts";
 import {
   adviceOn,
@@ -40,6 +41,7 @@ import {
 } from "./market_text.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
 import type { Ending } from "./program.ts";
+import { fetchJson } from "./query.ts";
 
 interface Common extends NodeChoice {
   readonly json?: true;
@@ -78,8 +80,9 @@ export function addMarkets(program: Command, ending: Ending): void {
     .option("--prove", "check each trade against what the validators certified")
     .action(fills);
   trading("orders", "show what you hold in the markets, and your open orders").action(async (options: Trading) => {
-    const name = { owner: (await readAccount(options.seedFile)).id, number: subaccountOf(options) };
-    if (!(await hasSubaccount(options, name.number))) throw new CommandFailure("usage", NO_SUBACCOUNT);
+    const own = { owner: (await readAccount(options.seedFile)).id, number: subaccountOf(options) };
+    const name = (await hasSubaccount(options, own.number)) ? own : await servedBy(own.owner, options);
+    if (name === undefined) throw new CommandFailure("usage", NO_SUBACCOUNT);
     const { certified: _, ...shown } = answered(await rpcOf(options).subaccount(name), options);
     tell(options, shown, describeSubaccount);
   });
@@ -173,7 +176,8 @@ async function send(options: Trading, ending: Ending, { by, order }: Sending): P
   if (result.type !== "executed") throw failureOfTrade(result, options.node);
   const { height, code, codeName, operationCodeNames } = result.status;
   if (code !== 0) ending.exitCode = EXIT_CODES.usage;
-  const name = order && { owner: account.id, number: subaccountOf(options), id: order.id };
+  const own = { owner: account.id, number: subaccountOf(options) };
+  const name = order && { ...((await servedBy(account.id, options)) ?? own), id: order.id };
   // Until the node has looked through this block, it tells of an earlier order with the same id.
   const outcome =
     name && code === 0
@@ -210,6 +214,14 @@ async function found<Value>(
     await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
   }
   return undefined;
+}
+
+const agentSchema = z.object({ serves: z.object({ owner: z.string().regex(/^[0-9a-f]{64}$/), number: z.int() }) });
+
+/** X10: whose orders those of an agent are. Undefined: it is no agent, or the node does not tell. */
+async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
+  const answer = await fetchJson(options, `accounts/${account}/agent`).catch(() => undefined);
+  return agentSchema.safeParse(answer).data?.serves as SubaccountId | undefined;
 }
 
 async function hasSubaccount(options: Trading, number: number): Promise<boolean> {

@@ -8,7 +8,7 @@ import { description, flawOf } from "../node/rpc/described.ts";
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
 /** Of builders' nodes, of chains with markets, and of chains whose validators change. */
-const NOT_THERE = /builder|bundles|markets|subaccounts|fills|proof|members|boundaries/;
+const NOT_THERE = /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries/;
 
 const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1" };
 

@@ -9,8 +9,9 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import t, { type Test } from "tap";
-import { createRpc } from "../../client/index.ts";
+import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { fromHex } from "../../types/bytes.ts";
 import { checkTrading } from "./dashboard_journeys.ts";
 import { hasNoBrowser } from "./example_page.ts";
 
@@ -69,6 +70,7 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
 
   // What the commands print is the same on both, and each takes a second to start.
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
+  if (OWN_RUNTIME === "node") await checkAgent(t, { url: urlOf() ?? "", seeds: accounts.map(({ seed }) => seed) });
   const address = told.find(({ type }) => type === "dashboard")?.address ?? "";
   await t.test("the dashboard: a sealed order, its trade and the proof of it", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, (t) =>
     checkTrading(t, { address, seed: own.SEALSTONE_SEED ?? "" }),
@@ -119,4 +121,20 @@ async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
     { message: /linkedOperationFailed, assetNotAdmitted/ },
     "no subaccount is paid for",
   );
+}
+
+/** X10: the second account trades for the first one, which has money in its subaccount. */
+async function checkAgent(t: Test, { url, seeds }: { readonly url: string; readonly seeds: readonly string[] }): Promise<void> {
+  const rpc = createRpc({ baseUrl: url, deadlineMs: 30_000 });
+  const [owner, agent] = seeds.slice(0, 2).map((seed) => accountFromSeed(fromHex(seed)));
+  const chain = await rpc.genesis();
+  if (!chain.ok || owner === undefined || agent === undefined) throw new Error("a testnet answers, and has accounts");
+  const { chainId } = chain.value;
+  await createTrader({ rpc, chainId, account: agent }).send([serve({ owner: owner.id })]);
+  await createTrader({ rpc, chainId, account: owner }).send([setAgent({ key: agent.id, rights: "trade" })]);
+  const sealstone = (line: string) =>
+    run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
+  t.match(await sealstone("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"), /; order 77 is open, 0 filled/);
+  t.match(await sealstone("orders"), /77 +1 +buy +2000 +9000\n$/);
+  await createTrader({ rpc, chainId, account: agent }).send([cancelAllOrders({})]);
 }

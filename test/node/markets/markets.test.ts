@@ -80,6 +80,19 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   node.stop();
 });
 
+t.test("X10: GET /v1/accounts/:id/agent: whom it serves, and what it may do", async (t) => {
+  const node = new TradedNode(t);
+  node.world.open();
+  const ask = (key: string) => call(appOf(coreOf(node)), `/v1/accounts/${key}/agent`);
+  node.run({ open: [[CAROL, { type: "agentServe", owner: BOB, subaccount: 0 }]] });
+  t.match((await ask(CAROL)).body, { serves: { owner: BOB, number: 0 }, rights: "none" });
+  node.run({ open: [[BOB, { type: "agentSet", subaccount: 0, key: CAROL, rights: "trade", market: MARKET, tillMs: 0 }]] });
+  t.match((await ask(CAROL)).body, { rights: "trade", market: MARKET, tillMs: 0 });
+  isFailure(t, await ask(BOB), { status: 404, code: "notFound", message: /nobody's agent/ });
+  isFailure(t, await ask("bob"), { status: 400, code: "badRequest" });
+  node.stop();
+});
+
 t.test("X61: orders and trades are found after their end, with what was filled, at which price, for which fee", async (t) => {
   const node = await tradedNode(t);
   const app = appOf(coreOf(node));
