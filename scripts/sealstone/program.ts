@@ -7,6 +7,7 @@ import { EXIT_CODES } from "../../command/failure.ts";
 import { type OptionTable, withOptions } from "../../command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addCheckpoint } from "./checkpoint.ts";
+import { EXAMPLES } from "./examples.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
 import { addMarkets } from "./markets.ts";
@@ -36,7 +37,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
 }
 
 /** `options`: of the large commands, in their order. */
-function createProgram(ending: Ending, options: readonly OptionTable[]): Command {
+export function createProgram(ending: Ending, options: readonly OptionTable[]): Command {
   const program = new Command("sealstone")
     .description("A BFT consensus cluster for trading venues. Each command explains itself with --help.")
     .version(softwareVersion())
@@ -46,8 +47,19 @@ function createProgram(ending: Ending, options: readonly OptionTable[]): Command
   for (const [index, { name, purpose }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose), options[index] ?? {});
   for (const add of [addCheckpoint, addKeys, addPay, addMarkets, addQuery, addStore, addWatch, addWhy]) add(program, ending);
+  addWhatAllHave(program);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: (text) => void process.stderr.write(text) });
   return program;
+}
+
+/** Examples, and `--json` also where nothing else is printed: a script need not know which commands those are. */
+function addWhatAllHave(command: Command): void {
+  const examples = EXAMPLES[command.name()];
+  if (examples === undefined) return;
+  command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
+  const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
+  if (lacksJson) command.option("--json", "changes nothing: the answer is always JSON");
+  for (const each of command.commands) addWhatAllHave(each);
 }

@@ -1,0 +1,30 @@
+/** What `--help` of each small command ends with. Capitals stand for what the user knows. */
+
+export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
+  checkpoint: ["checkpoint --node https://v0.example"],
+  keys: ["keys --out alice.seed"],
+  pay: [
+    "pay --seed-file alice.seed --to ACCOUNT --amount 500",
+    "pay --seed-file alice.seed --to ACCOUNT --amount 500 --sealed --chain CHAIN_ID",
+  ],
+  markets: ["markets --json"],
+  book: ["book 1 --depth 5"],
+  fills: ["fills ACCOUNT --count 50", "fills --seed-file alice.seed --prove"],
+  orders: ["orders --seed-file alice.seed"],
+  deposit: ["deposit --seed-file alice.seed --asset 1 --grains 500000000"],
+  withdraw: ["withdraw --seed-file alice.seed --asset 1 --grains 1000000"],
+  place: [
+    "place buy --seed-file alice.seed --market 1 --size 2000",
+    "place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly",
+  ],
+  cancel: ["cancel --seed-file alice.seed", "cancel 7 --seed-file alice.seed --market 1"],
+  query: ["query status", "query block 12", "query account ACCOUNT --asset 1", "query history ACCOUNT --count 10"],
+  store: ["store info data"],
+  info: ["store info data"],
+  check: ["store check data"],
+  backup: ["store backup data /backups/monday"],
+  restore: ["store restore /backups/monday data"],
+  watch: ["watch", "watch --from 1 --count 100 --json"],
+  why: ["why", "why --height 1200"],
+};
