@@ -36,7 +36,8 @@ export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, d
 
 export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, batchDeadlineMs: 5_000 } as const;
 
-export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 1_024 } as const;
+/** Followers of events keep their connections for good, and may have half of them. */
+export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 2_048 } as const;
 
 /** Y4: heights that are listed without a look into the store. */
 export const RECENT_SUMMARIES_MAX = 256;

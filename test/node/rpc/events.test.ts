@@ -2,8 +2,10 @@
 
 import { request } from "node:http";
 import t from "tap";
+import { RPC_LIMITS } from "../../../node/limits.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
+import { FOLLOWERS_MAX } from "../../../node/rpc/events.ts";
 import { startRpcServer } from "../../../node/rpc/server.ts";
 import { fakeCore, hex } from "./fake_core.ts";
 import { growing, PAYEE, rethrow, sender } from "./growing_node.ts";
@@ -140,6 +142,22 @@ t.test(
     t.equal(await statusFor("https://other.example"), 403);
   },
 );
+
+t.test("GET /v1/events: with all followers that there may be, one more is told so, and others are served", async (t) => {
+  const app = createRpcApp({ core: fakeCore(), requestsMax: RPC_LIMITS.requestsMax, onError: rethrow });
+  const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax: RPC_LIMITS.connectionsMax });
+  t.teardown(() => server.stop());
+  const statusAt = (path: string) =>
+    new Promise((resolve) => {
+      const asked = request(`${server.url}${path}`, { agent: false }).end();
+      asked.on("response", (response) => resolve(response.statusCode)).on("error", () => resolve("cut off"));
+    });
+  const statuses = new Set<unknown>();
+  // In groups that fit the queue of the listening socket.
+  for (let count = 0; count < FOLLOWERS_MAX; count += 64)
+    for (const status of await Promise.all(Array.from({ length: 64 }, () => statusAt("/v1/events?from=1")))) statuses.add(status);
+  t.same([...statuses, await statusAt("/v1/events?from=1"), await statusAt("/health")], [200, 503, 200]);
+});
 
 t.test("GET /health and /ready: alive always; ready with the newest blocks and others around", async (t) => {
   const peer = (finalHeight: number) => ({ status: { finalHeight } }) as unknown as NodeCore["peers"][number];
