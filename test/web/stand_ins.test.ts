@@ -38,7 +38,4 @@ t.test("SHA-256 of the page: the same hashes", async (t) => {
   packaged.hashInto(bytes, first);
   standIn.hashInto(bytes, second);
   t.same(second, first);
-  const objects = [0, 32].map((at) => packaged.byteArrayToHashObject(bytes, at));
-  const [left, right] = objects as [packaged.HashObject, packaged.HashObject];
-  t.same(standIn.digest64HashObjects(left, right), packaged.digest64HashObjects(left, right));
 });

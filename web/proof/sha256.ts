@@ -1,10 +1,7 @@
 /** SHA-256 for the page, built in where nodes use `@chainsafe/as-sha256`: that brings 60 kB of WebAssembly, which the page's policy would have to admit. The page
  *  hashes little, and on a thread of its own. */
 
-import { byteArrayToHashObject, type HashObject, hashObjectToByteArray } from "@chainsafe/as-sha256/lib/hashObject.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-
-export { byteArrayIntoHashObject, byteArrayToHashObject, hashObjectToByteArray } from "@chainsafe/as-sha256/lib/hashObject.js";
 
 export const allocUnsafe = (length: number): Uint8Array => new Uint8Array(length);
 export const digest = (bytes: Uint8Array): Uint8Array => sha256(bytes);
@@ -12,11 +9,4 @@ export const digest = (bytes: Uint8Array): Uint8Array => sha256(bytes);
 /** Each 64 bytes to 32. */
 export function hashInto(input: Uint8Array, output: Uint8Array): void {
   for (let at = 0; at < input.length; at += 64) output.set(sha256(input.subarray(at, at + 64)), at / 2);
-}
-
-export function digest64HashObjects(left: HashObject, right: HashObject): HashObject {
-  const both = new Uint8Array(64);
-  hashObjectToByteArray(left, both, 0);
-  hashObjectToByteArray(right, both, 32);
-  return byteArrayToHashObject(sha256(both), 0);
 }
