@@ -57,8 +57,11 @@ export function readOptionsAndWords<const Table extends OptionTable>(
     const text = error.message.replace(/^error: /, "").replaceAll("\n", " ");
     throw usage(`${text}; --help lists the options`, error);
   }
-  const given = program.options.filter((option) => program.getOptionValueSource(option.attributeName()) === "cli");
   const all = program.opts<Readonly<Record<string, unknown>>>();
+  // `--x` and `--no-x` share one value, and the later of them counts.
+  const given = program.options.filter(
+    (option) => program.getOptionValueSource(option.attributeName()) === "cli" && option.negate === (all[option.attributeName()] === false),
+  );
   const values = given.map((option) => [nameOf(option), option.negate ? true : all[option.attributeName()]]);
   return { values: Object.fromEntries(values) as OptionValues<Table>, words: program.args };
 }
