@@ -12,6 +12,7 @@ import t, { type Test } from "tap";
 import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { fromHex } from "../../types/bytes.ts";
+import { perform } from "../../web/proof/trading.ts";
 import { checkTrading } from "./dashboard_journeys.ts";
 import { hasNoBrowser } from "./example_page.ts";
 
@@ -68,6 +69,8 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   writeFileSync(bot, program.replace('"sealstone"', JSON.stringify(CLIENT)));
   t.match(await run(bot, [], own), /^height \d+: ok, ok\nheight \d+: ok\nheight \d+: ok\nbought \d+ at \d+\nproven\n$/);
 
+  await t.test("the trade page: a first deposit that fails", (t) => checkFirstDeposit(t, urlOf() ?? "", accounts[4]?.seed ?? ""));
+
   // What the commands print is the same on both, and each takes a second to start.
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
   if (OWN_RUNTIME === "node") await checkAgent(t, { url: urlOf() ?? "", seeds: accounts.map(({ seed }) => seed) });
@@ -91,6 +94,19 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
     },
   });
 });
+
+/** By the code that the page runs, for an account that has never traded. */
+async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promise<void> {
+  const rpc = createRpc({ baseUrl, deadlineMs: 10_000 });
+  const [genesis, account] = [await rpc.genesis(), accountFromSeed(fromHex(seed))];
+  if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
+  const deposit = (grains: number) => perform({ type: "deposit", seed, asset: 1, grains }, { rpc, chainId: genesis.value.chainId });
+  const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });
+  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: "refused: the account has less than this" });
+  t.match(await subaccount(), { ok: false, failure: { code: "notFound" } }, "no subaccount is paid for");
+  t.match(await deposit(5), { isDone: true });
+  t.match(await subaccount(), { ok: true }, "the next deposit opens it");
+}
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
   const typed = PAGE.split("\n").flatMap((line) => /^sealstone ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
