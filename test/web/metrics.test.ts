@@ -6,6 +6,7 @@ import t from "tap";
 import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { openBrowser } from "../../scripts/bench/chromium.ts";
 import { executable, hasNoBrowser } from "../testnet/example_page.ts";
+import { checkAttention } from "./attention_journey.ts";
 import { NAME, nodeAfter, SINCE_START } from "./still_node.ts";
 
 t.setTimeout(240_000);
@@ -114,6 +115,7 @@ t.test("the overview of a validator: all its numbers are those of /metrics, and 
   t.not((await page.evaluate<string[]>(numbersOutside([...places.slice(1), ...LABELS]))).length, 0, "one would be found");
   t.equal(await page.locator(".chain").textContent(), NAME);
   t.equal(await page.locator("img, .chain *").count(), 0);
+  await t.test("of two pages, the one that was opened or touched last is lively", (t) => checkAttention(t, page));
   await page.close();
   await browser.unrouteAll({ behavior: "ignoreErrors" });
 });

@@ -10,6 +10,7 @@ import { failureOf, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/answers.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { createAllStatuses } from "./all_statuses.ts";
 import { createSharedAnswers, type SharedAnswers } from "./shared_answers.ts";
 
 export interface DashboardControl {
@@ -45,6 +46,7 @@ export interface Dashboard {
 interface Serving extends DashboardOptions {
   readonly site: Site;
   readonly statuses: SharedAnswers<NodeAnswer>;
+  readonly allStatuses: () => Promise<string>;
 }
 
 /** A page that was left open finds the next testnet there. */
@@ -59,12 +61,16 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     nodes: Array.from({ length: validators }, (_, validator) => `nodes/${validator}`),
     ...(control === undefined ? { testnet: "run" } : { testnet: "live", strategies: control.strategies }),
   };
-  const serving: Serving = {
-    ...options,
-    site,
-    control: control && sharingStatus(control),
-    statuses: createSharedAnswers(() => performance.now()),
+  const nowMs = (): number => performance.now();
+  const statuses = createSharedAnswers<NodeAnswer>(nowMs);
+  const statusOf = async (validator: number): Promise<string | undefined> => {
+    const rpc = options.rpcOf(validator);
+    if (rpc === undefined) return undefined;
+    const { status, bytes } = await statuses.get(String(validator), () => askNode(`${rpc}/v1/status`, undefined, new AbortController()));
+    return status === 200 ? new TextDecoder().decode(bytes) : undefined;
   };
+  const allStatuses = createAllStatuses({ validators, statusOf, nowMs });
+  const serving: Serving = { ...options, site, control: control && sharingStatus(control), statuses, allStatuses };
   const server = createServer((request, response) => {
     answer(request, response, serving).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
@@ -103,6 +109,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
   const { pathname, search } = new URL(request.url ?? "/", `http://${host}`);
   if (pathname === "/control" && request.method === "POST") return command(request, response, options.control);
   if (pathname === "/account" && request.method === "POST") return lendAccount(request, response, options);
+  if (pathname === "/statuses" && request.method === "GET") return answerJsonText(response, 200, await options.allStatuses());
   const [, validator, path] = /^\/nodes\/(\d{1,4})(\/(?:v1\/.*|metrics))$/.exec(pathname) ?? [];
   const isTransaction = request.method === "POST" && path === "/v1/transactions" && isOwnPage(request);
   if (request.method !== "GET" && !isTransaction)
@@ -216,5 +223,9 @@ function isEqual(given: string, expected: string): boolean {
 const failureJson = (code: string, message: string) => ({ error: { code, message } });
 
 function answerJson(response: ServerResponse, status: number, value: unknown): void {
-  response.writeHead(status, { ...GUARDS, "content-type": "application/json", "cache-control": "no-store" }).end(JSON.stringify(value));
+  answerJsonText(response, status, JSON.stringify(value));
+}
+
+function answerJsonText(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { ...GUARDS, "content-type": "application/json", "cache-control": "no-store" }).end(text);
 }

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../ask.ts";
+import { after, whileSeen } from "../attention.ts";
 
 /** Undefined: still asking. null: the node has no such thing, or does not answer. */
 export function useAnswer<Value>(
@@ -13,16 +14,16 @@ export function useAnswer<Value>(
   useEffect(() => {
     if (url === undefined) return undefined;
     const ending = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
+    let callOff: (() => void) | undefined;
     const look = async (): Promise<void> => {
       const json = await ask(url, ending.signal);
       if (ending.signal.aborted) return;
       setKnown({ url, value: read(json) ?? null });
-      if (everyMs !== undefined) timer = setTimeout(() => void look(), everyMs);
+      if (everyMs !== undefined) callOff = after(whileSeen(everyMs), () => void look());
     };
     void look();
     return () => {
-      clearTimeout(timer);
+      callOff?.();
       ending.abort();
     };
   }, [url, everyMs]);

@@ -1,7 +1,9 @@
-/** Keeps the page up to date: asks one node for its latest views twice a second, and all of them each second how they stand. What is told is put
- *  together into one state that all parts of the page show. */
+/** Keeps the page up to date: asks one node for its latest views twice a second, and all of them each second how they stand; a calm page less often. What is
+ *  told is put together into one state that all parts of the page show. */
 
+import { listOf } from "../../client/json.ts";
 import { ask } from "../ask.ts";
+import { after, type Pace } from "../attention.ts";
 import type { Site } from "../site.ts";
 import { createStore, type Store } from "../store.ts";
 import { type Durations, type NodeStatus, nodeStatusOf, quantileMs } from "./node_status.ts";
@@ -46,16 +48,16 @@ export interface Feed {
 
 /** What charts show. */
 export const SPAN_MS = 120_000;
-const VIEWS_EVERY_MS = 500;
-const STATUS_EVERY_MS = 1_000;
-/** A page that nobody sees. */
-const HIDDEN_EVERY_MS = 5_000;
+/** A page that nobody sees still tells the answer in its tab. */
+const VIEWS_PACE = { lively: 500, calm: 2_000, hidden: 5_000 };
+export const STATUS_PACE = { lively: 1_000, calm: 2_000, hidden: 5_000 };
 const VIEWS_ASKED = 512;
 /** Enough for the first answer, which does not wait for the past. */
 const VIEWS_FIRST = 16;
 /** So many blocks behind the others, a node is no good witness. */
 const BEHIND_MAX = 40;
-const LOOKS_KEPT = 10;
+/** Finality and the use of the processor are those of so long a time. */
+const LOOKS_MS = 10_000;
 
 export function startFeed(site: Site): Feed {
   const looks: NodeStatus[][] = site.nodes.map(() => []);
@@ -115,8 +117,15 @@ export function startFeed(site: Site): Feed {
     show();
   }
 
-  async function askStatus(index: number): Promise<void> {
-    const status = nodeStatusOf(await ask(`${site.nodes[index]}/v1/status`));
+  /** A testnet tells of all its nodes at once: each request costs a browser several milliseconds. */
+  async function askStatuses(): Promise<void> {
+    const told = site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
+    for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(told?.[index]));
+    chooseViewpoint();
+    if (looks.some((own) => own.length === 1)) show();
+  }
+
+  function takeStatus(index: number, status: NodeStatus | undefined): void {
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
@@ -126,11 +135,9 @@ export function startFeed(site: Site): Feed {
     // It has restarted, and counts anew.
     if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
     own.push(status);
-    if (own.length > LOOKS_KEPT) own.shift();
+    while (own.length > 2 && status.uptimeMs - (own[0] ?? status).uptimeMs > LOOKS_MS) own.shift();
     // How old the first height is that this page hears of, only the views tell.
     noteHeight(status.finalHeight, highest.height === 0 ? undefined : Date.now());
-    chooseViewpoint();
-    if (own.length === 1) show();
   }
 
   /** The first node that answers and is level with the others, as long as nobody has chosen one. */
@@ -167,9 +174,9 @@ export function startFeed(site: Site): Feed {
     },
     ...{ verdict: { state: "unknown", word: "Looking", sentence: "" }, finality: { medianMs: undefined, slowMs: undefined } },
   });
-  for (const index of site.nodes.keys()) repeat(() => askStatus(index), STATUS_EVERY_MS);
-  repeat(askViews, VIEWS_EVERY_MS);
-  if (control !== undefined) repeat(askTestnet, STATUS_EVERY_MS);
+  repeat(askStatuses, STATUS_PACE);
+  repeat(askViews, VIEWS_PACE);
+  if (control !== undefined) repeat(askTestnet, STATUS_PACE);
   return {
     ...{ site, state, control },
     watch(node) {
@@ -203,19 +210,6 @@ const spanOf = (looks: readonly NodeStatus[], status: NodeStatus): { readonly fr
 });
 
 /** One after the other, for as long as the page is open. What fails says so by its value. */
-function repeat(work: () => Promise<void>, everyMs: number): void {
-  const next = (): void => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const begin = (): void => {
-      clearTimeout(timer);
-      document.removeEventListener("visibilitychange", onVisible);
-      void work().finally(next);
-    };
-    const onVisible = (): void => {
-      if (!document.hidden) begin();
-    };
-    timer = setTimeout(begin, document.hidden ? HIDDEN_EVERY_MS : everyMs);
-    document.addEventListener("visibilitychange", onVisible);
-  };
-  void work().finally(next);
+function repeat(work: () => Promise<void>, pace: Pace): void {
+  void work().finally(() => after(pace, () => repeat(work, pace)));
 }

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../ask.ts";
+import { after, whileSeen } from "../attention.ts";
 import { clockText, numberText } from "../words.ts";
 import { type Fill, fillsOf } from "./answers.ts";
 
@@ -12,18 +13,18 @@ export function Tape({ node, market }: { readonly node: string; readonly market:
   const [fills, setFills] = useState<readonly Fill[]>([]);
   useEffect(() => {
     const ending = new AbortController();
-    let timer: ReturnType<typeof setTimeout> | undefined;
+    let callOff: (() => void) | undefined;
     let from = 0;
     const look = async (): Promise<void> => {
       const page = fillsOf(await ask(`${node}/v1/markets/${market}/fills?from=${from}`, ending.signal));
       if (ending.signal.aborted) return;
       if (page !== undefined && page.fills.length > 0) setFills((known) => [...page.fills.toReversed(), ...known].slice(0, SHOWN));
       from = page === undefined ? from : page.toHeight + 1;
-      timer = setTimeout(() => void look(), EVERY_MS);
+      callOff = after(whileSeen(EVERY_MS), () => void look());
     };
     void look();
     return () => {
-      clearTimeout(timer);
+      callOff?.();
       ending.abort();
     };
   }, [node, market]);

@@ -64,7 +64,7 @@ function Height({ feed }: { readonly feed: Feed }) {
     const write = (element: HTMLElement | null, text: string): void => {
       if (element !== null && element.textContent !== text) element.textContent = text;
     };
-    return eachFrame(() => {
+    return eachFrame(feed, () => {
       const { views, finalHeight, lastFinalMs } = feed.state.value;
       const nowMs = Date.now();
       const shown = Math.min(finalHeight, heightShown(views, nowMs) ?? finalHeight);
@@ -75,7 +75,7 @@ function Height({ feed }: { readonly feed: Feed }) {
   return (
     <div class="height">
       <dt>Height</dt>
-      <dd>
+      <dd style={{ minWidth: `${numberText(feed.state.value.finalHeight).length}ch` }}>
         <span class="number" ref={height} /> <small class="age" ref={age} />
       </dd>
     </div>

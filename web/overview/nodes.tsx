@@ -1,6 +1,7 @@
 /** Each node and what it uses; of validators that cannot be asked, what the others see of them. */
 
-import type { Feed, FeedState } from "../feed/feed.ts";
+import { attention } from "../attention.ts";
+import { type Feed, type FeedState, STATUS_PACE } from "../feed/feed.ts";
 import { useStore } from "../store.ts";
 import { bytesText, countOf, msText, numberText, spanText } from "../words.ts";
 
@@ -15,8 +16,8 @@ interface Seen {
     | undefined;
 }
 
-/** Nodes are asked at different moments of a second or two: so much the chain goes on meanwhile, and a few blocks. */
-const ASKED_APART_MS = 2_000;
+/** What a node has said may be older by this than the pause between two questions: so long the chain goes on meanwhile, and a few blocks. */
+const ANSWER_AGE_MS = 1_000;
 const BEHIND_MIN = 4;
 
 export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
@@ -44,7 +45,8 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
 export function Nodes({ feed }: { readonly feed: Feed }) {
   const state = useStore(feed.state);
   const rows = seenNodes(state);
-  const meanwhile = state.views.filter(({ startMs, executed }) => executed !== undefined && startMs > state.nowMs - ASKED_APART_MS).length;
+  const askedMs = state.nowMs - STATUS_PACE[attention.value] - ANSWER_AGE_MS;
+  const meanwhile = state.views.filter(({ startMs, executed }) => executed !== undefined && startMs > askedMs).length;
   return (
     <section class="panel" aria-labelledby="nodes-title">
       <h2 id="nodes-title">Nodes</h2>

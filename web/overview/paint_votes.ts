@@ -14,6 +14,7 @@ export interface VotesLook {
 export interface Palette {
   /** One for each of the spans that `DELAYS_MS` separate. */
   readonly delays: readonly string[];
+  readonly ground: string;
   readonly bar: string;
   readonly lost: string;
   readonly lostArea: string;
@@ -66,7 +67,8 @@ export function paintVotes(
   const { width, validators, rowHeight, ratio, palette } = look;
   const height = pictureHeight(look);
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
-  context.clearRect(0, 0, width, height);
+  context.fillStyle = palette.ground;
+  context.fillRect(0, 0, width, height);
   const scaleMs = scaleOf(columns);
   const each = columnWidth(width, columns.length);
   const first = width - columns.length * each;

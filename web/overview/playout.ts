@@ -1,5 +1,7 @@
 /** Answers come twice a second and bring several blocks each. They are shown a moment later, each at its own time, so that everything moves evenly. */
 
+import { attention } from "../attention.ts";
+import type { Feed } from "../feed/feed.ts";
 import type { SeenView } from "../feed/views.ts";
 
 const DELAY_MS = 700;
@@ -15,12 +17,32 @@ export function heightShown(views: readonly SeenView[], nowMs: number): number |
   return shown.findLast(({ executed }) => executed !== undefined)?.height;
 }
 
-/** Enough for each block to have a picture of its own, and half the work of every frame. */
-const FRAME_MS = 33;
+/** Blocks that follow each other sooner share a picture. */
+const FRAME_MS_MIN = 25;
 
-/** Calls `draw` thirty times a second while the page is seen, until the function that it returns is called. */
-export function eachFrame(draw: () => void): () => void {
-  draw();
-  const timer = setInterval(() => document.hidden || draw(), FRAME_MS);
-  return () => clearInterval(timer);
+const drawers = new Set<() => void>();
+let timer: ReturnType<typeof setTimeout> | undefined;
+let unfollow = (): void => undefined;
+
+/** Calls `draw` with each answer, and on a lively page whenever another view is to be seen, until the function that it returns is called. All draw at the same
+ *  moment: what a browser does for a picture costs more than what is drawn in it. */
+export function eachFrame(feed: Feed, draw: () => void): () => void {
+  const drawAll = (): void => {
+    clearTimeout(timer);
+    if (attention.value === "hidden") return;
+    for (const each of drawers) each();
+    const [{ views }, nowMs] = [feed.state.value, Date.now()];
+    const next = views[countShown(views, nowMs)];
+    if (attention.value === "calm" || next === undefined) return;
+    timer = setTimeout(drawAll, Math.max(FRAME_MS_MIN, Math.ceil(next.startMs + DELAY_MS - nowMs)));
+  };
+  if (drawers.size === 0) unfollow = feed.state.follow(drawAll);
+  drawers.add(draw);
+  drawAll();
+  return () => {
+    drawers.delete(draw);
+    if (drawers.size > 0) return;
+    clearTimeout(timer);
+    unfollow();
+  };
 }

@@ -1,7 +1,7 @@
 /** Validators by view: who led, whose votes came when, and which views were lost, in a picture that moves with the chain. Arrow keys go through the views,
  *  and a sentence says what became of each. */
 
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Feed, FeedState } from "../feed/feed.ts";
 import { medianOf } from "../feed/seconds.ts";
 import { outcomesOf, type SeenView, voteDelayMs } from "../feed/views.ts";
@@ -133,14 +133,16 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
   const palette = useMemo(readPalette, [scheme]);
   const height = pictureHeight({ validators, rowHeight });
 
-  useEffect(() => {
-    const context = canvas.current?.getContext("2d");
+  // Before the browser shows the canvas, which is black until it is painted.
+  useLayoutEffect(() => {
+    // Opaque, so that the browser blends nothing.
+    const context = canvas.current?.getContext("2d", { alpha: false });
     if (context === null || context === undefined || width === 0) return undefined;
     const ratio = devicePixelRatio;
     context.canvas.width = width * ratio;
     context.canvas.height = height * ratio;
     let drawn = "";
-    return eachFrame(() => {
+    return eachFrame(feed, () => {
       const state = feed.state.value;
       const nowMs = Date.now();
       const key = `${countShown(state.views, nowMs)} ${state.nowMs}`;
@@ -199,6 +201,7 @@ const upper = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text
 
 function readPalette(): Palette {
   return {
+    ground: colour("panel"),
     faultArea: colour("fault-area"),
     delays: DELAY_COLOURS.map(colour),
     ...{ bar: colour("accent"), lost: colour("bad"), lostArea: colour("bad-area"), none: colour("line"), ink: colour("ink") },

@@ -1,6 +1,7 @@
 /** Has what a node says checked in this browser, and orders signed. The thread for that is started when it is first needed. */
 
 import { useEffect, useState } from "preact/hooks";
+import { after, whileSeen } from "../attention.ts";
 import type { Act, Asked, Checked, Done, Question, Told } from "./questions.ts";
 
 const waiting = new Map<number, (answer: Told["answer"]) => void>();
@@ -44,18 +45,18 @@ export function useProof<Type extends Question["type"]>(
   useEffect(() => {
     if (question === undefined) return undefined;
     let isWanted = true;
-    let timer: ReturnType<typeof setTimeout> | undefined;
+    let callOff: (() => void) | undefined;
     const check = async (): Promise<void> => {
       const value = await prove<Type>(path, question);
       if (!isWanted) return;
       setChecked({ key, value });
       const againMs = !value.ok && PASSING.has(value.reason) ? AGAIN_MS : everyMs;
-      if (againMs !== undefined) timer = setTimeout(() => void check(), againMs);
+      if (againMs !== undefined) callOff = after(whileSeen(againMs), () => void check());
     };
     void check();
     return () => {
       isWanted = false;
-      clearTimeout(timer);
+      callOff?.();
     };
   }, [path, key]);
   return checked?.key === key ? checked.value : undefined;

@@ -4,6 +4,7 @@ import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import t from "tap";
 import { CommandFailure } from "../../../command/failure.ts";
+import { createAllStatuses } from "../../../testnet/dashboard/all_statuses.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
 import { createSharedAnswers } from "../../../testnet/dashboard/shared_answers.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
@@ -72,7 +73,7 @@ t.test("TN14: commands are taken from the own page with the token alone", async 
 
 t.test("openDashboard: passes on what nodes answer, and says which do not", async (t) => {
   const node = createServer((asked, response) =>
-    response.writeHead(asked.url === "/v1/status?x=1" ? 200 : 404).end(`{"url":"${asked.url}"}`),
+    response.writeHead(asked.url?.startsWith("/v1/status") ? 200 : 404).end(`{"url":"${asked.url}"}`),
   );
   await new Promise<void>((resolve) => node.listen(0, "127.0.0.1", resolve));
   t.teardown(() => node.close());
@@ -91,7 +92,24 @@ t.test("openDashboard: passes on what nodes answer, and says which do not", asyn
   t.match(JSON.parse((await ask(`${origin}/account`, { origin }, "")).text), { account: "a0", seed: "0102" });
   t.match((await ask(`${origin}/account`, { origin: "http://localhost:1" }, "")).text, /no account to lend/);
   t.match(await ask(`${origin}/nodes/1/v1/status`, {}), { status: 503, text: /does not run/ });
+  t.same(await ask(`${origin}/statuses`, {}), { status: 200, text: '[{"url":"/v1/status"},null]' });
   t.equal((await ask(`${origin}/control`, { origin, "content-type": "application/json" }, "{}")).status, 404);
+});
+
+t.test("createAllStatuses: a validator that hangs holds up no other, and what it said last counts for a while", async (t) => {
+  let [nowMs, round] = [0, 1];
+  const statusOf = async (validator: number): Promise<string> => {
+    if (validator === 2) throw new Error("it refuses connections");
+    return validator === 1 && round > 1 ? new Promise(() => undefined) : `${round}`;
+  };
+  const all = createAllStatuses({ validators: 3, statusOf, nowMs: () => nowMs });
+  t.equal(await all(), "[1,1,null]");
+  round = 2;
+  t.equal(await all(), "[2,1,null]");
+  round = 3;
+  const late = all();
+  nowMs = 5_000;
+  t.equal(await late, "[3,null,null]");
 });
 
 t.test("createSharedAnswers: one question for all who ask within a moment, by key, until something is changed", async (t) => {
