@@ -92,7 +92,7 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "dashboard",
-    about: "size of the page, its first answer and its frames; finality with eight open pages over that with none",
+    about: "size of the page, its first answer, its frames and its processor time; finality with eight open pages over that with none",
     relativeTo: "finalityPathUs",
     run: async () => (await import("./dashboard_bench.ts")).benchDashboard(),
   },

@@ -1,5 +1,5 @@
-/** The dashboard: its size, how soon it answers, how evenly it moves, and what eight open pages do to finality. That is measured twice: with their requests alone, as
- *  from browsers on other machines, and with a Chromium that draws all eight on the validators' cores. */
+/** The dashboard: its size, how soon it answers, how evenly it moves, what it costs a browser, and what eight open pages do to finality. That is measured twice: with
+ *  their requests alone, as from eight browsers on other machines, and with one Chromium that shows all eight on the validators' cores. */
 
 import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,39 +11,56 @@ import { finalityOf, medianMs } from "./rpc_bench.ts";
 
 const PAGES = 8;
 const LOAD = 200;
+/** One validator makes a block of each, which four on a small machine do not. */
+const BLOCKS_PER_SECOND = 25;
 const PHASE_MS = 4_000;
+const MOTION_MS = 10_000;
 /** With and without pages in turns, so that a busy moment of the machine meets both. */
 const ROUNDS = 3;
 /** Pages load the light client a second after they open. */
-const SETTLE_MS = 3_000;
+const SETTLE_MS = 4_000;
 const OPEN_MS_MAX = 120_000;
 
 export async function benchDashboard(): Promise<object> {
   const executable = findChromium();
   if (executable === undefined) throw new Error("there is no Chromium on the PATH");
   const gzipBytes = [...(await loadPage()).values()].reduce((sum, { gzip }) => sum + gzip.length, 0);
-  await using testnet = await startTestnet({ validators: 4, load: LOAD });
-  // Without the token: pages that watch.
-  const { origin } = new URL(await testnet.openDashboard());
   await using browser = await openBrowser(executable);
   browser.setDefaultTimeout(OPEN_MS_MAX);
+  return { gzipBytes, oneValidator: await benchMotion(browser), fourValidators: await benchFinality(browser) };
+}
+
+async function benchMotion(browser: BrowserContext): Promise<object> {
+  await using testnet = await startTestnet({ validators: 1, load: BLOCKS_PER_SECOND });
+  // Until the picture of the votes is full.
+  await pause(2 * PHASE_MS);
+  return await measurePage(browser, await originOf(testnet));
+}
+
+/** Without the token: pages that watch. */
+const originOf = async (testnet: Testnet): Promise<string> => new URL(await testnet.openDashboard()).origin;
+
+async function benchFinality(browser: BrowserContext): Promise<object> {
+  await using testnet = await startTestnet({ validators: 4, load: LOAD });
+  const origin = await originOf(testnet);
   await pause(2 * PHASE_MS);
   const one = await measurePage(browser, origin);
+  let cores = 0;
   const counts = { alone: [] as number[], asked: [] as number[], drawn: [] as number[] };
   for (let round = 0; round < ROUNDS; round++) {
     await addFinality(counts.alone, testnet, () => pause(PHASE_MS));
-    await addFinality(counts.asked, testnet, () => Promise.all(Array.from({ length: PAGES }, () => askAsPage(origin, testnet))));
+    await addFinality(counts.asked, testnet, () => Promise.all(Array.from({ length: PAGES }, () => askAsPage(origin))));
     const pages: Page[] = [];
     while (pages.length < PAGES) pages.push(await openPage(browser, origin));
     await pause(SETTLE_MS);
-    await addFinality(counts.drawn, testnet, () => pause(PHASE_MS));
+    await addFinality(counts.drawn, testnet, async () => (cores += await coresOf(browser)));
     await Promise.all(pages.map((page) => page.close()));
-    await pause(SETTLE_MS);
+    await pause(SETTLE_MS / 2);
   }
   const aloneMs = medianMs(counts.alone);
   return {
-    gzipBytes,
     ...one,
+    coresForEightPages: cores / ROUNDS,
     finality: { aloneMs, eightPagesElsewhere: medianMs(counts.asked) / aloneMs, eightPagesHere: medianMs(counts.drawn) / aloneMs },
   };
 }
@@ -60,33 +77,54 @@ async function openPage(browser: BrowserContext, origin: string): Promise<Page> 
   return page;
 }
 
-/** With an empty cache. */
+/** How many cores all processes of the browser keep busy during the next phase. */
+async function coresOf(context: BrowserContext): Promise<number> {
+  const session = await context.browser()?.newBrowserCDPSession();
+  if (session === undefined) throw new Error("the browser does not tell of its processes");
+  const look = async () => (await session.send("SystemInfo.getProcessInfo")).processInfo;
+  const before = new Map((await look()).map(({ id, cpuTime }) => [id, cpuTime]));
+  await pause(PHASE_MS);
+  const seconds = (await look()).reduce((sum, { id, cpuTime }) => sum + cpuTime - (before.get(id) ?? 0), 0);
+  await session.detach();
+  return seconds / (PHASE_MS / 1_000);
+}
+
+/** With an empty cache. A step is a frame that shows another height than the one before; a long task holds the page for more than 50 ms. */
 async function measurePage(browser: BrowserContext, origin: string): Promise<object> {
   const page = await openPage(browser, origin);
   await pause(SETTLE_MS);
+  const coresForOnePage = await coresOf(browser);
   const figures = await page.evaluate<object>(`(async () => {
     const height = () => Number(document.querySelector(".height .number").textContent.replaceAll(",", ""));
-    const [first, endMs] = [height(), performance.now() + ${PHASE_MS}];
-    let frames = 0;
-    while ((await new Promise(requestAnimationFrame)) < endMs) frames++;
-    return { answerMs, framesPerSecond: frames / ${PHASE_MS / 1_000}, blocksPerSecond: (height() - first) / ${PHASE_MS / 1_000} };
+    let longTasks = 0;
+    new PerformanceObserver((list) => (longTasks += list.getEntries().length)).observe({ type: "longtask" });
+    const [first, frames, steps] = [height(), [], []];
+    for (let shown = first; (frames.at(-1) ?? 0) - (frames[0] ?? 0) < ${MOTION_MS}; shown = height()) {
+      frames.push(await new Promise(requestAnimationFrame));
+      if (height() !== shown) steps.push(frames.at(-1));
+    }
+    const rates = (times) => {
+      const gaps = times.slice(1).map((time, index) => time - times[index]).sort((left, right) => left - right);
+      return { countPerSecond: times.length / ${MOTION_MS / 1_000}, gapMs: { p99: gaps[Math.floor(0.99 * gaps.length)], longest: gaps.at(-1) } };
+    };
+    return { answerMs, blocksPerSecond: (height() - first) / ${MOTION_MS / 1_000}, frames: rates(frames), steps: rates(steps), longTasks };
   })()`);
   await page.close();
-  return figures;
+  return { ...figures, coresForOnePage };
 }
 
-/** What web/feed/feed.ts asks, at its pace. */
-async function askAsPage(origin: string, { urls }: Testnet): Promise<void> {
+/** What web/feed/feed.ts asks, at the pace of a lively page. */
+async function askAsPage(origin: string): Promise<void> {
   const endMs = performance.now() + PHASE_MS;
   const repeat = async (path: string, everyMs: number): Promise<void> => {
     for (let waitMs = Math.random() * everyMs; performance.now() + waitMs < endMs; waitMs = everyMs) {
       await pause(waitMs);
       await new Promise((resolve, reject) =>
-        get(`${origin}/nodes/${path}`, (answer) => answer.resume().once("end", resolve)).once("error", reject),
+        get(`${origin}/${path}`, (answer) => answer.resume().once("end", resolve)).once("error", reject),
       );
     }
   };
-  await Promise.all([repeat("0/v1/views/latest?count=24", 500), ...urls.map((_, node) => repeat(`${node}/v1/status`, 1_000))]);
+  await Promise.all([repeat("nodes/0/v1/views/latest?count=24", 500), repeat("statuses", 1_000)]);
 }
 
 async function addFinality(sums: number[], testnet: Testnet, meanwhile: () => Promise<unknown>): Promise<void> {
