@@ -11,6 +11,7 @@ import { keepTestnet } from "./control/keeper.ts";
 import { placeOf, takePlace } from "./control/places.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { readAccounts } from "./kept_network.ts";
+import { NO_MARKETS } from "./markets/options.ts";
 
 export type { LiveStatus } from "./control/status.ts";
 
@@ -78,7 +79,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     validators,
     application: "ledger",
     load,
-    receipts,
+    trade: { ...NO_MARKETS, receipts: receipts === true },
     runtime,
     onProgress,
     onDown: () => void stop(),

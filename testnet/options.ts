@@ -4,10 +4,11 @@ import { CommandFailure } from "../command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../command/options.ts";
 import type { RuntimeChoice } from "../command/runtimes.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
+import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "./markets/options.ts";
 
 export type ApplicationName = "ledger" | "null";
 
-export interface TestnetOptions {
+export interface TestnetOptions extends MarketOptions {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -17,14 +18,6 @@ export interface TestnetOptions {
   readonly builders: number;
   /** Private bundles per second that the builders get; 0: none. */
   readonly bundles: number;
-  /** Markets on which automatic makers and takers trade; 0: none. */
-  readonly markets: number;
-  /** X59: the state has a root over results even without a market. */
-  readonly receipts: boolean;
-  /** Two-sided quotes of all makers in a second; 0: at their own pace. */
-  readonly quotes: number;
-  readonly makers: number;
-  readonly takers: number;
   readonly operationsPerTransaction: number;
   readonly application: ApplicationName;
   /** Bytes of one opaque transaction of the null application. */
@@ -53,9 +46,6 @@ const BUILDERS_MAX = 16;
 /** Below what one builder takes in a second. */
 const BUNDLES_MAX = 400;
 const LOAD_PER_BUNDLE = 10;
-const MARKETS_MAX = 16;
-const QUOTES_MAX = 200_000;
-const TRADERS_MAX = 200;
 /** Largest values that the protocol takes, from types/limits.ts; not imported, so that a wrong option answers at once. */
 export const OPERATIONS_MAX = 1_024;
 /** Operations that fit a sealed body. */
@@ -85,19 +75,7 @@ export const TESTNET_OPTIONS = {
     value: "N",
     about: "private bundles per second for the builders (one for every ten transactions of the load); needs --builders",
   },
-  markets: {
-    type: "string",
-    value: "N",
-    about: `markets with automatic traders, up to ${MARKETS_MAX}; 0 for none (0). There is no other load then unless --load asks for it`,
-  },
-  receipts: { type: "boolean", about: "the validators certify the results of transactions, as they do with --markets" },
-  makers: { type: "string", value: "N", about: "traders that quote on both sides of every market (4); needs --markets" },
-  quotes: {
-    type: "string",
-    value: "N",
-    about: "two-sided quotes per second of all makers (16 for each maker and market); needs --markets",
-  },
-  takers: { type: "string", value: "N", about: "traders that send a sealed order each second (20); needs --markets" },
+  ...MARKET_OPTIONS,
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
   application: { type: "string", value: "ledger|null", about: "what executes; null only orders opaque bytes (ledger)" },
   "payload-bytes": {
@@ -153,10 +131,8 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
     allowed: ["ledger", "null"],
     fallback: kept?.application ?? "ledger",
   });
-  const markets = integerOf(values.markets, { name: "--markets", min: 0, max: MARKETS_MAX, fallback: kept?.markets ?? 0 });
-  const tradersOf = (name: "makers" | "takers", fallback: number): number =>
-    integerOf(values[name], { name: `--${name}`, min: 0, max: TRADERS_MAX, fallback: markets === 0 ? 0 : fallback });
-  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: markets === 0 ? 20 : 0 });
+  const trade = marketOptionsOf(values, { application, kept });
+  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
   const options: TestnetOptions = {
     validators: integerOf(values.validators, {
@@ -174,8 +150,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       max: BUNDLES_MAX,
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
-    ...{ markets, receipts: values.receipts === true, makers: tradersOf("makers", 4), takers: tradersOf("takers", 20) },
-    quotes: integerOf(values.quotes, { name: "--quotes", min: 1, max: QUOTES_MAX, fallback: 0 }),
+    ...trade,
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",
       min: 1,
@@ -211,7 +186,9 @@ function requireKept({ validators, builders, markets, receipts, application, dat
     validators === kept.validators ? [] : [`--validators ${validators} (it has ${kept.validators})`],
     builders <= kept.builders ? [] : [`--builders ${builders} (it has ${kept.builders === 0 ? "none" : kept.builders})`],
     markets <= kept.markets ? [] : [`--markets ${markets} (it has ${kept.markets === 0 ? "none" : kept.markets})`],
-    !receipts || kept.hasReceipts ? [] : ["--receipts (its genesis has no root over results)"],
+    receipts === kept.hasReceipts
+      ? []
+      : [receipts ? "--receipts (its genesis has no root over results)" : "--no-receipts (its genesis has that root)"],
     application === kept.application ? [] : [`--application ${application} (it runs ${kept.application})`],
   ].flat();
   if (contradictions.length === 0) return;
@@ -241,16 +218,6 @@ function requireSense(options: TestnetOptions, values: Values): void {
   }
   if (values.bundles !== undefined && options.builders === 0) {
     throw new CommandFailure("usage", "--bundles needs --builders: nobody else takes them");
-  }
-  if (options.markets === 0 && (options.makers > 0 || options.takers > 0)) {
-    throw new CommandFailure("usage", "--makers and --takers need --markets: there is nothing to trade on without");
-  }
-  if (options.quotes > 0 && options.makers === 0) throw new CommandFailure("usage", "--quotes needs --markets and at least one maker");
-  if (options.application === "null" && options.markets > 0) {
-    throw new CommandFailure("usage", "--markets needs --application ledger: the null application has no money");
-  }
-  if (options.application === "null" && options.receipts) {
-    throw new CommandFailure("usage", "--receipts needs --application ledger: the null application has no results");
   }
   if (options.application === "null" && options.builders > 0) {
     throw new CommandFailure("usage", "--builders needs --application ledger: the null application has no bonds to bid with");

@@ -10,6 +10,7 @@ import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
 import type { MarketsRun } from "./markets/markets_run.ts";
+import { genesisMarketsOf } from "./markets/options.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { FundedAccount, NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -153,7 +154,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     runtime: options.runtime,
     application: options.application,
     accounts: accountRangesOf(options).count,
-    markets: options.markets === 0 && !options.receipts ? undefined : { count: options.markets, traders: options.makers + options.takers },
+    markets: genesisMarketsOf(options),
     onReady: (name, ready, pid) =>
       context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
     onCrash: (exit) => onFailure(new ProcessEnded(exit)),

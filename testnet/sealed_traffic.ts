@@ -49,7 +49,7 @@ const EXPIRY_HEIGHTS = SEALED_EXPIRY_HEIGHTS_MAX - 64;
 
 /** Resolves with the validators' key once a client would believe in it. Throws CommandFailure: "liveness" when none comes in time,
  *  "safety" when one is shown that its certificate does not prove. */
-export async function waitForSealingKey(context: SealedTrafficContext): Promise<SealingKey> {
+export async function waitForSealingKey(context: Pick<SealedTrafficContext, "files" | "targets" | "nowMs" | "pause">): Promise<SealingKey> {
   const { files, targets, nowMs, pause } = context;
   const trust = { chainId: chainIdOf(files.genesis), validators: validatorsOf(files.genesis), bls: (await loadBlsSuite()).suite };
   const untilMs = nowMs() + KEY_DEADLINE_MS;

@@ -189,7 +189,9 @@ export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about
 
 /** Rejects when the testnet printed no summary or was not ok. `say` gets its text for people. `duration` in seconds. */
 export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
-  const args = scriptArgs(OWN_RUNTIME, "scripts/testnet.ts", ["--json", "--duration", String(duration), ...benchArgs]);
+  // The chain is one as `sealstone genesis` makes it.
+  const receipts = benchArgs.includes("--markets") ? [] : ["--no-receipts"];
+  const args = scriptArgs(OWN_RUNTIME, "scripts/testnet.ts", ["--json", "--duration", String(duration), ...receipts, ...benchArgs]);
   const child = spawn(process.execPath, args, { cwd: PROJECT_ROOT, stdio: ["ignore", "pipe", "pipe"] });
   // A terminated testnet stops its validators and removes its files; a killed one could not.
   const end = (): boolean => child.kill("SIGTERM");

@@ -14,6 +14,7 @@ t.test("parseOptions: no arguments, a light load on four validators of the own r
   t.match(optionsOf(), {
     validators: 4,
     load: 20,
+    receipts: true,
     sealed: 0,
     builders: 0,
     bundles: 0,
@@ -34,14 +35,18 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
   const chain = () => ({ "accounts.json": "{}", v0: files(), v1: files(), b0: files() });
   const directory = t.testdir({
     a: { ...chain(), "genesis.json": '{ "application": "ledger" }' },
+    r: { ...chain(), "genesis.json": '{ "application": "ledger", "markets": {} }' },
     n: { ...chain(), b0: {}, "genesis.json": '{ "application": "null" }' },
   });
   const at = (name: string, ...args: readonly string[]) => optionsOf("--data", `${directory}/${name}`, ...args);
-  t.match(at("a"), { validators: 2, builders: 1, application: "ledger" });
+  t.match(at("a"), { validators: 2, builders: 1, application: "ledger", receipts: false });
+  t.match(at("r"), { receipts: true, markets: 0 });
+  t.throws(() => at("r", "--no-receipts"), { code: "usage", message: /^--no-receipts \(its genesis has that root\) contradicts/ });
   t.match(at("n"), { validators: 2, builders: 0, application: "null" });
   t.match(at("a", "--validators", "2", "--builders", "0", "--load", "5"), { builders: 0, load: 5 });
   const refusals: readonly (readonly [readonly string[], RegExp])[] = [
     [["--validators", "4"], /^--validators 4 \(it has 2\) contradicts the network that .*a keeps; leave that out to go on with it/],
+    [["--receipts"], /^--receipts \(its genesis has no root over results\) contradicts/],
     [["--builders", "2"], /^--builders 2 \(it has 1\) contradicts/],
     [
       ["--builders", "0", "--application", "null", "--validators", "3"],
@@ -61,7 +66,7 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
     builders: 3,
     bundles: 50,
     markets: 3,
-    receipts: false,
+    receipts: true,
     makers: 4,
     takers: 9,
     quotes: 700,
@@ -87,9 +92,15 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
   t.match(optionsOf(..."--builders 2 --load 5".split(" ")), { bundles: 0.5 });
   t.match(optionsOf(..."--builders 2 --load 0 --bundles 7".split(" ")), { bundles: 7 }, "but where they are asked for");
   t.match(optionsOf("--receipts"), { receipts: true, markets: 0, makers: 0, load: 20 });
-  t.throws(() => optionsOf("--receipts", "--application", "null"), /--receipts needs --application ledger/);
+  t.match(optionsOf("--no-receipts"), { receipts: false });
+  t.match(optionsOf("--no-receipts", "--receipts"), { receipts: true }, "the later one counts");
   t.match(optionsOf("--markets", "1"), { markets: 1, makers: 4, takers: 20, load: 0 }, "traders are the load");
-  t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=0"), { application: "null", payloadBytes: 2048, load: 0 });
+  t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=0"), {
+    application: "null",
+    receipts: false,
+    payloadBytes: 2048,
+    load: 0,
+  });
 });
 
 t.test("parseOptions: --help wins over senseless values", async (t) => {
@@ -119,6 +130,8 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--no-bids", /--no-bids needs --builders/],
   ["--builders 17", /--builders must be a whole number from 0 to 16/],
   ["--application null --builders 1", /--builders needs --application ledger/],
+  ["--application null --receipts", /--receipts needs --application ledger/],
+  ["--no-receipts --markets 1", /--no-receipts goes without --markets/],
   ["--makers 2", /--makers/],
   ["--markets 17", /--markets must be a whole number from 0 to 16/],
   ["--application null --markets 1", /--markets needs --application ledger/],

@@ -10,6 +10,7 @@ import { choiceOf, integerOf, type OptionValues, readOptionsAndWords } from "../
 import { createOutput, type Output } from "../../command/output.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
+import { MARKET_OPTIONS, marketOptionsOf } from "../markets/options.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
@@ -27,7 +28,8 @@ export const LIVE_USAGE = `Usage: npm run testnet -- COMMAND [words] [--name NAM
 Keeps a testnet running, and does things to it from any terminal.
 
   up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null, --name NAME (local), --receipts (validators certify the results of transactions)
+                         --application ledger|null, --name NAME (local), --no-receipts (validators do not certify results),
+                         --markets N (0) with traders in place of the load: --makers N (4), --takers N (20), --quotes N
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
   stop 2, kill 2         end a validator in order; at once
@@ -71,11 +73,22 @@ const OPTIONS = {
   load: { type: "string" },
   runtime: { type: "string" },
   application: { type: "string" },
-  receipts: { type: "boolean" },
+  ...MARKET_OPTIONS,
 } as const;
 type Values = OptionValues<typeof OPTIONS>;
 
-const UP_OPTIONS = ["validators", "load", "runtime", "application", "receipts"] as const;
+const UP_OPTIONS = [
+  "validators",
+  "load",
+  "runtime",
+  "application",
+  "markets",
+  "makers",
+  "takers",
+  "quotes",
+  "receipts",
+  "no-receipts",
+] as const;
 const DEFAULT_NAME = "local";
 /** A validator that restarts has a minute; `down` has the deadlines of all parts. */
 const ANSWER_MS_MAX = 75_000;
@@ -128,16 +141,16 @@ async function perform(words: readonly string[], values: Values, output: Output)
 async function up(words: readonly string[], values: Values, output: Output): Promise<void> {
   if (words.length > 0) throw usage(`up takes options only, not ${JSON.stringify(words[0])}: up --name demo --validators 7`);
   if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
+  const application = choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" });
+  const trade = marketOptionsOf(values, { application, kept: undefined });
   const plan: HostPlan = {
     name: values.name ?? DEFAULT_NAME,
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
-    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: 20 }),
+    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
-    application: choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" }),
-    receipts: values.receipts === true,
+    application,
+    trade,
   };
-  if (plan.receipts && plan.application === "null")
-    throw usage("--receipts needs --application ledger: the null application has no results");
   const place = placeOf(plan.name);
   takePlace(place);
   let dashboard: string | undefined;

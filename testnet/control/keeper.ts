@@ -78,7 +78,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
     async openDashboard() {
       const rpcOf = (validator: number) => testnet.serving.find((each) => each.validator === validator)?.rpc;
       dashboard ??= await openDashboard({
-        ...{ validators, rpcOf },
+        ...{ validators, rpcOf, lend: testnet.lend },
         control: { token: randomBytes(32).toString("hex"), strategies: STRATEGIES.map(typedName), perform: performWords },
       });
       return dashboard.address;

@@ -12,11 +12,12 @@ import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { createGuests } from "../guests/guests.ts";
 import type { Load } from "../load.ts";
+import { createLiveMarkets } from "../markets/live_markets.ts";
+import type { MarketOptions } from "../markets/options.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
-import type { GivenChain, NetworkFiles } from "../network_files.ts";
+import type { FundedAccount, GivenChain, NetworkFiles } from "../network_files.ts";
 import { describeDivergence } from "../observed_agreement.ts";
 import type { ApplicationName } from "../options.ts";
-import { accountsFor } from "../parameters.ts";
 import { describeExit, ProcessEnded, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { createRecentLatency } from "../recent_latency.ts";
@@ -35,8 +36,8 @@ export interface LiveOptions {
   readonly application: ApplicationName;
   readonly runtime: RuntimeChoice;
   readonly load: number;
-  /** X59: the state has a root over results. */
-  readonly receipts?: boolean | undefined;
+  /** Left out: no markets, and no root over results. */
+  readonly trade?: MarketOptions;
   readonly control: { readonly socket: string; readonly token: string };
   /** What a scenario asks for besides; left out: as every testnet has it. */
   readonly drill?: Drill;
@@ -73,10 +74,12 @@ export interface Drill {
 }
 
 export interface LiveTestnet {
-  /** Resolves when the first block is final. Throws CommandFailure. */
+  /** Resolves when the first block is final, and its markets are open. Throws CommandFailure. */
   start(): Promise<LiveStatus>;
   /** Does what it is told, all but `down`; returns the answer. Throws CommandFailure. */
   perform(command: unknown): Promise<unknown>;
+  /** For whoever trades along; undefined: none is left. */
+  readonly lend: () => FundedAccount | undefined;
   readonly inForce: readonly FaultInForce[];
   readonly serving: readonly ServingValidator[];
   readonly servingBuilders: readonly ServingBuilder[];
@@ -114,13 +117,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let loadPerSecond = options.load;
   let isStopping = false;
 
+  const markets = createLiveMarkets({ ...options, loadMax: LIVE_LOAD_MAX });
   const connections = drill === undefined || drill.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
-    runtime: options.runtime,
-    application: options.application,
-    accounts: accountsFor(LIVE_LOAD_MAX, count),
-    ...{ control: options.control, markets: options.receipts === true ? { count: 0, traders: 0 } : undefined },
+    ...{ runtime: options.runtime, application: options.application, control: options.control },
+    ...markets.genesis,
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
     onReady(name, _, pid) {
       states["validator" in name ? name.validator : count + name.builder] = "up";
@@ -202,6 +204,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       const status = await look();
       if (status.finalHeight > 0) {
         void watch();
+        await markets.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
         return status;
       }
       if (nowMs() > untilMs) {
@@ -335,6 +338,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   return {
     start,
     perform,
+    lend: markets.lend,
     get serving() {
       return cluster.serving();
     },
@@ -355,6 +359,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     async stop() {
       isStopping = true;
       void load?.stop(AbortSignal.abort());
+      await markets.stop();
       await guests.stop();
       client.close();
       await cluster.stop();

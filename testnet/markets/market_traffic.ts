@@ -28,6 +28,8 @@ import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
 export interface MarketTraffic {
   readonly tally: MarketTally;
   start(): void;
+  /** The tally follows the events of one validator from now on. */
+  count(): void;
   stop(): Promise<void>;
 }
 
@@ -56,6 +58,8 @@ const SIZES = { quote: 20_000, step: 500, steps: 16, order: 4_000 } as const;
 const EXPIRES_AFTER = 200;
 /** A maker that is not heard of for so many heights has no orders left. */
 const SILENCE_HEIGHTS = 100;
+/** L3: a long fault loses more transactions than the window of nonces forgives, and a validator that is behind tells an old nonce. */
+const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld", "nonceReplayed"]);
 
 /** Opens the markets, and gives every trader a subaccount with money. Throws CommandFailure "liveness" where that does not happen. */
 export async function openMarkets({ files, markets, makers, takers, targets, suite }: MarketTrafficOptions): Promise<void> {
@@ -111,14 +115,20 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     }
   }
 
-  async function submit(
-    index: number,
-    bytes: Uint8Array,
-    { sent, orders }: { readonly sent: Sent; readonly orders: number },
-  ): Promise<void> {
+  /** While no validator serves, nothing is sent. */
+  async function submit(trader: Trader, { bytes, sent, orders }: Submission): Promise<void> {
+    if (targets().length === 0) return;
     tally.noteSent(sent, performance.now());
-    const answer = await rpcOf(targets, index).submit(bytes, { signal: ending.signal });
+    const rpc = rpcOf(targets, trader.index);
+    const answer = await rpc.submit(bytes, { signal: ending.signal });
     if (answer.ok) tally.counters.orders += orders;
+    else if (answer.failure.type === "refused" && NONCE_REFUSALS.has(answer.failure.code)) await askNonce(trader, rpc);
+  }
+
+  async function askNonce(trader: Trader, rpc: Rpc): Promise<void> {
+    const shown = await rpc.account({ account: trader.account.id, asset: FEE_ASSET }, { signal: ending.signal });
+    const nonces = shown.ok ? shown.value.nonces : undefined;
+    if (nonces !== undefined) trader.nonce = (nonces.used.at(-1) ?? nonces.base - 1) + 1;
   }
 
   function signed(account: Account, nonce: number, operations: readonly Operation[]): PreparedTransaction {
@@ -129,21 +139,24 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   }
 
   function startMaker(who: FundedAccount, maker: number): Promise<void> {
-    const account = accountOf(who);
-    let nonce = nonceAfterBeginning(who);
+    const trader = traderOf(who, maker);
     return repeat(pace.intervalMs, () => {
+      const nonce = trader.nonce++;
       const quotes = prices.flatMap((price, at) => quotesOf({ market: at + 1, price, maker, layers: pace.layers, round: nonce }));
-      const { bytes, hash } = signed(account, nonce++, [cancelAfter({ height: Height.of(finalHeight() + SILENCE_HEIGHTS) }), ...quotes]);
-      return submit(maker, bytes, { sent: { type: "quotes", hash }, orders: 2 * quotes.length });
+      const { bytes, hash } = signed(trader.account, nonce, [
+        cancelAfter({ height: Height.of(finalHeight() + SILENCE_HEIGHTS) }),
+        ...quotes,
+      ]);
+      return submit(trader, { bytes, sent: { type: "quotes", hash }, orders: 2 * quotes.length });
     });
   }
 
   /** It also pays now and then, so that the wait for a trade can be held against that for a transfer. */
   function startTaker(who: FundedAccount, index: number): readonly Promise<void>[] {
-    const account = accountOf(who);
-    let nonce = nonceAfterBeginning(who);
+    const trader = traderOf(who, index);
+    const { account } = trader;
     const take = async (): Promise<void> => {
-      const id = nonce++;
+      const id = trader.nonce++;
       const market = 1 + Math.floor(Math.random() * markets);
       const side = Math.random() < 0.5 ? "buy" : "sell";
       const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
@@ -156,11 +169,11 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
         expiryHeight: Height.of(finalHeight() + EXPIRES_AFTER),
       };
       const sealed = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce: id, operations, ...terms });
-      if (sealed.ok) await submit(index, sealed.transaction.bytes, { sent: { type: "order", owner: account.id, id }, orders: 1 });
+      if (sealed.ok) await submit(trader, { bytes: sealed.transaction.bytes, sent: { type: "order", owner: account.id, id }, orders: 1 });
     };
     const pay = (): Promise<void> => {
-      const { bytes, hash } = signed(account, nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
-      return submit(index, bytes, { sent: { type: "transfer", hash }, orders: 0 });
+      const { bytes, hash } = signed(account, trader.nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
+      return submit(trader, { bytes, sent: { type: "transfer", hash }, orders: 0 });
     };
     return [repeat(TAKE_INTERVAL_MS, take), repeat(PAY_INTERVAL_MS, pay)];
   }
@@ -177,9 +190,11 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
         for (const [at, next] of walks.entries()) prices[at] = next();
       }, QUOTE_INTERVAL_MS);
       ending.signal.addEventListener("abort", () => clearInterval(walk), { once: true });
+      running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
+    },
+    count() {
       const [witness] = targets();
       if (witness !== undefined) running.push(listen(witness.rpc, Height.of(finalHeight() + 1)));
-      running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
     },
     async stop() {
       ending.abort();
@@ -191,8 +206,22 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
 /** X28 */
 const GAS_LIMIT = 3;
 
-/** Opening its subaccount took one. */
-const nonceAfterBeginning = ({ firstNonce }: FundedAccount): number => firstNonce + 1;
+interface Trader {
+  readonly account: Account;
+  /** Chooses the validator that it turns to. */
+  readonly index: number;
+  /** Of its next transaction. */
+  nonce: number;
+}
+
+interface Submission {
+  readonly bytes: Uint8Array;
+  readonly sent: Sent;
+  readonly orders: number;
+}
+
+/** Opening its subaccount took one nonce. */
+const traderOf = (who: FundedAccount, index: number): Trader => ({ account: accountOf(who), index, nonce: who.firstNonce + 1 });
 
 const feeIn = ({ genesis }: NetworkFiles, gasLimit: number): bigint => BigInt(feeFor(genesis.parameters, { gasLimit }));
 

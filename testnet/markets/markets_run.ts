@@ -6,13 +6,12 @@ import type { Output } from "../../command/output.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import type { NetworkFiles } from "../network_files.ts";
-import type { TestnetOptions } from "../options.ts";
-import { accountRangesOf, FEE_ASSET } from "../parameters.ts";
+import { type AccountUses, accountRangesOf, FEE_ASSET } from "../parameters.ts";
 import { type SealedTrafficContext, waitForSealingKey } from "../sealed_traffic.ts";
 import type { MarketsSummary } from "../summary.ts";
 import { isConserved } from "./conserved.ts";
 import { createMarketTraffic, type MarketTraffic, openMarkets } from "./market_traffic.ts";
+import type { MarketOptions } from "./options.ts";
 import { baseAssetOf } from "./parameters.ts";
 import type { MarketCounters } from "./tally.ts";
 
@@ -23,8 +22,11 @@ export interface MarketsRun {
   conclude(): Promise<MarketsSummary>;
 }
 
-export interface MarketsContext extends SealedTrafficContext {
-  readonly output: Output;
+export interface MarketsContext extends Pick<SealedTrafficContext, "files" | "targets" | "finalHeight" | "nowMs" | "pause"> {
+  readonly options: MarketOptions & AccountUses;
+  readonly output: Pick<Output, "say">;
+  /** Nobody will ask what the traders achieved. */
+  readonly isUncounted?: true;
 }
 
 const REQUEST_DEADLINE_MS = 10_000;
@@ -33,12 +35,13 @@ export async function beginMarkets(context: MarketsContext): Promise<MarketsRun>
   const { options, files, output, targets, finalHeight } = context;
   output.say("waiting for the validators to make their sealing key, with which takers seal their orders");
   const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingSuite()]);
-  const { makers, takers } = tradersOf(options, files);
+  const { makers, takers } = tradersOf(context);
   const shared = { files, markets: options.markets, quotes: options.quotes, makers, takers, targets, finalHeight, key, suite };
   await openMarkets(shared);
   output.say(`${options.markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
   const traffic = createMarketTraffic(shared);
   traffic.start();
+  if (context.isUncounted !== true) traffic.count();
   // Whoever runs the testnet may trade along with any account of it.
   const owners = [files.issuer, ...files.accounts].map(({ account }) => account);
   const assets = [FEE_ASSET, ...Array.from({ length: options.markets }, (_, index) => baseAssetOf(index + 1))];
@@ -55,7 +58,7 @@ export async function beginMarkets(context: MarketsContext): Promise<MarketsRun>
   };
 }
 
-function tradersOf(options: TestnetOptions, { accounts }: NetworkFiles) {
+function tradersOf({ options, files: { accounts } }: MarketsContext) {
   const { traders } = accountRangesOf(options, accounts.length);
   const own = accounts.slice(traders.from, traders.from + traders.count);
   return { makers: own.slice(0, options.makers), takers: own.slice(options.makers) };

@@ -97,10 +97,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
       {isProvable ? (
         <Seal checked={checked} what="Its result" />
       ) : (
-        <span class="seal open">
-          the word of this node: this chain certifies balances, not results
-          {feed.site.testnet !== undefined && "; a testnet with --receipts does both"}
-        </span>
+        <span class="seal open">the word of this node: this chain certifies balances, not results</span>
       )}
     </span>
   );

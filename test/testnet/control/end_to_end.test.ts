@@ -49,11 +49,20 @@ async function finalAbove(height: number): Promise<LiveStatus> {
   }
 }
 
+async function tradedAbove(origin: string, height: number): Promise<void> {
+  for (const untilMs = performance.now() + FINAL_MS_MAX; performance.now() < untilMs; ) {
+    const answer = await fetch(`${origin}/nodes/0/v1/markets/1/fills?from=${height + 1}`);
+    if (((await answer.json()) as { readonly fills?: readonly unknown[] }).fills?.[0] !== undefined) return;
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
+  throw new Error(`no trade above height ${height}`);
+}
+
 t.test(
-  "TN9: up, two against two, nothing final; heal, final again; a full node joins, connections break; down, nothing is left",
+  "TN9: up, two against two, nothing final; heal, final again and traders trade; a full node joins, connections break; down, nothing is left",
   async (t) => {
     try {
-      const up = await tell("up", "--name", "halves", "--validators", "4");
+      const up = await tell("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
       t.match(up, { exitCode: 0, result: { type: "up", name: "halves", isFinal: true, dashboard: /^http:/ } });
       t.match(await tell("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
       // What was under way when the links were cut may still become final.
@@ -65,6 +74,10 @@ t.test(
       t.equal((await tell("heal")).exitCode, 0);
       const healed = await finalAbove(finalHeight);
       t.match(healed, { isFinal: true, faults: [], why: null });
+      const { origin } = new URL(String(up.result.dashboard));
+      await tradedAbove(origin, healed.finalHeight);
+      const lent = await fetch(`${origin}/account`, { method: "POST", headers: { origin } });
+      t.match(await lent.json(), { seed: /^[0-9a-f]{64}$/ }, "the page that breaks it trades as well");
       t.match(await tell("pause", "7"), { exitCode: 1, result: { type: "failed", code: "usage", message: /there are 0 to 3/ } });
       t.match(await tell("add"), { exitCode: 0, result: { done: /^full node f0 has joined/ } });
       t.match(await tell("reset", "all"), { exitCode: 0, result: { done: /broken off/ } });
