@@ -168,6 +168,7 @@ async function breakAndHeal(t: Test, page: Page): Promise<void> {
   await keepPictures(page, "chaos");
   await page.getByRole("button", { name: /^Heal/ }).press("Enter");
   await page.locator(".headline.final").waitFor();
+  t.equal(await page.locator(".act:focus code").textContent(), "heal", "the keyboard stays where it was");
 }
 
 /** It answers like the node behind it, but for balances. */

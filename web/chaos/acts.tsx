@@ -17,12 +17,14 @@ interface ActProps {
 function Act({ label, command, run, isAllowed = true, isOn }: ActProps) {
   const [isBusy, setBusy] = useState(false);
   const act = async (): Promise<void> => {
+    if (!isAllowed || isBusy) return;
     setBusy(true);
     await run(command);
     setBusy(false);
   };
+  // Not `disabled`: that would take the keyboard's focus away.
   return (
-    <button type="button" class="act" disabled={!isAllowed || isBusy} aria-pressed={isOn} onClick={() => void act()}>
+    <button type="button" class="act" aria-disabled={!isAllowed || isBusy} aria-pressed={isOn} onClick={() => void act()}>
       {label}
       <code>{command}</code>
     </button>

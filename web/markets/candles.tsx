@@ -3,7 +3,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
 import { useAnswer } from "../explorer/use_answer.ts";
+import type { Band } from "../feed/testnet.ts";
 import { colour, useScheme, useWidth } from "../look/scheme.ts";
+import { paintBands, type TimeAxis } from "../overview/paint_bands.ts";
 import { numberText } from "../words.ts";
 import { type Candle, candlesOf } from "./answers.ts";
 
@@ -15,21 +17,28 @@ const FONT = "12px system-ui, sans-serif";
 /** The lower part of the picture, for sizes. */
 const SIZES_SHARE = 0.18;
 
-export function Candles({ node, market }: { readonly node: string; readonly market: number }) {
+const NONE: readonly Candle[] = [];
+
+interface Shown {
+  readonly candles: readonly Candle[];
+  readonly bands: readonly Band[];
+}
+
+export function Candles({ node, market, bands }: { readonly node: string; readonly market: number; readonly bands: readonly Band[] }) {
   const [span, setSpan] = useState<(typeof SPANS)[number]>("1s");
   const frame = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
-  const shown = useRef<readonly Candle[]>([]);
+  const shown = useRef<Shown>({ candles: NONE, bands });
   const width = useWidth(frame);
   const scheme = useScheme();
-  const candles = useAnswer(`${node}/v1/markets/${market}/candles?span=${span}&count=${COUNT}`, candlesOf, EVERY_MS) ?? [];
-  shown.current = candles;
+  const candles = useAnswer(`${node}/v1/markets/${market}/candles?span=${span}&count=${COUNT}`, candlesOf, EVERY_MS) ?? NONE;
+  shown.current = { candles, bands };
 
   useEffect(() => {
     if (frame.current === null || width === 0) return undefined;
     const made = new uPlot(
       optionsOf(width, () => shown.current),
-      dataOf(shown.current),
+      dataOf(shown.current.candles),
       frame.current,
     );
     plot.current = made;
@@ -63,7 +72,8 @@ const dataOf = (candles: readonly Candle[]): uPlot.AlignedData => [
   candles.map(({ high }) => high),
 ];
 
-function optionsOf(width: number, candles: () => readonly Candle[]): uPlot.Options {
+function optionsOf(width: number, shown: () => Shown): uPlot.Options {
+  const candles = (): readonly Candle[] => shown().candles;
   const axis = { stroke: colour("soft"), font: FONT, grid: { stroke: colour("line"), width: 1 }, ticks: { show: false } };
   const hidden = { points: { show: false }, paths: () => null };
   const timeText = (at: number): string => {
@@ -82,8 +92,19 @@ function optionsOf(width: number, candles: () => readonly Candle[]): uPlot.Optio
       { ...axis, side: 1, size: 64, values: (_, prices) => prices.map(numberText) },
     ],
     series: [{}, hidden, hidden],
-    hooks: { draw: [(plot) => paintCandles(plot, candles())] },
+    hooks: {
+      drawClear: [(plot) => paintBands(plot, shown().bands, timeAxisOf(candles()))],
+      draw: [(plot) => paintCandles(plot, candles())],
+    },
   };
+}
+
+/** A moment stands at the right edge of the last candle that had begun; after the last one there is room for what goes on. */
+function timeAxisOf(candles: readonly Candle[]): TimeAxis {
+  const toMs = Date.now();
+  const xOf = (timeMs: number): number =>
+    timeMs === toMs ? candles.length : candles.findLastIndex(({ startMs }) => startMs <= timeMs) + 0.5;
+  return { fromMs: candles[0]?.startMs ?? toMs, toMs, xOf };
 }
 
 function roomFor(min: number | null, max: number | null): [number, number] {

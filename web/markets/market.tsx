@@ -16,7 +16,7 @@ const BOOK_EVERY_MS = 500;
 const DEPTH = 12;
 
 export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name: string }) {
-  const { viewpoint } = useStore(feed.state);
+  const { viewpoint, bands, verdict } = useStore(feed.state);
   const node = feed.site.nodes[viewpoint] ?? ".";
   const list = useAnswer(`${node}/v1/markets`, marketsOf, LIST_EVERY_MS);
   const market = list?.find((each) => String(each.market) === name) ?? list?.[0];
@@ -26,6 +26,12 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
     return (
       <p role="status" class="panel">
         The venue has opened no market yet.
+        {feed.site.testnet !== undefined && (
+          <>
+            {" "}
+            A testnet opens some, with traders, when it is started with <code>--markets 2</code>.
+          </>
+        )}
       </p>
     );
   const last = market.bid !== undefined && market.ask !== undefined ? (market.bid + market.ask) / 2 : (market.bid ?? market.ask);
@@ -51,10 +57,13 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
           </nav>
         )}
       </header>
+      <p role="status" class="warn">
+        {verdict.state !== "final" && `${verdict.word}. ${verdict.sentence}`}
+      </p>
       <div class="venue">
         <div>
-          <Candles key={market.market} node={node} market={market.market} />
-          <Trade key={`trade ${market.market}`} {...{ node, market }} isTestnet={feed.site.testnet === "run"} />
+          <Candles key={market.market} node={node} market={market.market} bands={bands} />
+          <Trade key={`trade ${market.market}`} {...{ node, market }} isTestnet={feed.site.testnet !== undefined} />
         </div>
         <div>
           <Book book={book ?? undefined} />

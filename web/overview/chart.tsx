@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
 import type { Band } from "../feed/testnet.ts";
 import { colour, useScheme, useWidth } from "../look/scheme.ts";
+import { paintBands, type TimeAxis } from "./paint_bands.ts";
 
 export interface Line {
   readonly name: string;
@@ -97,7 +98,10 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
         ...(line.isArea === true ? { fill: colour(`${line.colour}-area`) } : {}),
       })),
     ],
-    hooks: { drawClear: [(plot) => paintBands(plot, bands())], setCursor: [(plot) => choose(plot.cursor.idx ?? undefined)] },
+    hooks: {
+      drawClear: [(plot) => paintBands(plot, bands(), timeAxisOf(plot))],
+      setCursor: [(plot) => choose(plot.cursor.idx ?? undefined)],
+    },
   };
 }
 
@@ -114,26 +118,7 @@ function topOf(max: number | null): number {
   return [1, 2, 3, 5, 10].map((factor) => factor * step).find((top) => top >= 1.05 * high) ?? 20 * step;
 }
 
-function paintBands(plot: uPlot, bands: readonly Band[]): void {
-  const { ctx, bbox } = plot;
+function timeAxisOf(plot: uPlot): TimeAxis {
   const [fromMs, toMs] = [1_000 * (plot.scales.x?.min ?? 0), 1_000 * (plot.scales.x?.max ?? 0)];
-  const placeOf = (timeMs: number): number => plot.valToPos(Math.min(toMs, Math.max(fromMs, timeMs)) / 1_000, "x", true);
-  const seen = bands.filter((band) => (band.toMs ?? toMs) > fromMs && band.fromMs < toMs);
-  ctx.save();
-  ctx.font = `${11 * devicePixelRatio}px system-ui, sans-serif`;
-  for (const [index, band] of seen.entries()) {
-    const [left, right] = [placeOf(band.fromMs), placeOf(band.toMs ?? toMs)];
-    ctx.fillStyle = colour("fault-area");
-    ctx.fillRect(left, bbox.top, Math.max(2, right - left), bbox.height);
-    ctx.fillStyle = colour("fault");
-    const line = (index % 3) * 14 + 12;
-    const above = (line - 12) * devicePixelRatio;
-    ctx.fillRect(left, bbox.top + above, devicePixelRatio, bbox.height - above);
-    const gap = 6 * devicePixelRatio;
-    const fits = left + gap + ctx.measureText(band.label).width < bbox.left + bbox.width;
-    ctx.textAlign = fits ? "left" : "right";
-    ctx.textBaseline = "alphabetic";
-    ctx.fillText(band.label, fits ? left + gap : left - gap, bbox.top + line * devicePixelRatio);
-  }
-  ctx.restore();
+  return { fromMs, toMs, xOf: (timeMs) => timeMs / 1_000 };
 }
