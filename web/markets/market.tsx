@@ -34,7 +34,8 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
         )}
       </p>
     );
-  const last = market.bid !== undefined && market.ask !== undefined ? (market.bid + market.ask) / 2 : (market.bid ?? market.ask);
+  const [bid, ask] = book ? [book.bids[0]?.price, book.asks[0]?.price] : [market.bid, market.ask];
+  const last = bid !== undefined && ask !== undefined ? (bid + ask) / 2 : (bid ?? ask);
   return (
     <>
       <header class="market-head">

@@ -16,6 +16,8 @@ export function paintBands(plot: uPlot, bands: readonly Band[], { fromMs, toMs, 
   const { ctx, bbox } = plot;
   const placeOf = (timeMs: number): number => plot.valToPos(xOf(Math.min(toMs, Math.max(fromMs, timeMs))), "x", true);
   const seen = bands.filter((band) => (band.toMs ?? toMs) > fromMs && band.fromMs < toMs);
+  /** How far each line of names is written: a name that would cover another is left out. */
+  const written = [0, 0, 0];
   ctx.save();
   ctx.font = `${11 * devicePixelRatio}px system-ui, sans-serif`;
   for (const [index, band] of seen.entries()) {
@@ -27,10 +29,13 @@ export function paintBands(plot: uPlot, bands: readonly Band[], { fromMs, toMs, 
     const above = (line - 12) * devicePixelRatio;
     ctx.fillRect(left, bbox.top + above, devicePixelRatio, bbox.height - above);
     const gap = 6 * devicePixelRatio;
-    const fits = left + gap + ctx.measureText(band.label).width < bbox.left + bbox.width;
-    ctx.textAlign = fits ? "left" : "right";
+    const { width } = ctx.measureText(band.label);
+    const start = left + gap + width < bbox.left + bbox.width ? left + gap : left - gap - width;
+    if (start < (written[index % 3] ?? 0)) continue;
+    written[index % 3] = start + width + gap;
+    ctx.textAlign = "left";
     ctx.textBaseline = "alphabetic";
-    ctx.fillText(band.label, fits ? left + gap : left - gap, bbox.top + line * devicePixelRatio);
+    ctx.fillText(band.label, start, bbox.top + line * devicePixelRatio);
   }
   ctx.restore();
 }
