@@ -4,10 +4,11 @@ import type { RpcFailure } from "../../client/http.ts";
 import { accountFromSeed } from "../../client/keys.ts";
 import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../client/market_operations.ts";
 import { linked } from "../../client/operations.ts";
+import type { Rpc } from "../../client/rpc.ts";
 import { createTrader, type TradeResult } from "../../client/trader.ts";
 import { tryFromHex } from "../../types/bytes.ts";
+import type { ChainId } from "../../types/ids.ts";
 import type { Act, Done } from "./questions.ts";
-import type { Node } from "./worker.ts";
 
 /** Results that name no fault of their own. */
 const FINE: ReadonlySet<string> = new Set(["ok", "linkedOperationFailed"]);
@@ -22,7 +23,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   subaccountNotFound: "deposit first",
 };
 
-export async function perform(act: Act, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
+export async function perform(act: Act, { rpc, chainId }: { readonly rpc: Rpc; readonly chainId: ChainId }): Promise<Done> {
   const account = accountFromSeed(tryFromHex(act.seed) ?? new Uint8Array(0));
   if (account === undefined) return { isDone: false, text: "a seed has 64 hex digits" };
   const trader = createTrader({ rpc, chainId, account, checkpoint: "genesis" });

@@ -19,7 +19,7 @@ const own = globalThis as unknown as {
   postMessage(told: unknown): void;
 };
 
-export interface Node {
+interface Node {
   readonly rpc: Rpc;
   readonly chainId: ChainId;
   readonly light: LightClient;
