@@ -50,6 +50,8 @@ export interface StoredSnapshots {
   at(height: Height): StoredSnapshot | undefined;
   /** Checked against damage, not against its name. */
   part(name: string): Uint8Array | undefined;
+  /** Parts of these names, here already or still to come, are not removed although no manifest names them. In place of those that were held before. */
+  hold(names: ReadonlySet<string>): void;
   /** The caller has checked that it is the part of this name. Durable once a history that it belongs to is adopted. */
   keepPart(name: string, bytes: Uint8Array): Promise<void>;
 }

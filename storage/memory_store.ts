@@ -181,6 +181,8 @@ class MemoryStoreTwin implements MemoryStore {
         return snapshot && { ...snapshot, keygenName: nameOfBytes(snapshot.keygen) };
       },
       part: (name) => parts.get(name) ?? find(name),
+      // No part is ever removed here before a history is adopted.
+      hold: () => undefined,
       keepPart: async (name, bytes) => void parts.set(name, bytes),
     };
   }

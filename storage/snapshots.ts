@@ -25,8 +25,7 @@ export class Snapshots implements StoredSnapshots {
   readonly #limits: SnapshotLimits;
   /** Two peers may send the same part, and two pages may be equal. */
   readonly #writing = new Map<string, Promise<void>>();
-  /** Parts have come from peers since our own last snapshot. No manifest names them yet. */
-  #isLoading = false;
+  #held: ReadonlySet<string> = new Set();
 
   constructor(files: Files, options: { readonly directory: string; readonly limits: SnapshotLimits }) {
     this.#files = files;
@@ -63,8 +62,11 @@ export class Snapshots implements StoredSnapshots {
     this.#files.syncDirectory(this.#directory);
   }
 
+  hold(names: ReadonlySet<string>): void {
+    this.#held = names;
+  }
+
   async keepPart(name: string, bytes: Uint8Array): Promise<void> {
-    this.#isLoading = true;
     return this.#write(name, bytes);
   }
 
@@ -170,12 +172,11 @@ export class Snapshots implements StoredSnapshots {
     }
     const unnamed = this.#files.list(this.#parts).filter((name) => !named.has(name));
     for (const [index, name] of unnamed.entries()) {
-      if (this.#isLoading) break;
+      if (this.#held.has(name.slice(0, NAME_DIGITS))) continue;
       // A reader may have found it damaged meanwhile.
       if (this.#files.exists(`${this.#parts}/${name}`)) this.#files.remove(`${this.#parts}/${name}`);
       if ((index + 1) % REMOVED_AT_ONCE === 0) await setImmediate();
     }
-    this.#isLoading = false;
   }
 
   /** What a crash left half written has no final name. */
@@ -193,6 +194,7 @@ export class Snapshots implements StoredSnapshots {
 const WRITTEN_AT_ONCE = 16;
 const LOOKED_FOR_AT_ONCE = 256;
 const REMOVED_AT_ONCE = 32;
+const NAME_DIGITS = 64;
 
 /** Rejects with the first failure, when nothing is being written any more. */
 async function allEnded(writing: readonly Promise<void>[]): Promise<void> {

@@ -7,6 +7,7 @@ import type { JoinerEffect, JoinerInput, JoiningProgress, LoadedHistory } from "
 import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
 import type { Store } from "../../storage/interface.ts";
 import { unreachable } from "../../types/assert.ts";
+import type { Height } from "../../types/ids.ts";
 import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
 import { runInSlices } from "../network/time_slices.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -50,6 +51,7 @@ export function startJoining(options: {
   let failure: unknown;
   let phase: JoiningProgress["phase"] = "following";
   let hasStopped = false;
+  let held: { readonly height: Height | undefined; readonly names: readonly string[] } = { height: undefined, names: [] };
 
   function step(input: JoinerInput): void {
     if (hasStopped) return;
@@ -61,9 +63,19 @@ export function startJoining(options: {
     const { progress } = joiner;
     if (progress.phase === phase) return;
     phase = progress.phase;
+    // While another snapshot is sought, what came of the last one may still serve.
+    if (phase === "following") hold([]);
     if (progress.phase === "loading")
       log.info(progress, "loading a snapshot from peers: this node is far behind, or nobody has the blocks any more");
     if (progress.phase === "refusing") log.warn(progress, REFUSALS[typeof progress.obstacle === "object" ? "twoEnds" : progress.obstacle]);
+  }
+
+  /** Our own snapshots remove what they do not name. Every part of the one that is loaded is looked for first, and is held from then on. */
+  function hold(more: readonly string[]): void {
+    const { progress } = joiner;
+    const height = progress.phase === "loading" ? progress.height : undefined;
+    held = { height, names: height === held.height ? [...new Set([...held.names, ...more])] : more };
+    store.snapshots.hold(new Set(held.names));
   }
 
   function keep(name: string, bytes: Uint8Array): void {
@@ -98,6 +110,7 @@ export function startJoining(options: {
       case "penalize":
         return network.penalize(effect.sender, effect.reason);
       case "find":
+        hold(effect.names);
         void runInSlices(find(effect.names)).then((names) => step({ type: "found", names }));
         return;
       case "keep":

@@ -6,23 +6,38 @@ import path from "node:path";
 import pino from "pino";
 import t, { type Test } from "tap";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import type { OpenStore } from "../../node/machine/recovery_start.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { readConfig } from "../../node/operator/config.ts";
 import { DEFAULT_PARAMETERS } from "../../node/operator/genesis_file.ts";
 import { openFileStore } from "../../storage/file_store.ts";
+import type { Snapshots } from "../../storage/snapshots.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members.ts";
+import { snapshotOf } from "../storage/fixtures.ts";
 
 t.setTimeout(120_000);
 
 const DISTANCES = { snapshotBlocks: 16, commonHeightsApart: 16, joiningLeadMin: 24 };
 
-async function start(configPath: string, distances = DISTANCES): Promise<RunningNode> {
-  const limits = { commonHeightsApart: DISTANCES.commonHeightsApart };
-  const parts = { ...PRODUCTION_PARTS, openStore: (options: Parameters<typeof openFileStore>[0]) => openFileStore({ ...options, limits }) };
+const openStore: OpenStore = (options) => openFileStore({ ...options, limits: { commonHeightsApart: DISTANCES.commonHeightsApart } });
+
+/** Each snapshot of its own removes the parts that no manifest names. */
+const openBusyStore: OpenStore = async (options) => {
+  const store = await openStore(options);
+  const adopt = store.adopt.bind(store);
+  store.adopt = async (history) => {
+    for (const height of [1, 2]) await (store.snapshots as Snapshots).save(snapshotOf(height));
+    return adopt(history);
+  };
+  return store;
+};
+
+async function start(configPath: string, distances = DISTANCES, open = openStore): Promise<RunningNode> {
+  const parts = { ...PRODUCTION_PARTS, openStore: open };
   const options = { passphrase: TESTNET_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   return startNode(await readConfig(configPath), { ...options, ...parts, distances });
 }
@@ -45,8 +60,9 @@ const change = (file: string, into: (json: Json) => Json): void =>
 
 for (const hasMembers of [false, true]) {
   const chain = hasMembers ? "validators may change there, and it knows one address" : "its validators are those of genesis for good";
-  t.test(`E30: a full node that is far behind: begins with a snapshot of its peers and follows from there; ${chain}`, (t) =>
-    joinsBySnapshot(t, hasMembers),
+  t.test(
+    `E30: a full node that is far behind: begins with a snapshot of its peers, whatever it writes itself meanwhile, and follows; ${chain}`,
+    (t) => joinsBySnapshot(t, hasMembers),
   );
 }
 
@@ -74,7 +90,7 @@ async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
   const guest = await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined });
   // E25: anybody may answer there.
   if (hasMembers) change(guest, ({ peers, ...config }) => ({ ...config, peers: [{ addresses: (peers as PeerJson[])[0]?.addresses }] }));
-  const first = await start(guest);
+  const first = await start(guest, DISTANCES, openBusyStore);
   const end = await first.ended;
   t.match(end, { exitCode: 0, startsAgain: true, reason: /^the state after height \d+ was loaded from peers$/ });
   const again = await start(guest, { ...DISTANCES, joiningLeadMin: 10_000 });

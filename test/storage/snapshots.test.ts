@@ -46,15 +46,16 @@ t.test("E28: save: one page cannot be written, it fails when the others have end
   t.same([underWay, snapshots.heights], [0, []]);
 });
 
-t.test(
-  "E30: save: a snapshot of our own ends while another is being loaded, what was loaded stays until the loading is given up",
-  async (t) => {
-    const snapshots = snapshotsOn(new FaultyDisk().files());
-    const loaded = Uint8Array.of(1, 2, 3);
-    await snapshots.keepPart(nameOfBytes(loaded), loaded);
-    await snapshots.save(snapshotOf(1));
-    t.same(snapshots.part(nameOfBytes(loaded)), loaded);
-    await snapshots.save(snapshotOf(2));
-    t.equal(snapshots.part(nameOfBytes(loaded)), undefined);
-  },
-);
+t.test("E30: save: snapshots of our own end while another is being loaded, what is held stays until the loading is given up", async (t) => {
+  const snapshots = snapshotsOn(new FaultyDisk().files());
+  const [loaded, shared, other] = [Uint8Array.of(1, 2, 3), chunks[0] as Uint8Array, chunks[1] as Uint8Array];
+  const found = () => [loaded, shared, other].map((part) => snapshots.part(nameOfBytes(part)));
+  await snapshots.save(largeAt(1));
+  snapshots.hold(new Set([loaded, shared].map(nameOfBytes)));
+  await snapshots.keepPart(nameOfBytes(loaded), loaded);
+  for (const height of [2, 3, 4]) await snapshots.save(snapshotOf(height));
+  t.same(found(), [loaded, shared, undefined], "also a page that only an old snapshot of ours had");
+  snapshots.hold(new Set());
+  await snapshots.save(snapshotOf(5));
+  t.same(found(), [undefined, undefined, undefined]);
+});

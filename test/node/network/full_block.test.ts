@@ -68,7 +68,7 @@ t.test("createSyncServer: a full block of failed sealed transactions with 32 val
       blockByHash: () => block,
       heightOf: () => height,
       operation: () => ({ height, blockHash, openings }) as unknown as OperationEntry,
-      snapshots: { heights: [], at: () => undefined, part: () => undefined, keepPart: async () => undefined },
+      snapshots: { heights: [], at: () => undefined, part: () => undefined, hold: () => undefined, keepPart: async () => undefined },
     },
     commonHeightsApart: 4_096,
     answerBytesMax: RANGE_BYTES_MAX,
