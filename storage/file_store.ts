@@ -144,7 +144,7 @@ class FileStore implements Store {
     }
   }
 
-  async saveSnapshot(snapshot: ReplicaSnapshot): Promise<void> {
+  async saveSnapshot(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
     this.#requireOpen();
     if (this.#snapshotInProgress !== undefined) throw invalidCall("A snapshot is being written already.");
     checkSnapshot(snapshot, (height) => this.#rootAt(height));
@@ -154,7 +154,7 @@ class FileStore implements Store {
     } catch (error) {
       throw this.#stop(error);
     }
-    this.#snapshotInProgress = this.#snapshots.save(snapshot);
+    this.#snapshotInProgress = this.#snapshots.save(snapshot, withinMs);
     try {
       await this.#snapshotInProgress;
     } catch (error) {
@@ -171,7 +171,7 @@ class FileStore implements Store {
   async adopt(history: AdoptedHistory): Promise<void> {
     this.#requireOpen();
     if (history.snapshot.height <= this.finalHeight) throw invalidCall("A history from others begins above our own.");
-    await Promise.allSettled([this.#snapshotInProgress, this.#pruning]);
+    await Promise.allSettled([this.#snapshots.hurry(this.#snapshotInProgress), this.#pruning]);
     try {
       await this.#snapshots.list(history.snapshot);
       this.#syncLazy();
@@ -258,7 +258,7 @@ class FileStore implements Store {
     if (this.#refusal?.code === "closed") return;
     const hasFailed = this.#refusal !== undefined;
     this.#refusal = new StoreError({ code: "closed", message: "The store is closed. Open it again to use it." });
-    await Promise.allSettled([this.#snapshotInProgress, this.#pruning]);
+    await Promise.allSettled([this.#snapshots.hurry(this.#snapshotInProgress), this.#pruning]);
     const { journal, blocks, finality, operations, evidence, boundaries, counters } = this.#parts;
     try {
       if (!hasFailed) {

@@ -90,8 +90,9 @@ export interface Store {
    *  one at a time. Blocks and shares that are stored already, or at or below the final height, are ignored. Operations of heights
    *  that are logged already, and shares of a block, must be the same as before, which is checked. */
   save(durable: Durable): Promise<void>;
-  /** Writes a snapshot and drops older ones; not in the path of votes. Its height's operation is saved already. */
-  saveSnapshot(snapshot: ReplicaSnapshot): Promise<void>;
+  /** Writes a snapshot and drops older ones; not in the path of votes. Its height's operation is saved already. E28: the work is spread over `withinMs`
+   *  at most, or done at once from when the store closes. */
+  saveSnapshot(snapshot: ReplicaSnapshot, withinMs?: number): Promise<void>;
   readonly snapshots: StoredSnapshots;
   /** E30: begins anew with a history that was loaded from others. What this key has signed stays recorded. Closes the store: the node starts again. */
   adopt(history: AdoptedHistory): Promise<void>;

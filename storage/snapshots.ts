@@ -16,6 +16,7 @@ import type { Files } from "./files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES, frameHeader } from "./frame.ts";
 import type { StoredSnapshot, StoredSnapshots } from "./interface.ts";
 import type { StoreLimits } from "./limits.ts";
+import { type Clock, REAL_CLOCK, spreadOver } from "./snapshot_pace.ts";
 
 type SnapshotLimits = Pick<StoreLimits, "snapshotsKept" | "commonSnapshotsKept" | "commonHeightsApart">;
 
@@ -25,31 +26,38 @@ export class Snapshots implements StoredSnapshots {
   readonly #limits: SnapshotLimits;
   /** Two peers may send the same part, and two pages may be equal. */
   readonly #writing = new Map<string, Promise<void>>();
+  readonly #pace: { readonly clock: Clock; readonly isHurried: () => boolean };
   #held: ReadonlySet<string> = new Set();
+  #isHurried = false;
 
-  constructor(files: Files, options: { readonly directory: string; readonly limits: SnapshotLimits }) {
+  constructor(files: Files, options: { readonly directory: string; readonly limits: SnapshotLimits; readonly clock?: Clock }) {
     this.#files = files;
     this.#directory = `${options.directory}/snapshots`;
     this.#limits = options.limits;
+    this.#pace = { clock: options.clock ?? REAL_CLOCK, isHurried: () => this.#isHurried };
     files.makeDirectory(this.#parts);
   }
 
-  /** Durable when this resolves. The event loop has its turn in between. */
-  async save(snapshot: ReplicaSnapshot): Promise<void> {
+  /** Durable when this resolves. The event loop has its turn in between. It may take `withinMs` where it could be done sooner. */
+  async save(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
     const { chunks, names, keygen } = snapshot;
-    let writing: Promise<void>[] = [];
-    for (const [index, chunk] of chunks.entries()) {
-      const written = this.#write(names[index] as ChunkName, chunk);
-      if (written !== undefined) writing.push(written);
-      if (writing.length < WRITTEN_AT_ONCE && (index + 1) % LOOKED_FOR_AT_ONCE !== 0) continue;
-      await allEnded(writing);
-      writing = [];
-      await setImmediate();
+    const missing: number[] = [];
+    for (const [index, name] of names.entries()) {
+      if (!this.#files.exists(this.#pathOfPart(name))) missing.push(index);
+      if ((index + 1) % LOOKED_FOR_AT_ONCE === 0) await setImmediate();
     }
-    await allEnded(writing);
+    await spreadOver(missing, { ...this.#pace, atOnce: WRITTEN_AT_ONCE, withinMs: (1 - REMOVING_SHARE) * withinMs }, (group) =>
+      allEnded(group.map(async (index) => this.#write(names[index] as ChunkName, chunks[index] as Uint8Array))),
+    );
     await this.#write(nameOfBytes(keygen), keygen);
     await this.list({ ...snapshot, keygenName: nameOfBytes(keygen) });
-    await this.#dropOld();
+    await this.#dropOld(REMOVING_SHARE * withinMs);
+  }
+
+  /** The store is about to close: from now on nothing takes longer than it must. Resolves when `saving` has ended, in whatever way. */
+  async hurry(saving: Promise<void> | undefined): Promise<void> {
+    this.#isHurried = true;
+    await Promise.allSettled([saving]);
   }
 
   /** Of parts that are there already. Drops nothing: what was loaded beside them may still be needed. */
@@ -158,7 +166,7 @@ export class Snapshots implements StoredSnapshots {
     return chunk !== undefined && nameOfBytes(chunk) === name ? chunk : undefined;
   }
 
-  async #dropOld(): Promise<void> {
+  async #dropOld(withinMs: number): Promise<void> {
     const { snapshotsKept, commonSnapshotsKept, commonHeightsApart } = this.#limits;
     const { heights } = this;
     const common = heights.filter((height) => isCommon(height, commonHeightsApart)).slice(-commonSnapshotsKept);
@@ -171,12 +179,13 @@ export class Snapshots implements StoredSnapshots {
       for (const name of [...(manifest?.names ?? []), manifest?.keygenName]) named.add(`${name}${end}`);
     }
     const unnamed = this.#files.list(this.#parts).filter((name) => !named.has(name));
-    for (const [index, name] of unnamed.entries()) {
-      if (this.#held.has(name.slice(0, NAME_DIGITS))) continue;
-      // A reader may have found it damaged meanwhile.
-      if (this.#files.exists(`${this.#parts}/${name}`)) this.#files.remove(`${this.#parts}/${name}`);
-      if ((index + 1) % REMOVED_AT_ONCE === 0) await setImmediate();
-    }
+    await spreadOver(unnamed, { ...this.#pace, atOnce: REMOVED_AT_ONCE, withinMs }, (group) => {
+      for (const name of group) {
+        const path = `${this.#parts}/${name}`;
+        // A reader may have found it damaged meanwhile.
+        if (!this.#held.has(name.slice(0, NAME_DIGITS)) && this.#files.exists(path)) this.#files.remove(path);
+      }
+    });
   }
 
   /** What a crash left half written has no final name. */
@@ -194,6 +203,8 @@ export class Snapshots implements StoredSnapshots {
 const WRITTEN_AT_ONCE = 16;
 const LOOKED_FOR_AT_ONCE = 256;
 const REMOVED_AT_ONCE = 32;
+/** Of the time that a snapshot may take. */
+const REMOVING_SHARE = 1 / 4;
 const NAME_DIGITS = 64;
 
 /** Rejects with the first failure, when nothing is being written any more. */

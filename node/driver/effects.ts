@@ -175,15 +175,20 @@ function executedIn({ receipts, bundle = [] }: FinalizedBlock): readonly Transac
 }
 
 /** One snapshot is written at a time; of those that come due meanwhile only the newest waits, but one of a common height (E26) goes before the rest:
- *  newcomers load it, and pruning moves on with it. A failed one is retried by the next. */
-export function createSnapshotSaver({ store, log }: Pick<EffectsOptions, "store" | "log">): (snapshot: ReplicaSnapshot) => void {
+ *  newcomers load it, and pruning moves on with it. A failed one is retried by the next. E28: each may take half as long as the one before it was ago,
+ *  so it is done long before the next; one that had to wait takes no time of its own. */
+export function createSnapshotSaver(
+  { store, log }: Pick<EffectsOptions, "store" | "log">,
+  nowMs = (): number => performance.now(),
+): (snapshot: ReplicaSnapshot) => void {
+  let dueMs = nowMs();
   let isWriting = false;
   let next: ReplicaSnapshot | undefined;
 
-  async function write(snapshot: ReplicaSnapshot): Promise<void> {
+  async function write(snapshot: ReplicaSnapshot, withinMs: number): Promise<void> {
     isWriting = true;
     try {
-      await store.saveSnapshot(snapshot);
+      await store.saveSnapshot(snapshot, withinMs);
       log.debug({ height: snapshot.height }, "snapshot written");
     } catch (error) {
       log.warn({ height: snapshot.height, reason: messageOf(error) }, "snapshot not written; the next one will be tried");
@@ -191,12 +196,14 @@ export function createSnapshotSaver({ store, log }: Pick<EffectsOptions, "store"
     isWriting = false;
     const waiting = next;
     next = undefined;
-    if (waiting !== undefined) void write(waiting);
+    if (waiting !== undefined) void write(waiting, 0);
   }
 
   return (snapshot) => {
     const isShared = (each: ReplicaSnapshot | undefined): boolean => each !== undefined && isCommon(each.height, COMMON_HEIGHTS_APART);
-    if (!isWriting) void write(snapshot);
+    const lastDueMs = dueMs;
+    dueMs = nowMs();
+    if (!isWriting) void write(snapshot, (dueMs - lastDueMs) / 2);
     else if (isShared(snapshot) || !isShared(next)) next = snapshot;
   };
 }

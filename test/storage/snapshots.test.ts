@@ -31,6 +31,39 @@ t.test("E28: save: a large state takes far fewer turns of the event loop than it
   t.same(snapshots.load(() => true).snapshot?.chunks, chunks);
 });
 
+/** Its time passes only while it sleeps. */
+function pacedSnapshots(onSleep?: (snapshots: Snapshots) => void) {
+  const sleepsMs: number[] = [];
+  const nowMs = (): number => sleepsMs.reduce((sum, ms) => sum + ms, 0);
+  const sleep = async (ms: number): Promise<void> => {
+    sleepsMs.push(ms);
+    onSleep?.(snapshots);
+  };
+  const snapshots = new Snapshots(new FaultyDisk().files(), { directory: "/data", limits: STORE_LIMITS, clock: { nowMs, sleep } });
+  return { snapshots, sleepsMs, nowMs };
+}
+
+t.test("E28: save: writing and removing are spread evenly over the time given, but never slower than 16 ms a page", async (t) => {
+  const { snapshots, sleepsMs, nowMs } = pacedSnapshots();
+  await snapshots.save(largeAt(1), 6_400);
+  t.same(sleepsMs, new Array(PAGES / 16 - 1).fill(120));
+  t.same(snapshots.load(() => true).snapshot?.chunks, chunks);
+  sleepsMs.length = 0;
+  await snapshots.save(snapshotOf(2), 6_400);
+  t.same(sleepsMs, [], "a small one does not wait");
+  await snapshots.save(snapshotOf(3), 6_400);
+  t.ok(nowMs() > 1_400 && nowMs() <= 1_600, `the large one is removed in ${nowMs()} ms`);
+  sleepsMs.length = 0;
+  await snapshots.save(largeAt(4), 3_600_000);
+  t.same(sleepsMs, new Array(PAGES / 16 - 1).fill(256));
+});
+
+t.test("E28: hurry: a snapshot under way waits no more, and is whole", async (t) => {
+  const { snapshots, sleepsMs } = pacedSnapshots((paced) => void paced.hurry(undefined));
+  await snapshots.save(largeAt(1), 6_400);
+  t.same([sleepsMs, snapshots.load(() => true).snapshot?.chunks], [[120], chunks]);
+});
+
 t.test("E28: save: one page cannot be written, it fails when the others have ended, and no manifest names it", async (t) => {
   const files = new FaultyDisk().files();
   let underWay = 0;

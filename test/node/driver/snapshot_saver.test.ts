@@ -21,3 +21,16 @@ t.test("E26: createSnapshotSaver: of those that wait the newest is written, but 
   t.same(await writtenOf([2_048, 3_072, 4_096, 5_120]), [2_048, 4_096]);
   t.same(await writtenOf([3_072, 4_096, 8_192, 9_216]), [3_072, 8_192]);
 });
+
+t.test("E28: createSnapshotSaver: a snapshot may take half the time since the one before, and none if it had to wait", async (t) => {
+  const allowedMs: (number | undefined)[] = [];
+  const store = { saveSnapshot: async (_: ReplicaSnapshot, withinMs?: number) => void allowedMs.push(withinMs), boundary: () => undefined };
+  let nowMs = 1_000;
+  const save = createSnapshotSaver({ store, log: pino({ level: "silent" }) }, () => nowMs);
+  for (const [index, atMs] of [21_000, 81_000, 82_000].entries()) {
+    nowMs = atMs;
+    save(snapshotOf(1_024 * (index + 1)));
+    if (index !== 1) await setImmediate();
+  }
+  t.same(allowedMs, [10_000, 30_000, 0]);
+});
