@@ -181,7 +181,9 @@ export function createJoiner(options: JoinerOptions): Joiner {
     obstacle = isOld ? "checkpointNeeded" : undefined;
     if (isOld) return pause(peer, nowMs);
     offered = { root: offer.snapshot.root, by: isNamed ? peer : undefined };
-    loading = createLoading(offer, { checkpoint, ends: sets.ends });
+    // Our own chain vouches for a checkpoint that it has passed, and peers may have pruned the headers down to it long ago.
+    const ahead = checkpoint !== undefined && checkpoint.height > finalHeight ? checkpoint : undefined;
+    loading = createLoading(offer, { checkpoint: ahead, ends: sets.ends });
     loadingHeight = offer.snapshot.height;
     vain = 0;
   }

@@ -10,6 +10,7 @@ import type { BlockHeader } from "../../../types/block.ts";
 import type { BoundaryProof } from "../../../types/boundary.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
+import { JOINING_BLOCKS } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { BlsSuite } from "../../../types/suites.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
@@ -220,3 +221,22 @@ t.test("E30: createJoiner: small blocks are asked for by the hundreds, large one
     [[256], [64], [1]],
   );
 });
+
+t.test(
+  "E25: createJoiner: a checkpoint that our own chain has passed, no headers down to it are wanted, which peers may have pruned",
+  async (t) => {
+    const lowestAskedAt = (finalHeight: number): number | undefined => {
+      const naming = { ...header, epoch: Epoch.ZERO, height: Height.of(2_001), executedHeight: Height.of(2_000) };
+      let lowest: number | undefined;
+      const answer = (request: SyncRequest): SyncResponse => {
+        if (request.type === "headers") lowest = request.fromHeight;
+        if (request.type !== "snapshot") return honest(request);
+        return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(PART)] };
+      };
+      const checkpoint = { height: Height.of(20), hash: hashHeader(header) };
+      meet({ checkpoint, finalHeight: Height.of(finalHeight) }, { a: answer }).hear("a", 0);
+      return lowest;
+    };
+    t.same([19, 20].map(lowestAskedAt), [20, 2_000 - JOINING_BLOCKS + 1]);
+  },
+);
