@@ -251,6 +251,7 @@ function startNodeJoining(
       checkpoint: config.checkpoint,
     },
     onLoaded: (history) => void onLoaded(history).catch(ending.end),
+    onFailure: ending.end,
   });
   cleanups.push({ name: "joining", run: joining.stop });
   return joining;

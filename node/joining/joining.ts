@@ -5,9 +5,11 @@ import type { Network } from "../../p2p/interface.ts";
 import type { Replica, ReplicaInput } from "../../replica/interface.ts";
 import type { JoinerEffect, JoinerInput, JoiningProgress, LoadedHistory } from "../../replica/joining/interface.ts";
 import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
+import { writeError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Height } from "../../types/ids.ts";
+import { saveFailure } from "../driver/store_errors.ts";
 import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
 import { runInSlices } from "../network/time_slices.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -42,13 +44,14 @@ export function startJoining(options: {
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
+  /** A part could not be written. The next start goes on with what is there. */
+  readonly onFailure: (error: unknown) => void;
 }): Joining {
   const { store, replica, network, log } = options;
   const validatorOf: JoinerOptions["validatorOf"] = (peer) => network.peers.find((known) => known.peer === peer)?.validator;
   const { executedHeight: finalHeight } = replica.status;
   const joiner = createJoiner({ ...options.rules, validatorOf, finalHeight, firstRequestId: FIRST_REQUEST_ID });
   const keeping = new Set<Promise<void>>();
-  let failure: unknown;
   let phase: JoiningProgress["phase"] = "following";
   let hasStopped = false;
   let held: { readonly height: Height | undefined; readonly names: readonly string[] } = { height: undefined, names: [] };
@@ -82,7 +85,8 @@ export function startJoining(options: {
     const kept = store.snapshots
       .keepPart(name, bytes)
       .catch((error: unknown) => {
-        failure ??= error;
+        hasStopped = true;
+        options.onFailure(saveFailure(writeError("A part of the snapshot that is being loaded could not be written.", error)));
       })
       .finally(() => keeping.delete(kept));
     keeping.add(kept);
@@ -99,7 +103,6 @@ export function startJoining(options: {
 
   async function finish(history: LoadedHistory): Promise<void> {
     await Promise.all(keeping);
-    if (failure !== undefined) return log.warn({ reason: String(failure) }, "a snapshot could not be kept; the next start goes on with it");
     if (!hasStopped && store.finalHeight < history.snapshot.height) options.onLoaded(history);
   }
 

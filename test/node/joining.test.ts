@@ -36,6 +36,12 @@ const openBusyStore: OpenStore = async (options) => {
   return store;
 };
 
+const openFullStore: OpenStore = async (options) => {
+  const store = await openStore(options);
+  store.snapshots.keepPart = () => Promise.reject(Object.assign(new Error("no space left"), { code: "ENOSPC", path: options.directory }));
+  return store;
+};
+
 async function start(configPath: string, distances = DISTANCES, open = openStore): Promise<RunningNode> {
   const parts = { ...PRODUCTION_PARTS, openStore: open };
   const options = { passphrase: TESTNET_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
@@ -90,6 +96,10 @@ async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
   const guest = await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined });
   // E25: anybody may answer there.
   if (hasMembers) change(guest, ({ peers, ...config }) => ({ ...config, peers: [{ addresses: (peers as PeerJson[])[0]?.addresses }] }));
+  if (!hasMembers) {
+    const { waitsForRoomOf } = await (await start(guest, DISTANCES, openFullStore)).ended;
+    t.equal(waitsForRoomOf, path.join(directory, "g0", "data"), "on a full disk it ends and waits for room");
+  }
   const first = await start(guest, DISTANCES, openBusyStore);
   const end = await first.ended;
   t.match(end, { exitCode: 0, startsAgain: true, reason: /^the state after height \d+ was loaded from peers$/ });
