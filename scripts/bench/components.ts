@@ -32,9 +32,12 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "joining",
-    about: `a newcomer loads ${SNAPSHOT_ACCOUNTS} accounts from four validators over loopback, until it is in step`,
+    about: `a million heights and ${SNAPSHOT_ACCOUNTS} accounts: start, a newcomer until it is in step, finality beside snapshots`,
     relativeTo: "hash64Us",
-    run: async () => (await import("./joining_bench.ts")).benchJoining({ accounts: SNAPSHOT_ACCOUNTS, validators: 4, blocksAfter: 0 }),
+    run: async () => {
+      const { benchJoining, JOINING_PARTS } = await import("./joining_bench.ts");
+      return benchJoining({ size: { heights: 1_000_000, accounts: SNAPSHOT_ACCOUNTS }, parts: JOINING_PARTS, seconds: 120 });
+    },
   },
   {
     name: "history",

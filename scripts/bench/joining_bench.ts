@@ -1,152 +1,154 @@
-/** How long a newcomer takes until it is in step (E30). Validators with a large state run in this process, the newcomer in another, linked over loopback.
- *  What it loads is the state and the last JOINING_BLOCKS blocks at any height, and then it executes what came after the snapshot. So the chain is only that long.
- *  Run: node scripts/bench/joining_bench.ts [accounts] [validators] [blocks after the snapshot] */
+/** What a long chain with a large state costs: the start of a validator, a newcomer until it is in step (E30), and the finality of the others while snapshots
+ *  are made and served (E28, E29). Each node is a process of its own, linked over loopback; `long_chain.ts` says how the chain is made.
+ *  Run: node scripts/bench/joining_bench.ts [--heights N] [--accounts N] [--keep DIRECTORY] [--only start|newcomer|finality|nothing]… [--seconds N]
+ *  With `--keep`, the chain is made once and stays for later runs. */
 
-import { execFile } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import process from "node:process";
-import { setTimeout } from "node:timers/promises";
-import { promisify } from "node:util";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
-import { readConfig } from "../../node/operator/config.ts";
-import { DEFAULT_PARAMETERS, writeGenesis } from "../../node/operator/genesis_file.ts";
-import { createLogger } from "../../node/operator/logger.ts";
-import { stateFileOf, writeStateFile } from "../../node/operator/state_file.ts";
-import { openFileStore } from "../../storage/file_store.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { integerOf, printResult } from "../../command/options.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
+import { Snapshots } from "../../storage/snapshots.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
-import { writeNetworkFiles } from "../../testnet/network_files.ts";
-import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
-import { COMMON_HEIGHTS_APART, JOINING_BLOCKS } from "../../types/limits.ts";
-import { createWorld, loadHasher } from "./ledger_bench.ts";
+import { PIECE_BYTES } from "../../types/pieces.ts";
+import { benchFinality, type LoadedCluster, sendTransfers, statusOf } from "./beside_snapshots.ts";
+import { type ChainSize, endOf, VALIDATORS } from "./long_chain.ts";
+import { copyNetwork, prepareNetwork, stagesOf } from "./long_network.ts";
+import { medianOf } from "./median.ts";
+import { type NodeEvent, watchNode } from "./watched_node.ts";
 
-const DEADLINE_MS = 300_000;
-const NEWCOMER = "newcomer";
-/** The pace of a real chain. */
-const PROPOSE_DELAY_MS = 50;
+export const JOINING_PARTS = ["start", "newcomer", "finality"] as const;
 
-interface Newcomer {
-  readonly configFile: string;
-  readonly apart: number;
-  /** Of a validator. */
-  readonly rpcUrl: string;
+export interface JoiningPlan {
+  readonly size: ChainSize;
+  readonly parts: readonly string[];
+  /** For which finality is measured. */
+  readonly seconds: number;
+  /** Left out: a temporary directory. */
+  readonly keep?: string | undefined;
 }
 
-/** `accounts`: more than a genesis holds. `blocksAfter`: less than 4,096. */
-export async function benchJoining(options: { readonly accounts: number; readonly validators: number; readonly blocksAfter: number }) {
-  const { validators, blocksAfter } = options;
-  const apart = blocksAfter === 0 ? JOINING_BLOCKS : COMMON_HEIGHTS_APART;
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-joining-bench-"));
-  let running: RunningNode[] = [];
-  const runTo = async (height: number, files: readonly string[], proposeDelayMs: number): Promise<string> => {
-    await Promise.all(running.map((node) => node.stop()));
-    running = [];
-    for (const configFile of files) running.push(await start({ configFile, apart, proposeDelayMs }));
-    const rpcUrl = running[0]?.rpcUrl ?? "";
-    await untilHeight(rpcUrl, height);
-    return rpcUrl;
-  };
+const STARTS = 7;
+const DEADLINE_MS = 180_000;
+const WARMING_MS = 5_000;
+
+export async function benchJoining({ size, parts, seconds, keep }: JoiningPlan) {
+  const directory = keep ?? fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-joining-bench-"));
   try {
-    const { configFiles, stateMB } = await writeChain(directory, options);
-    await runTo(apart + blocksAfter - 32, configFiles, 0);
-    const rpcUrl = await runTo(apart + blocksAfter, configFiles, PROPOSE_DELAY_MS);
-    const hasSnapshot = (file: string): boolean =>
-      fs.readdirSync(path.join(path.dirname(file), "data", "snapshots")).some((name) => name.endsWith(".manifest"));
-    await until("snapshots are written", async () => configFiles.every(hasSnapshot));
-    const newcomer: Newcomer = {
-      configFile: await writeGuestFiles({ directory, validators, name: "g0", twinOf: undefined }),
-      apart,
-      rpcUrl,
-    };
-    const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), import.meta.filename, NEWCOMER, JSON.stringify(newcomer)];
-    const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: 2 * DEADLINE_MS });
-    const figures = JSON.parse(stdout) as Awaited<ReturnType<typeof join>>;
-    return { stateMB, loadedMBPerSecond: (stateMB * 1_000) / figures.loadingMs, ...figures };
+    await prepareNetwork(directory, size);
+    const start = parts.includes("start") ? await benchStart(directory, size) : undefined;
+    const newcomer = parts.includes("newcomer") ? await withValidators({ directory, size }, benchNewcomer) : undefined;
+    const finality = parts.includes("finality")
+      ? await withValidators({ directory, size }, (cluster) => benchFinality(cluster, seconds))
+      : undefined;
+    return { start, newcomer, finality };
   } finally {
-    await Promise.all(running.map((node) => node.stop()));
-    fs.rmSync(directory, { recursive: true, force: true });
+    fs.rmSync(keep === undefined ? directory : path.join(directory, "run"), { recursive: true, force: true });
   }
 }
 
-/** `loadingMs`: from when it has chosen a snapshot until state and blocks are in its store. `inStepMs`: from the start of its process. */
-async function join({ configFile, apart, rpcUrl }: Newcomer) {
-  let began = { ms: 0, cpu: process.cpuUsage() };
-  const onLoading = (): void => {
-    began = { ms: performance.now(), cpu: process.cpuUsage() };
-  };
-  const loading = await start({ configFile, apart, proposeDelayMs: 0, onLoading });
-  const startedMs = performance.now();
-  const end = await Promise.race([loading.ended, setTimeout(DEADLINE_MS, undefined, { ref: false })]);
-  if (end?.startsAgain !== true || began.ms === 0) throw new Error(`no snapshot was loaded: ${end?.reason ?? "time is over"}`);
-  const [loadedMs, { user, system }] = [performance.now(), process.cpuUsage(began.cpu)];
-  const following = await start({ configFile, apart, proposeDelayMs: 0 });
-  const restoredMs = performance.now();
-  await until("it is in step", async () => (await heightOf(rpcUrl)) - 2 <= (await heightOf(following.rpcUrl)));
-  const inStepMs = performance.now();
-  await following.stop();
-  return {
-    ...{ startMs: startedMs, seekingMs: began.ms - startedMs, loadingMs: loadedMs - began.ms, loadingProcessorMs: (user + system) / 1_000 },
-    ...{ restartMs: restoredMs - loadedMs, catchingUpMs: inStepMs - restoredMs, inStepMs },
-  };
-}
-
-/** The accounts come as the origin of its genesis (E16). A newcomer reads them there at each start, and loads them from its peers all the same. */
-async function writeChain(directory: string, { accounts, validators }: { readonly accounts: number; readonly validators: number }) {
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
-  const plan = { directory, validators, builders: 0, takesBids: false, application: "ledger", accounts: 2, bls, sealing } as const;
-  const files = await writeNetworkFiles({ ...plan, parameters: { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET } });
-  const { ledger, genesis, chainId } = createWorld(accounts, await loadHasher());
-  const state = ledger.snapshot();
-  const genesisFile = path.join(directory, "genesis.json");
-  await writeStateFile(stateFileOf(genesisFile), state);
-  await writeGenesis(genesisFile, {
-    ...{ ...genesis, validators: files.genesis.validators, balances: [] },
-    parameters: { ...genesis.parameters, deltaMsMin: 1_000, deltaMsMax: 10_000, heartbeatMs: 10, builderBondMin: 0n },
-    origin: { chainId, height: state.height, stateRoot: state.root },
+/** One validator alone, from the start of its process until it serves; in turns on both stores. Their state is small, so that it hides nothing. */
+async function benchStart(directory: string, size: ChainSize) {
+  const stages = ["few", "many"] as const;
+  const networks = await Promise.all(stages.map((stage) => copyNetwork({ directory, size, stage, stores: 1 })));
+  const starts: NodeEvent[][] = [[], []];
+  for (let turn = 0; turn < 2 * STARTS; turn++) {
+    const node = watchNode({ configFile: networks[turn % 2]?.configFiles[0] ?? "" });
+    starts[turn % 2]?.push(await node.next("started"));
+    await node.stop();
+  }
+  const figuresAt = (index: 0 | 1) => ({
+    height: stagesOf(size)[stages[index]],
+    readyMs: medianOf(starts[index]?.map(({ ms }) => ms) ?? []),
+    processorMs: medianOf(starts[index]?.map(({ processorMs }) => processorMs) ?? []),
   });
-  const stateMB = state.chunks.reduce((sum, { length }) => sum + length, 0) / 1e6;
-  return { configFiles: files.validators.map(({ configPath }) => configPath), stateMB };
+  const [few, many] = [figuresAt(0), figuresAt(1)];
+  return { few, many, ratio: many.readyMs / few.readyMs };
 }
 
-async function start(options: {
-  readonly configFile: string;
-  readonly apart: number;
-  readonly proposeDelayMs: number;
-  readonly onLoading?: () => void;
-}): Promise<RunningNode> {
-  const { configFile, apart, proposeDelayMs, onLoading } = options;
-  const { log } = createLogger({ level: "error", name: configFile });
-  log.info = (...words: readonly unknown[]): void => {
-    if (String(words[1]).startsWith("loading a snapshot")) onLoading?.();
-  };
-  const config = { ...(await readConfig(configFile)), proposeDelayMs, signatureWorkers: 0 };
-  return startNode(config, {
-    ...{ ...PRODUCTION_PARTS, passphrase: TESTNET_PASSPHRASE, log, acceptMissingCounter: false, resumeSigning: false },
-    openStore: (store) => openFileStore({ ...store, limits: { commonHeightsApart: apart } }),
-    distances: { snapshotBlocks: apart, commonHeightsApart: apart, joiningLeadMin: onLoading === undefined ? 4 * apart : apart },
-  });
+/** Four validators at the end of the chain, which go on with 200 transfers a second. */
+async function withValidators<Figures>(
+  { directory: parent, size }: { readonly directory: string; readonly size: ChainSize },
+  measure: (cluster: LoadedCluster) => Promise<Figures>,
+) {
+  const { directory, configFiles } = await copyNetwork({ directory: parent, size, stage: "whole", stores: VALIDATORS });
+  let listener: ((event: NodeEvent) => void) | undefined;
+  const nodes = configFiles.map((configFile) => watchNode({ configFile }, (event) => listener?.(event)));
+  const load = new AbortController();
+  let guests = 0;
+  try {
+    const urls = await Promise.all(nodes.map(async (node) => (await node.next("started")).rpcUrl));
+    await until("the chain goes on", async () => (await statusOf(urls[0] ?? "")).executedHeight > endOf(size));
+    const cluster: LoadedCluster = {
+      urls,
+      newConfigFile: () => writeGuestFiles({ directory, validators: VALIDATORS, name: `g${guests++}`, twinOf: undefined }),
+      stateMBOf,
+      listen(given) {
+        listener = given;
+      },
+    };
+    const measured = sleep(WARMING_MS).then(() => measure(cluster));
+    const [figures, transfersPerSecond] = await Promise.all([measured.finally(() => load.abort()), sendTransfers(urls, size, load.signal)]);
+    return { ...figures, transfersPerSecond };
+  } finally {
+    load.abort();
+    await Promise.all(nodes.map((node) => node.stop()));
+  }
 }
 
-async function heightOf(rpcUrl: string): Promise<number> {
-  return ((await (await fetch(`${rpcUrl}/v1/status`)).json()) as { readonly executedHeight: number }).executedHeight;
+function stateMBOf(configFile: string): number {
+  const snapshots = new Snapshots(createRealFiles(), { directory: path.join(path.dirname(configFile), "data"), limits: STORE_LIMITS });
+  const [height] = snapshots.heights;
+  const names = (height && snapshots.at(height)?.names) || [];
+  return (names.length * PIECE_BYTES) / 1e6;
 }
 
-const untilHeight = (rpcUrl: string, height: number): Promise<void> =>
-  until(`height ${height}`, async () => (await heightOf(rpcUrl)) >= height);
+/** `loadingMs`: from when it has chosen a snapshot until state and blocks are synced in its store. `inStepMs`: from the start of its process. */
+async function benchNewcomer({ urls, newConfigFile }: LoadedCluster) {
+  const configFile = await newConfigFile();
+  const node = watchNode({ configFile });
+  try {
+    const [started, loading, loaded] = [await node.next("started"), await node.next("loading"), await node.next("loaded")];
+    const stateMB = stateMBOf(configFile);
+    const again = await node.next("started");
+    const againMs = performance.now();
+    const heightOf = async (url = ""): Promise<number> => (await statusOf(url)).executedHeight;
+    await until("it is in step", async () => (await heightOf(urls[0])) - 2 <= (await heightOf(again.rpcUrl)));
+    const [catchingUpMs, loadingMs] = [performance.now() - againMs, loaded.ms - loading.ms];
+    const { executedHeight: height, oldestHeight } = await statusOf(again.rpcUrl);
+    return {
+      ...{ height, blocksExecuted: height - oldestHeight + 1, stateMB, loadedMBPerSecond: (stateMB * 1_000) / loadingMs },
+      ...{
+        startMs: started.ms,
+        seekingMs: loading.ms - started.ms,
+        loadingMs,
+        loadingProcessorMs: loaded.processorMs - loading.processorMs,
+      },
+      ...{ restartMs: again.ms - loaded.ms, catchingUpMs, inStepMs: again.ms + catchingUpMs },
+    };
+  } finally {
+    await node.stop();
+  }
+}
 
 async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await setTimeout(100)) {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await sleep(200)) {
     if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
   }
 }
 
 if (import.meta.main) {
-  const [first = "1000000", second = "4", third = "0"] = process.argv.slice(2);
-  const figures = await (first === NEWCOMER
-    ? join(JSON.parse(second) as Newcomer)
-    : benchJoining({ accounts: Number(first), validators: Number(second), blocksAfter: Number(third) }));
-  process.stdout.write(`${JSON.stringify(figures, undefined, 2)}\n`);
+  const text = { type: "string" } as const;
+  const { values } = parseArgs({
+    options: { heights: text, accounts: text, seconds: text, keep: text, only: { ...text, multiple: true } },
+  });
+  const size = {
+    heights: integerOf(values.heights, { name: "--heights", min: 16_384, max: 100_000_000, fallback: 1_000_000 }),
+    accounts: integerOf(values.accounts, { name: "--accounts", min: 1_024, max: 4_000_000, fallback: 1_000_000 }),
+  };
+  const seconds = integerOf(values.seconds, { name: "--seconds", min: 30, max: 3_600, fallback: 120 });
+  printResult(await benchJoining({ size, seconds, keep: values.keep, parts: values.only ?? JOINING_PARTS }));
 }

@@ -1,0 +1,110 @@
+/** A node in a process of its own that tells when it has started, loads a snapshot, and writes one. It is the product's node with the product's limits.
+ *  It ends with its standard input. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import os from "node:os";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { PRODUCTION_PARTS, startNode } from "../../node/node.ts";
+import { readConfig } from "../../node/operator/config.ts";
+import { createLogger } from "../../node/operator/logger.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+
+export interface NodePlan {
+  readonly configFile: string;
+  /** It stands for a node on another machine: it gets the processor only when nobody else wants it, and ends when it has loaded a snapshot. */
+  readonly isOnlyReader?: boolean;
+}
+
+export interface NodeEvent {
+  readonly type: "started" | "loading" | "loaded" | "making" | "made";
+  /** Since its process began. */
+  readonly ms: number;
+  /** Of all its threads so far. */
+  readonly processorMs: number;
+  readonly rpcUrl: string;
+}
+
+export interface WatchedNode {
+  /** The next event of this type; rejects when the process ends before. */
+  next(type: NodeEvent["type"]): Promise<NodeEvent>;
+  stop(): Promise<void>;
+}
+
+export function watchNode(plan: NodePlan, onEvent?: (event: NodeEvent) => void): WatchedNode {
+  const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), import.meta.filename, JSON.stringify(plan)];
+  const child = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
+  const gone = once(child, "close");
+  const unread: NodeEvent[] = [];
+  const lines = createInterface({ input: child.stdout }).on("line", (line) => {
+    const event = JSON.parse(line) as NodeEvent;
+    unread.push(event);
+    onEvent?.(event);
+  });
+  // It may have ended by itself.
+  child.stdin.on("error", () => undefined);
+  return {
+    async next(type) {
+      for (;;) {
+        const event = unread.shift();
+        if (event?.type === type) return event;
+        if (event !== undefined) continue;
+        const hasEnded = await Promise.race([once(lines, "line").then(() => false), gone.then(() => true)]);
+        if (hasEnded && unread.length === 0) throw new Error(`the node of ${plan.configFile} ended before it was ${type}`);
+      }
+    },
+    async stop() {
+      child.stdin.end();
+      await gone;
+    },
+  };
+}
+
+async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void> {
+  let rpcUrl = "";
+  const tell = (type: NodeEvent["type"]): void => {
+    const { user, system } = process.cpuUsage();
+    process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
+  };
+  const { log } = createLogger({ level: "error", name: configFile });
+  log.info = (...words: readonly unknown[]): void => {
+    if (String(words[1]).startsWith("loading a snapshot")) tell("loading");
+    if (words[1] === "starting again") tell("loaded");
+  };
+  const openStore: typeof PRODUCTION_PARTS.openStore = async (options) => {
+    const store = await PRODUCTION_PARTS.openStore(options);
+    const save = store.saveSnapshot.bind(store);
+    store.saveSnapshot = (...given) => {
+      tell("making");
+      return save(...given).finally(() => tell("made"));
+    };
+    return store;
+  };
+  const options = {
+    ...PRODUCTION_PARTS,
+    openStore,
+    passphrase: TESTNET_PASSPHRASE,
+    log,
+    acceptMissingCounter: false,
+    resumeSigning: false,
+  };
+  const asked = once(process.stdin.resume(), "end").then(() => undefined);
+  const config = await readConfig(configFile);
+  for (;;) {
+    const node = await startNode(config, options);
+    rpcUrl = node.rpcUrl;
+    tell("started");
+    const end = await Promise.race([asked, node.ended]);
+    if (end === undefined) return node.stop();
+    if (!end.startsAgain) throw new Error(end.reason);
+    if (isOnlyReader) return;
+  }
+}
+
+if (import.meta.main) {
+  const plan = JSON.parse(process.argv[2] ?? "") as NodePlan;
+  if (plan.isOnlyReader === true) os.setPriority(os.constants.priority.PRIORITY_LOW);
+  await run(plan);
+  process.exit();
+}
