@@ -74,7 +74,8 @@ export function isOversizeError(error: unknown): boolean {
   return error instanceof Error && (error.name === "InvalidDataLengthError" || error.name === "InvalidDataLengthLengthError");
 }
 
-const WRITE_PIECE_BYTES = 64 * 1024;
+/** With the 12 bytes that yamux adds, one frame of noise: a larger piece is encrypted in two or three. */
+const WRITE_PIECE_BYTES = 65_519 - 12;
 
 /** Writes one message in pieces, each once the stream has handed on the one before it, so that a slow reader costs no more than one piece.
  *  `onProgress` hears of the bytes that were handed on. */

@@ -35,9 +35,9 @@ export interface Files {
   remove(path: string): void;
   /** Makes creations, renames and removals in a directory durable. */
   syncDirectory(path: string): void;
-  /** Creates or replaces `path` with `bytes`: temporary file, sync, rename. The directory is synced by the caller.
+  /** Creates or replaces `path` with `parts`, one after the other: temporary file, sync, rename. The directory is synced by the caller.
    *  Off the main thread where the platform allows. */
-  replace(path: string, bytes: Uint8Array): Promise<void>;
+  replace(path: string, parts: readonly Uint8Array[]): Promise<void>;
   /** An exclusive lock that the kernel drops when the process dies; undefined when somebody holds it. */
   lock(path: string): FileLock | undefined;
   /** The path for SQLite, or ":memory:" where there is no real file. */
@@ -81,9 +81,9 @@ export function hookFiles(files: Files, hook: DurableWriteHook): Files {
     rename: (from, to) => around("rename", to, () => files.rename(from, to)),
     remove: (path) => around("remove", path, () => files.remove(path)),
     syncDirectory: (path) => around("syncDirectory", path, () => files.syncDirectory(path)),
-    replace: async (path, bytes) => {
+    replace: async (path, parts) => {
       hook(ordinal++, `before replace ${nameOf(path)}`);
-      await files.replace(path, bytes);
+      await files.replace(path, parts);
       hook(ordinal++, `after replace ${nameOf(path)}`);
     },
     lock: (path) => files.lock(path),

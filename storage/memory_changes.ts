@@ -45,9 +45,9 @@ export function createMemoryChanges(files: Files): Files {
     },
     remove: (path) => void changed.set(path, undefined),
     syncDirectory: () => undefined,
-    async replace(path, bytes) {
+    async replace(path, parts) {
       const temporary = `${path}${TEMPORARY_SUFFIX}`;
-      create(temporary).append([bytes]);
+      create(temporary).append(parts);
       this.rename(temporary, path);
     },
     lock: () => ({ release: () => undefined }),

@@ -115,11 +115,14 @@ function syncDirectory(path: string): void {
   }
 }
 
-async function replace(path: string, bytes: Uint8Array): Promise<void> {
+async function replace(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const temporary = `${path}${TEMPORARY_SUFFIX}`;
   const handle = await open(temporary, "w", 0o600);
   try {
-    await handle.writeFile(bytes);
+    const { bytesWritten } = await handle.writev(parts);
+    // The kernel took only a part, as it does when the disk is almost full; the next write says why.
+    if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
+      await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
     await handle.datasync();
   } finally {
     await handle.close();

@@ -202,7 +202,8 @@ export class Snapshots implements StoredSnapshots {
 /** Writing a file takes five turns of the event loop, and under load a turn is long: one after the other, a large state would take minutes. */
 const WRITTEN_AT_ONCE = 16;
 const LOOKED_FOR_AT_ONCE = 256;
-const REMOVED_AT_ONCE = 32;
+/** Removing holds up the event loop. */
+const REMOVED_AT_ONCE = 8;
 /** Of the time that a snapshot may take. */
 const REMOVING_SHARE = 1 / 4;
 const NAME_DIGITS = 64;
@@ -234,15 +235,11 @@ export function nameOfBytes(bytes: Uint8Array): ChunkName {
 /** Where other frames name the one before them, a part names itself: under another name it is damage. */
 const markOf = (name: string): Uint8Array => fromHex(name).subarray(0, CHECKSUM_BYTES);
 
-function framed(payload: Uint8Array, previous: Uint8Array = new Uint8Array(CHECKSUM_BYTES)): Uint8Array {
-  const header = frameHeader({ type: FRAME_TYPES.snapshot, previous, parts: [payload] });
-  const bytes = new Uint8Array(header.length + payload.length);
-  bytes.set(header);
-  bytes.set(payload, header.length);
-  return bytes;
+function framed(payload: Uint8Array, previous: Uint8Array = new Uint8Array(CHECKSUM_BYTES)): readonly Uint8Array[] {
+  return [frameHeader({ type: FRAME_TYPES.snapshot, previous, parts: [payload] }), payload];
 }
 
-function encodeManifest({ height, root, manifest, names, keygenName }: StoredSnapshot): Uint8Array {
+function encodeManifest({ height, root, manifest, names, keygenName }: StoredSnapshot): readonly Uint8Array[] {
   const writer = new ByteWriter(256 + manifest.length + names.length * 32);
   writer.u8(MANIFEST_VERSION).u64(height).hash(root);
   writer

@@ -31,6 +31,7 @@ import {
   TRANSACTION_BYTES_MAX,
 } from "./limits.ts";
 import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "./opening_message.ts";
+import { partsIn } from "./parts_answer.ts";
 import type { Opening } from "./sealing.ts";
 import { REQUEST_TYPES } from "./sync_request.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "./vote.ts";
@@ -327,7 +328,7 @@ const endingResponseCodec: Codec<SyncResponse> = defineCodec({
   },
 });
 
-export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
+export const copyingResponseCodec: Codec<SyncResponse> = eitherCodec({
   earlier: defineCodec({
     name: "SyncResponse",
     bytesMax: RESPONSE_SSZ_BYTES_MAX,
@@ -343,3 +344,12 @@ export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
     return response.type === "finalBlocks" && response.trailingHeaders.some(({ end }) => end !== undefined);
   },
 });
+
+/** The same, but pages that it reads are views of the bytes given. */
+export const syncResponseCodec: Codec<SyncResponse> = {
+  ...copyingResponseCodec,
+  decode(bytes) {
+    const parts = partsIn(bytes, copyingResponseCodec.version);
+    return parts === undefined ? copyingResponseCodec.decode(bytes) : { ok: true, value: { type: "parts", parts } };
+  },
+};

@@ -77,9 +77,9 @@ export function createMeters(elapsedMs: () => number): Meters {
       ...files,
       open: (path) => measured(files.open(path)),
       create: (path) => measured(files.create(path)),
-      async replace(path, bytes) {
-        await files.replace(path, bytes);
-        writtenBytes += bytes.length;
+      async replace(path, parts) {
+        await files.replace(path, parts);
+        for (const { length } of parts) writtenBytes += length;
       },
     }),
     async timeSave(save) {

@@ -62,7 +62,7 @@ export class FaultyDisk {
       rename: (from, to) => this.#rename(from, to),
       remove: (path) => this.#remove(path),
       syncDirectory: (path) => this.#syncDirectory(path),
-      replace: async (path, bytes) => this.#replace(path, bytes),
+      replace: async (path, parts) => this.#replace(path, parts),
       lock: (path) => this.#lock(path),
       databasePath: () => ":memory:",
     };
@@ -118,11 +118,11 @@ export class FaultyDisk {
     this.#changes = this.#changes.filter((change) => !isInside(change));
   }
 
-  #replace(path: string, bytes: Uint8Array): void {
+  #replace(path: string, parts: readonly Uint8Array[]): void {
     const temporary = `${path}.tmp`;
     if (this.#names.has(temporary)) this.#remove(temporary);
     const file = this.#create(temporary);
-    file.append([bytes]);
+    file.append(parts);
     file.sync();
     this.#rename(temporary, path);
   }

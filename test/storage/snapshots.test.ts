@@ -67,11 +67,11 @@ t.test("E28: hurry: a snapshot under way waits no more, and is whole", async (t)
 t.test("E28: save: one page cannot be written, it fails when the others have ended, and no manifest names it", async (t) => {
   const files = new FaultyDisk().files();
   let underWay = 0;
-  const replace: Files["replace"] = async (path, bytes) => {
+  const replace: Files["replace"] = async (path, parts) => {
     if (path.includes(nameOfBytes(chunks[20] as Uint8Array))) throw new Error("the disk is full");
     underWay++;
     await setImmediate();
-    await files.replace(path, bytes);
+    await files.replace(path, parts);
     underWay--;
   };
   const snapshots = snapshotsOn({ ...files, replace });

@@ -27,7 +27,7 @@ t.test("createMeters: bytes that were written, and how long syncs and saves took
   });
   t.same([file.size, ...file.read(0, 3)], [3, 9, 2, 3]);
   file.close();
-  await files.replace(`${directory}/part`, new Uint8Array(100));
+  await files.replace(`${directory}/part`, [new Uint8Array(44), new Uint8Array(56)]);
   t.equal(meters.writtenBytes(), 104);
   t.match(
     [meters.syncs(), meters.saves()],

@@ -1,0 +1,31 @@
+/** The short way to read pages, against the codec that defines their encoding. */
+
+import fc from "fast-check";
+import t from "tap";
+import { partsIn } from "../../types/parts_answer.ts";
+import { copyingResponseCodec, syncResponseCodec } from "../../types/sync.ts";
+
+const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 5 });
+
+t.test("partsIn: an answer with pages, gives them as views of its bytes", async (t) => {
+  const pages = [new Uint8Array(65_536).fill(1), Uint8Array.of(2)];
+  const bytes = syncResponseCodec.encode({ type: "parts", parts: pages });
+  const decoded = syncResponseCodec.decode(bytes);
+  t.same(decoded, { ok: true, value: { type: "parts", parts: pages } });
+  t.ok(decoded.ok && decoded.value.type === "parts" && decoded.value.parts.every(({ buffer }) => buffer === bytes.buffer));
+});
+
+t.test("partsIn: any byte changed or the end cut, reads nothing that the codec does not read alike", async (t) => {
+  let read = 0;
+  const isAlike = (pages: Uint8Array[], place: number, value: number, cut: number): boolean => {
+    const whole = syncResponseCodec.encode({ type: "parts", parts: pages });
+    whole[place % whole.length] = value;
+    const bytes = whole.subarray(0, whole.length - cut);
+    const found = partsIn(bytes, syncResponseCodec.version);
+    if (found === undefined) return true;
+    read++;
+    return JSON.stringify(copyingResponseCodec.decode(bytes)) === JSON.stringify({ ok: true, value: { type: "parts", parts: found } });
+  };
+  fc.assert(fc.property(parts, fc.nat(), fc.nat(40), fc.nat(3), isAlike), { numRuns: 2_000 });
+  t.ok(read > 100, `${read} were read`);
+});
