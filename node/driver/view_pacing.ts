@@ -1,6 +1,6 @@
 /** V1: how long a leader with work waits before it proposes, so that views leave time for everything else. What a view costs is measured where it runs:
  *  validators that share a machine, or have a slow one, make fewer and fuller blocks. A view that follows a pause waits for nothing, and neither does one for
- *  which waiting would gather nothing.
+ *  which waiting would gather nothing, nor one that sealed transactions wait for (E3): their pause lasts a number of blocks.
  *
  *  It reads no clock. What consensus is told is fixed when a view begins (consensus/pacemaker.ts). */
 
@@ -27,9 +27,11 @@ const ARRIVALS_MIN = 2;
 export function createViewPacing({
   fixedMs,
   delayMsMax,
+  isLanePaused,
 }: {
   readonly fixedMs: number | undefined;
   readonly delayMsMax: number;
+  readonly isLanePaused?: () => boolean;
 }): ViewPacing {
   let delayMs = fixedMs ?? 0;
   let busyMs = 0;
@@ -52,7 +54,7 @@ export function createViewPacing({
 
   return {
     get delayMs() {
-      return delayMs;
+      return fixedMs === undefined && isLanePaused?.() === true ? 0 : delayMs;
     },
     note(input, nowMs) {
       if (fixedMs !== undefined) return;

@@ -102,7 +102,10 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
-  const pacing = createViewPacing({ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 });
+  const pacing = createViewPacing({
+    ...{ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 },
+    isLanePaused: () => sealing?.keygen.custody?.isPausedAt(application.application.height) === true,
+  });
   const replica = createReplica({
     domain,
     validators,

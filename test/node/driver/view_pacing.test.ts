@@ -105,3 +105,20 @@ t.test("V1: views that keep up with transactions, none waits however much it cos
   pacing.note(PROPOSAL, 1_000);
   t.equal(pacing.delayMs, 90, "a proposal without our vote changes nothing");
 });
+
+t.test("V1, E3: while the sealed lane pauses, no view waits but by the operator's word", async (t) => {
+  let isPaused = false;
+  const pacings = [undefined, 15].map((fixedMs) => createViewPacing({ fixedMs, delayMsMax: 100, isLanePaused: () => isPaused }));
+  for (const pacing of pacings) {
+    pacing.note(arrivalOf(2), 1_000);
+    for (const view of [1, 2]) {
+      pacing.noteBusy(30);
+      pacing.note(voteIn(view), 1_000);
+    }
+  }
+  const delays = [false, true, false].map((paused) => {
+    isPaused = paused;
+    return pacings.map(({ delayMs }) => delayMs).join();
+  });
+  t.strictSame(delays, ["90,15", "0,15", "90,15"]);
+});
