@@ -51,7 +51,7 @@ import { weightsOfLinks } from "./network/seats.ts";
 import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
 import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts";
-import { activityState, createSealingSentence } from "./operator/activity_state.ts";
+import { activityState, standingOf } from "./operator/activity_state.ts";
 import type { NodeConfig } from "./operator/config.ts";
 import type { Logger } from "./operator/logger.ts";
 import { createRpcApp } from "./rpc/app.ts";
@@ -197,7 +197,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     intervalMs: SUMMARY_INTERVAL_MS,
     elapsedMs: () => performance.now(),
     state: () => activityState({ machine, network, tracker }),
-    sealing: createSealingSentence(machine.replica),
+    standing: () => standingOf(machine),
   });
   cleanups.push({ name: "activity log", run: activity.stop });
   const rivals = watchForRivals(base, network);

@@ -28,9 +28,10 @@ export function createNodeEpochs(
 ): NodeEpochs | undefined {
   if (machine === undefined) return undefined;
   const { identity, genesis, store } = parts;
-  const { ed25519Seed } = identity.keys;
+  const { ed25519Seed, blsSecretKey } = identity.keys;
   const own = {
     ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
+    blsPublicKey: identity.bls.publicKeyOf(blsSecretKey),
     store: store.id(),
     sign: (message: Uint8Array) => signEd25519(ed25519Seed, message),
   };

@@ -1,6 +1,6 @@
 /** E12: people count seats, links have numbers of their own. */
 
-import type { PeerInfo } from "../../p2p/interface.ts";
+import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
 import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Validator } from "../../types/validator_set.ts";
@@ -28,6 +28,18 @@ export function seatOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex 
   const key = epochs.links.keyOf(link);
   const seat = epochs.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
   return seat < 0 ? undefined : ValidatorIndex.of(seat);
+}
+
+export interface UnreachableSeat extends Omit<UnreachablePeer, "validator"> {
+  /** Null: it is about to get a seat. */
+  readonly validator: ValidatorIndex | null;
+  /** Its Ed25519 public key, on a chain with members. */
+  readonly key?: string | undefined;
+}
+
+export function unreachableSeats(epochs: NodeEpochs | undefined, peers: readonly UnreachablePeer[]): readonly UnreachableSeat[] {
+  if (epochs === undefined) return peers;
+  return peers.map((peer) => ({ ...peer, validator: seatOfLink(epochs, peer.validator) ?? null, key: epochs.links.keyOf(peer.validator) }));
 }
 
 /** By the numbers of links; 0 for those without a seat. */

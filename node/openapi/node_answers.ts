@@ -74,7 +74,13 @@ export const statusAnswer = z
       .nullable()
       .meta({ description: "how far a snapshot of the peers is loaded; null: none is" }),
     peers: z.array(peer),
-    unreachable: z.array(z.object({ validator: validator(), forMs: ms("since"), reason: sentence("at each address") })),
+    unreachable: z.array(
+      z.object({
+        validator: validator().nullable().meta({ description: "its seat; null: it is about to get one" }),
+        key: hash("its Ed25519 public key, on a chain with members").optional(),
+        ...{ forMs: ms("since"), reason: sentence("at each address") },
+      }),
+    ),
     pool: z.object({ transactions: count("that wait"), bytes: count("their size") }),
     ...{ isCatchingUp: flag("does it fetch blocks that it missed?"), hasDiverged: flag("does its state differ from a certified one?") },
     hasStoppedSigning: flag("for safety"),

@@ -29,8 +29,8 @@ export interface ActivityLogOptions {
     readonly p50Ms: number | undefined;
     readonly p99Ms: number | undefined;
   };
-  /** How far the sealing key is, in words; undefined on a chain without. */
-  readonly sealing: () => string | undefined;
+  /** How the sealing key and the seats stand, in sentences. */
+  readonly standing: () => readonly string[];
 }
 
 /** A refusal of one kind is shown once in so long: who is refused tries again, and strangers must not fill the log. */
@@ -47,12 +47,12 @@ function withAdvice(detail: string): string {
   return advice === undefined ? detail : `${detail}: ${advice}`;
 }
 
-export function createActivityLog({ log, intervalMs, elapsedMs, state, sealing }: ActivityLogOptions): ActivityLog {
+export function createActivityLog({ log, intervalMs, elapsedMs, state, standing }: ActivityLogOptions): ActivityLog {
   let blocks = 0;
   let transactions = 0;
   let lastHeight = state().height;
   let wasCatchingUp = false;
-  let sealingSaid: string | undefined;
+  let said: readonly string[] = [];
   /** When a refusal was shown last, by what the network says about it, of which there are a dozen sentences. */
   const refusedMs = new Map<string, number>();
 
@@ -70,12 +70,11 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, sealing }
     transactions = 0;
   }
 
-  /** Said once when it changes; while a key is made it changes with final blocks. */
-  function sayHowSealingStands(): void {
-    const said = sealing();
-    if (said === sealingSaid) return;
-    sealingSaid = said;
-    if (said !== undefined) log.info(said);
+  /** Each sentence once, when it becomes true. */
+  function sayHowThingsStand(): void {
+    const before = said;
+    said = standing();
+    for (const sentence of said) if (!before.includes(sentence)) log.info(sentence);
   }
 
   function isRefusalDue(detail: string): boolean {
@@ -91,7 +90,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, sealing }
   return {
     onFinalized(finalized) {
       blocks += finalized.length;
-      sayHowSealingStands();
+      sayHowThingsStand();
       for (const { header } of finalized) transactions += header.transactionCount;
     },
     onNetworkEvent({ code, detail, peer }) {

@@ -1,12 +1,13 @@
-/** What the log's summary line reads from the parts of a running node. */
+/** What the log reads from the parts of a running node. */
 
 import type { Network } from "../../p2p/interface.ts";
-import type { Replica } from "../../replica/interface.ts";
+import { isOwnSeat } from "../../replica/epochs/epochs.ts";
+import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
 import { presentSeats } from "../network/seats.ts";
 import { describeKeygen } from "../rpc/sealing_answer.ts";
-import { seatSentence } from "../rpc/seat_sentence.ts";
+import { seatSentence, strangeKeySentence } from "../rpc/seat_sentence.ts";
 import { whyNotFinalAt } from "../rpc/why_not_final.ts";
 import type { ActivityLogOptions } from "./activity_log.ts";
 
@@ -32,14 +33,18 @@ export function activityState(parts: {
   };
 }
 
-/** How far the sealing key is. Status is expensive: once the key is live there is nothing new to say. */
-export function createSealingSentence(replica: Pick<Replica, "status" | "sealingKey">): () => string | undefined {
-  let last: string | undefined;
-  return () => {
-    if (last !== undefined) return last;
-    const { sealing } = replica.status;
-    const sentence = sealing === undefined ? undefined : describeKeygen(sealing.keygen);
-    if (replica.sealingKey !== undefined && sealing?.keygen.handover === undefined) last = sentence;
-    return sentence;
-  };
+/** How sealing key and seats stand, as sentences that the log says once each. Called after every block, so it reads nothing costly. */
+export function standingOf({ keygen, epochs, application }: Pick<Machine, "keygen" | "epochs" | "application">): readonly string[] {
+  const sentences = [keygen && describeKeygen(keygen.status)];
+  if (epochs !== undefined) {
+    const { state, next } = epochs.machine;
+    const seatsOf = ({ epoch, validators }: ValidatorSet): string => {
+      const seat = validators.findIndex((validator) => isOwnSeat(epochs.own, validator));
+      return `epoch ${epoch} has ${validators.length} seats, and this node ${seat < 0 ? "has none" : `is v${seat}`}`;
+    };
+    const members = application.application.members?.all ?? [];
+    sentences.push(seatsOf(state.set), next && `the validators are about to change: ${seatsOf(next.set)}`);
+    sentences.push(strangeKeySentence({ members, own: epochs.own }));
+  }
+  return sentences.filter((sentence) => sentence !== undefined);
 }

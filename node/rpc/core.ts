@@ -3,7 +3,7 @@
 import type { BundleId, BundleStatus } from "../../builder/bundle.ts";
 import type { BuilderStatus } from "../../builder/interface.ts";
 import type { TableSize } from "../../ledger/table_sizes.ts";
-import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
+import type { PeerInfo } from "../../p2p/interface.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../replica/interface.ts";
 import type { JoiningProgress } from "../../replica/joining/interface.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -22,6 +22,7 @@ import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingres
 import type { CertifiedMarkets } from "../machine/application.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
+import type { UnreachableSeat } from "../network/seats.ts";
 import type { BlockSummary } from "./block_summaries.ts";
 import type { DiskUsage } from "./disk_usage.ts";
 import type { HistogramSnapshot } from "./histogram.ts";
@@ -133,7 +134,7 @@ export interface NodeCore {
   /** How far a snapshot of others is loaded. */
   readonly joining: { readonly progress: JoiningProgress };
   readonly peers: readonly PeerInfo[];
-  readonly unreachable: readonly UnreachablePeer[];
+  readonly unreachable: readonly UnreachableSeat[];
   /** From arrival here to a certain order, of open transactions and of sealed ones. */
   readonly finality: HistogramSnapshot;
   readonly sealedFinality: HistogramSnapshot;

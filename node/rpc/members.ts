@@ -21,7 +21,7 @@ export interface MembersCore {
   readonly members: readonly Member[];
   readonly convictions: readonly Conviction[];
   /** Undefined: this node follows the chain and never signs. */
-  readonly own: Pick<OwnKeys, "ed25519PublicKey" | "store"> | undefined;
+  readonly own: Omit<OwnKeys, "sign"> | undefined;
   boundary(epoch: Epoch): BoundaryProof | undefined;
 }
 

@@ -17,7 +17,7 @@ import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
-import { presentSeats } from "../network/seats.ts";
+import { presentSeats, unreachableSeats } from "../network/seats.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
 import type { RecentSummaries } from "./block_summaries.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
@@ -109,7 +109,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return presentSeats(parts, network.peers).peers;
     },
     get unreachable() {
-      return network.unreachable;
+      return unreachableSeats(parts.epochs, network.unreachable);
     },
     get finality() {
       return tracker.finality;

@@ -3,6 +3,7 @@
 import { seatOf } from "../../replica/epochs/choose_set.ts";
 import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../replica/interface.ts";
+import { bytesEqual } from "../../types/bytes.ts";
 import { ANY_STORE, isBarred } from "../../types/members.ts";
 import type { MembersCore } from "./members.ts";
 
@@ -28,12 +29,24 @@ export function seatSentence(
     const way = canSign ? 'It reports back by itself when "absentMs" is over' : `This store signs after ${ROTATE}`;
     return `This validator has lost its seat by absence. ${way}.`;
   }
+  if (!bytesEqual(validator.blsPublicKey, own.blsPublicKey)) {
+    const way =
+      member !== undefined && bytesEqual(member.keys.blsPublicKey, own.blsPublicKey) ? "Its owner has named this one" : `Run ${ROTATE}`;
+    return `Validator v${place} may not sign with this key file: its seat has another BLS key. ${way}. It signs from the next epoch.`;
+  }
   const { store } = seatOf(validator);
   if (isOwnSeat(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
   const refusal = `Validator v${place} may not sign with this store (${short(own.store)})`;
   if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;
   const why = store === ANY_STORE ? "its key has signed with another one" : `the chain names store ${short(store)}`;
   return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This one signs from the next epoch.`;
+}
+
+/** E2: a request that names our Ed25519 key and a BLS key that we lack is never answered, and each try holds other changes up. */
+export function strangeKeySentence({ members, own }: Pick<MembersCore, "members" | "own">): string | undefined {
+  const member = members.find(({ keys }) => keys.ed25519PublicKey === own?.ed25519PublicKey);
+  if (own === undefined || member === undefined || bytesEqual(member.keys.blsPublicKey, own.blsPublicKey)) return undefined;
+  return `This validator's owner has named a BLS key that the key file lacks, and this node will not answer for it. To take that back: ${ROTATE}.`;
 }
 
 const short = (id: string): string => `${id.slice(0, 4)}…`;

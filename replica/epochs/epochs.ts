@@ -5,6 +5,7 @@ import type { EpochStart } from "../../consensus/epoch_start.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
+import { bytesEqual } from "../../types/bytes.ts";
 import { type ChainId, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Accusation } from "../../types/member_report.ts";
 import { ANY_STORE } from "../../types/members.ts";
@@ -25,6 +26,7 @@ export interface LinkNumbers {
 /** The validator keys of this node, whether they have a seat or not. */
 export interface OwnKeys {
   readonly ed25519PublicKey: string;
+  readonly blsPublicKey: Uint8Array;
   /** E24: of the store that this node writes to. */
   readonly store: StoreId;
   /** Ed25519, 64 bytes. */
@@ -68,10 +70,11 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], 
   };
 }
 
-/** E24: is it the seat of this key, and may this store sign for it? */
+/** E24: is it the seat of both these keys, and may this store sign for it? */
 export function isOwnSeat(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
   const { store } = seatOf(validator);
-  return validator.ed25519PublicKey === own?.ed25519PublicKey && (store === ANY_STORE || store === own.store);
+  const hasKeys = validator.ed25519PublicKey === own?.ed25519PublicKey && bytesEqual(validator.blsPublicKey, own.blsPublicKey);
+  return hasKeys && (store === ANY_STORE || store === own.store);
 }
 
 /** E9: where we are in the epoch that the machine stands in. */

@@ -186,6 +186,7 @@ export function createWorld(
             ? undefined
             : {
                 ed25519PublicKey: keys[node] as string,
+                blsPublicKey: (members[node] as Validator).blsPublicKey,
                 store,
                 sign: (message) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message),
               },

@@ -1,9 +1,11 @@
 /** Stories of Byzantine validators, lost and doubled stores, bonds and absence (E14, E21 to E24). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
+import { keyProofBytes } from "../../types/member_request.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transaction.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { SignedVote } from "../../types/vote.ts";
+import { changeOf } from "../workload/key_change.ts";
 import {
   accuse,
   balanceOf,
@@ -173,6 +175,22 @@ const absentReturns: Script = function* (stage, seen) {
 
 const ABSENCE_HEIGHTS = 40;
 
+/** With a seat under the strange key, two of four could not vote. */
+const strangeBlsKey: Script = function* (stage) {
+  const { world } = stage.cluster;
+  const own = changeOf(world, 2, stage.accountOf(2));
+  const secretKey = world.bls.deriveSecretKey(new Uint8Array(32).fill(7));
+  const keys = { ...own.keys, blsPublicKey: world.bls.publicKeyOf(secretKey), blsPossession: world.bls.provePossession(secretKey) };
+  const message = keyProofBytes({ chainId: world.chainId, owner: stage.accountOf(2), store: own.store });
+  stage.ask(2, { ...own, keys, proof: { ...own.proof, bls: world.bls.sign(secretKey, message) } });
+  yield () => memberOf(stage, 2)?.store === own.store;
+  yield 1_500;
+  demand(stage, "no seat has a BLS key that its node lacks.", stage.epochOf(0) === 0);
+  rotate(stage, { member: 2, node: 2 });
+  yield () => stage.epochOf(0) === 1;
+  stage.crash(3);
+};
+
 export const CONDUCT_STORIES: readonly EpochStory[] = [
   {
     name: "traitor-returns",
@@ -200,6 +218,12 @@ export const CONDUCT_STORIES: readonly EpochStory[] = [
     name: "two-homes",
     about: "Two machines with one key file take turns on its link, around the rotations from one to the other.",
     ...{ seats: 4, nodes: 4, epochs: 3, play: scripted(twoHomes) },
+  },
+  {
+    name: "strange-bls-key",
+    about: "An owner names a BLS key that its node lacks, and nothing else that is new; the node does not answer for it.",
+    ...{ seats: 4, nodes: 4, epochs: 1, lost: 1, transferMs: 200, parameters: { answerMs: 500, absentMs: 500 } },
+    play: scripted(strangeBlsKey),
   },
   {
     name: "bonded",

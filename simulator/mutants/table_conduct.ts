@@ -104,6 +104,16 @@ export const CONDUCT_MUTANTS: readonly Mutant[] = [
     scenario: "epochs/two-homes",
   },
   {
+    name: "bls-key-ignored",
+    rule: "E2",
+    class: "epochs",
+    file: "replica/epochs/epochs.ts",
+    find: " && bytesEqual(validator.blsPublicKey, own.blsPublicKey)",
+    replace: "",
+    what: "A node answers for a seat whose BLS key it lacks, and all its votes are wrong from then on.",
+    scenario: "epochs/strange-bls-key",
+  },
+  {
     name: "rotate-counts-at-once",
     rule: "E24",
     class: "epochs",

@@ -4,14 +4,14 @@ import t from "tap";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
-import { presentSeats, weightsOfLinks } from "../../../node/network/seats.ts";
+import { presentSeats, unreachableSeats, weightsOfLinks } from "../../../node/network/seats.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import type { NodeConfig } from "../../../node/operator/config.ts";
 import { type MembersCore, membersJson } from "../../../node/rpc/members.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { PeerAddresses } from "../../../p2p/options.ts";
 import type { BoundaryProof } from "../../../types/boundary.ts";
-import { Epoch, Height } from "../../../types/ids.ts";
+import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";
 import { ANY_STORE } from "../../../types/members.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/validator_set.ts";
 
@@ -35,7 +35,7 @@ function machineOf(name: string, next?: ValidatorSet) {
     boundaryOf: (epoch) => (epoch === 0 ? ({ nextSet: set } as BoundaryProof) : undefined),
   });
   const members = { all: [{ id: keyOf("e"), address: "/dns/old" }] };
-  const epochs = { machine, links, own: { ed25519PublicKey: keyOf(name), store: ANY_STORE } };
+  const epochs = { machine, links, own: { ed25519PublicKey: keyOf(name), blsPublicKey: new Uint8Array(48), store: ANY_STORE } };
   return { members, machine: { identity: { genesis }, epochs, application: { application: { members } } } as unknown as Machine };
 }
 
@@ -46,6 +46,16 @@ t.test("E12: presentSeats, weightsOfLinks: who is linked counts by the seat that
   t.same([present.self, ...present.peers.map(({ validator }) => validator)], [2, undefined, 1, 0, undefined]);
   t.equal(present.validators, set.validators);
   t.same(weightsOfLinks(machine), [0, 2, 3, 4, 1]);
+});
+
+t.test("E12: unreachableSeats: by seat and key, not by the number of the link", async (t) => {
+  const { epochs } = machineOf("c", setOf(2, "ebcdf")).machine;
+  const peers = [4, 5].map((link) => ({ validator: ValidatorIndex.of(link), forMs: 7, reason: "refused" }));
+  t.strictSame(unreachableSeats(epochs, peers), [
+    { validator: 0, key: keyOf("e"), forMs: 7, reason: "refused" },
+    { validator: null, key: keyOf("f"), forMs: 7, reason: "refused" },
+  ]);
+  t.strictSame(unreachableSeats(undefined, peers), peers);
 });
 
 t.test("E13: followValidators: a new address is dialed at once, though the set stays", async (t) => {

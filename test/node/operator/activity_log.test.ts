@@ -2,11 +2,14 @@
 
 import t from "tap";
 import { createActivityLog } from "../../../node/operator/activity_log.ts";
+import { standingOf } from "../../../node/operator/activity_state.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
+import { ANY_STORE, type Member } from "../../../types/members.ts";
+import { members } from "../../conformance/epoch_samples.ts";
 
-function fixture() {
+function fixture(standing: () => readonly string[] = () => []) {
   const shown: [level: string, text: string][] = [];
-  const level = (name: string) => (_fields: unknown, text: string) => shown.push([name, text]);
+  const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
   const clock = { ms: 0 };
   const state = { height: 0, view: 1, peers: 0, isCatchingUp: false, whyNotFinal: null, hasStoppedSigning: false };
@@ -15,7 +18,7 @@ function fixture() {
     intervalMs: 1_000_000,
     elapsedMs: () => clock.ms,
     state: () => ({ ...state, p50Ms: undefined, p99Ms: undefined }),
-    sealing: () => undefined,
+    standing,
   });
   const refuse = (detail: string): void => activity.onNetworkEvent({ code: "peerRefused", detail, peer: undefined });
   return { activity, shown, clock, refuse };
@@ -59,4 +62,28 @@ t.test("createActivityLog: failed dials and dropped frames stay at debug, a ban 
     shown.map(([level]) => level),
     ["debug", "debug", "warn", "warn", "info"],
   );
+});
+
+t.test("E17: standingOf: a handover long after the key became live, the next set and a strange key are each said once", async (t) => {
+  const { keys } = members[0] as Member;
+  const status: { phase: string; missing: number[]; handover?: object | undefined } = { phase: "live", missing: [] };
+  const sets: { state: object; next?: object | undefined } = { state: { set: { epoch: 0, validators: [keys] } } };
+  const table = { all: [{ keys }] };
+  const epochs = { machine: sets, own: { ...keys, store: ANY_STORE } };
+  const machine = { keygen: { status }, epochs, application: { application: { members: table } } };
+  const { activity, shown } = fixture(() => standingOf(machine as unknown as Parameters<typeof standingOf>[0]));
+  t.teardown(activity.stop);
+  function news(): readonly string[] {
+    activity.onFinalized([]);
+    activity.onFinalized([]);
+    return shown.splice(0).map(([, text]) => text);
+  }
+  t.same(news(), ["the sealing key is live", "epoch 0 has 1 seats, and this node is v0"]);
+  const next = { set: { epoch: 1, validators: [{ ...keys, ed25519PublicKey: "other" }] } };
+  [status.handover, sets.next] = [{ phase: "live", missing: [] }, next];
+  t.match(news(), [/being handed to the next validators/, /about to change: epoch 1 has 1 seats, and this node has none/]);
+  [status.handover, sets.next, sets.state] = [undefined, undefined, next];
+  t.same(news(), ["the sealing key is live", "epoch 1 has 1 seats, and this node has none"]);
+  table.all = [{ keys: { ...keys, blsPublicKey: new Uint8Array(48) } }];
+  t.match(news(), [/named a BLS key that the key file lacks.*rotate/]);
 });

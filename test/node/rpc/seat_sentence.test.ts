@@ -14,7 +14,7 @@ function sentence(store: StoreId | undefined, asked: Partial<Member> = {}, statu
   const member = { ...(members[0] as Member), ...FIRST_STANDING, ...asked };
   const validators = store === undefined ? [] : [{ ...member.keys, weight: 1, seat: { member: member.id, store } }];
   const machine = { state: { set: { validators } } } as unknown as MembersCore["machine"];
-  const own = { ed25519PublicKey: member.keys.ed25519PublicKey, store: OURS };
+  const own = { ...member.keys, store: OURS };
   return seatSentence({ machine, members: [member], own }, { hasStoppedSigning: false, isResuming: false, isCatchingUp: false, ...status });
 }
 
@@ -38,4 +38,14 @@ t.test("E38: seatSentence: before a chain has its members, nobody is told to rot
   const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as MembersCore["machine"];
   const status = { hasStoppedSigning: true, isResuming: false, isCatchingUp: false };
   t.equal(seatSentence({ machine, members: [], own: { ...keys, store: OURS } }, status), undefined);
+});
+
+t.test("E24: seatSentence: a seat with our Ed25519 key and another BLS key is not ours", async (t) => {
+  const member = { ...(members[0] as Member), ...FIRST_STANDING };
+  const keys = { ...member.keys, blsPublicKey: new Uint8Array(48) };
+  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as MembersCore["machine"];
+  const status = { hasStoppedSigning: false, isResuming: false, isCatchingUp: false };
+  const said = (asked: Member) => seatSentence({ machine, members: [asked], own: { ...member.keys, store: OURS } }, status);
+  t.match(said({ ...member, keys }), /another BLS key. Run `sealstone validator rotate`/);
+  t.match(said(member), /another BLS key. Its owner has named this one/);
 });
