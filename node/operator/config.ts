@@ -15,6 +15,8 @@ import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts
 import { readJsonFile, type Warn } from "./json_file.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "./returned_lanes.ts";
 
+export const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
+
 /** Configuration as the node uses it: paths absolute, defaults filled in. */
 export interface NodeConfig {
   readonly genesis: string;
@@ -147,7 +149,7 @@ export const configSchema = strict({
   passphraseEnv: z
     .string({ error: "must be the name of an environment variable" })
     .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "must be the name of an environment variable (letters, digits, _)" })
-    .default("SEALSTONE_PASSPHRASE"),
+    .default(PASSPHRASE_ENV),
   dataDirectory: path("a directory of this validator's own"),
   counterFile: path("a file outside the data directory").optional(),
   listen: addresses(

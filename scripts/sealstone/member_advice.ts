@@ -3,9 +3,28 @@
 import type { membersJson } from "../../node/rpc/members.ts";
 import { SEATS_MIN } from "../../replica/epochs/choose_set.ts";
 import type { AccountId } from "../../types/ids.ts";
+import type { MemberOperation } from "../../types/member_request.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
 import { isQuorum } from "../../types/validator_set.ts";
 
 type Members = Pick<ReturnType<typeof membersJson>, "seats" | "members" | "own">;
+
+/** Whose seat would go by this request of member `own`. */
+export function whoGoes(operation: MemberOperation, own: AccountId, { members }: Members): AccountId | undefined {
+  if (operation.type === "approve") return operation.isExpulsion ? operation.member : undefined;
+  const isAllUnbonded = operation.type === "unbond" && members.some(({ member, bond }) => member === own && bond === `${operation.amount}`);
+  return operation.type === "leave" || isAllUnbonded ? own : undefined;
+}
+
+const KEYLESS_ACCOUNTS = [FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
+
+/** The chain does not ask the new owner, and a wrong one takes seat and bond along for good. `isOpen`: it has an account in the fee asset. */
+export function whyNoOwner(heir: AccountId, { isOpen }: { readonly isOpen: boolean }): string | undefined {
+  if (KEYLESS_ACCOUNTS.includes(heir)) return `${heir} is an account of the chain itself, and nobody has its key`;
+  return isOpen
+    ? undefined
+    : `${heir} has no account in the fee asset; compare it digit by digit, and if it is right, pay it something first`;
+}
 
 /** E15 counts seats, and does not know who is up. Undefined: those who stay and take their turns are a quorum of the smaller set, or it does not shrink. */
 export function whyNeeded(going: AccountId, { seats, members }: Members): string | undefined {

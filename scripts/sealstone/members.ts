@@ -1,6 +1,8 @@
 /** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `bond`, `unbond` and `status`: a seat among the validators, on a chain whose set can change (E13). They
- *  take the configuration of the validator that they are about, since it names the keys, and ask the node that runs with it. */
+ *  take the configuration of the validator that they are about, since it names the keys, and ask the node that runs with it. What names no keys
+ *  needs only `--owner` and `--node`, so the owner's key can stay on another machine. */
 
+import { existsSync } from "node:fs";
 import process from "node:process";
 import { type Account, accountFromSeed, createRpc, feeFor, Height, type Rpc, submitAndFollow } from "../../client/index.ts";
 import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
@@ -12,9 +14,9 @@ import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/result_codes.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { readConfig } from "../../node/operator/config.ts";
+import { PASSPHRASE_ENV, readConfig } from "../../node/operator/config.ts";
 import { readKeyFile } from "../../node/operator/key_store.ts";
-import { type Passphrase, readPassphrase } from "../../node/operator/passphrase.ts";
+import { readPassphrase } from "../../node/operator/passphrase.ts";
 import { readTextFile } from "../../node/operator/text_file.ts";
 import type { membersJson } from "../../node/rpc/members.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -28,14 +30,19 @@ import {
 } from "../../types/member_request.ts";
 import { ADDRESS_BYTES_MAX } from "../../types/members.ts";
 import { readAccount } from "./keys.ts";
-import { whyNeeded, whyRotationIsVain } from "./member_advice.ts";
+import { whoGoes, whyNeeded, whyNoOwner, whyRotationIsVain } from "./member_advice.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";
 import { answered, baseUrlOf } from "./node_option.ts";
 
 type Members = ReturnType<typeof membersJson>;
+type KeysIn = (file: string) => Promise<ValidatorKeys>;
 
 const OPTIONS = {
-  config: { type: "string", value: "FILE", about: "the validator's configuration: it names its keys and its node" },
+  config: {
+    type: "string",
+    value: "FILE",
+    about: "the validator's configuration: it names its keys and its node; with --node and --owner, only register and rotate need it",
+  },
   "passphrase-file": {
     type: "string",
     value: "FILE",
@@ -57,6 +64,7 @@ const HELP = helpOf(OPTIONS, {
     "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json   # ask for a seat, with the address where others reach it",
     "sealstone validator approve 3f…c2 --config v0/config.json                      # as the owner of a seat: let that member in",
     "sealstone validator rotate --config v2/config.json                             # after a lost disk: this node's store signs from the next epoch",
+    "sealstone validator leave --owner owner.seed --node http://10.0.0.1:8080       # from the machine that has the owner's key",
     "sealstone validator bond 5000 --config v4/config.json                          # where seats go by bonds; in the smallest unit of the fee asset",
   ],
 });
@@ -72,27 +80,29 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
     return EXIT_CODES.ok;
   }
   const { values, words } = readOptionsAndWords(rest, OPTIONS);
-  const config = await readConfig(required(values.config, "--config FILE"), warn);
-  const node = baseUrlOf(values.node ?? `http://${config.rpc.host}:${config.rpc.port}`);
+  const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
+  const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
+  const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
   const members = await membersOf(node);
   if (command === "status") {
     printResult(members);
     return EXIT_CODES.ok;
   }
-  const passphrase = await readPassphrase(config.passphraseEnv, values["passphrase-file"]);
-  const keys = await readKeyFile(config.keyFile, passphrase, warn);
-  const owner = values.owner === undefined ? ownAccount(keys) : await ownerIn(values.owner, passphrase);
+  const keysIn: KeysIn = async (file) =>
+    readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
+  let keys: ValidatorKeys | undefined;
+  const ownKeys = async (): Promise<ValidatorKeys> => (keys ??= await keysIn((config ?? (await configOf())).keyFile));
+  const owner = values.owner === undefined ? ownAccount(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const rpc = createRpc({ baseUrl: node, deadlineMs: REQUEST_DEADLINE_MS });
   const { chainId, genesis } = answered(await rpc.genesis(), { node });
-  const operation = await operationOf(command, { words, members, keys, owner, chainId, isExpulsion: values.expel === true });
+  const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
   if (operation.type === "owner") {
-    // A mistyped owner would take seat and bond along for good.
     const heir = answered(await rpc.account({ account: operation.owner, asset: genesis.parameters.feeAsset }), { node });
-    if (heir.nonces === undefined)
-      throw new CommandFailure("usage", `${operation.owner} has no account in the fee asset; pay it something first`);
+    const unfit = whyNoOwner(operation.owner, { isOpen: heir.nonces !== undefined });
+    if (unfit !== undefined) throw new CommandFailure("usage", unfit);
   }
   const member = members.members.find((each) => each.owner === owner.id)?.member ?? owner.id;
-  const going = operation.type === "approve" && operation.isExpulsion ? operation.member : operation.type === "leave" ? member : undefined;
+  const going = whoGoes(operation, member, members);
   const need = going && whyNeeded(going, members);
   if (need !== undefined) throw new CommandFailure("usage", need);
   const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;
@@ -123,15 +133,16 @@ function ownAccount({ ed25519Seed }: ValidatorKeys): Account {
 }
 
 /** Members of genesis are owned by the accounts of their first keys. */
-async function ownerIn(file: string, passphrase: Passphrase): Promise<Account> {
+async function ownerIn(file: string, keysIn: KeysIn): Promise<Account> {
   const isKeyFile = (await readTextFile(file, "owner")).includes("{");
-  return isKeyFile ? ownAccount(await readKeyFile(file, passphrase, warn)) : readAccount(file);
+  return isKeyFile ? ownAccount(await keysIn(file)) : readAccount(file);
 }
 
 interface Request {
   readonly words: readonly string[];
   readonly members: Members;
-  readonly keys: ValidatorKeys;
+  readonly ownKeys: () => Promise<ValidatorKeys>;
+  readonly keysIn: KeysIn;
   readonly owner: Account;
   readonly chainId: ChainId;
   readonly isExpulsion: boolean;
@@ -145,7 +156,7 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
     case "address":
       return { type: "address", address: addressNamed(required(word, "an ADDRESS")) };
     case "owner":
-      return { type: "owner", owner: accountNamed(required(word, "an ACCOUNT")) };
+      return { type: "owner", owner: await accountNamed(required(word, "an ACCOUNT"), request.keysIn) };
     case "bond":
     case "unbond":
       return { type: command, amount: amountNamed(required(word, "an AMOUNT")) };
@@ -158,10 +169,12 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
   }
 }
 
-function accountNamed(word: string): AccountId {
+/** A file shows that somebody has the account's key. */
+async function accountNamed(word: string, keysIn: KeysIn): Promise<AccountId> {
   const account = parseHash<AccountId>(word.toLowerCase());
-  if (account === undefined) throw new CommandFailure("usage", `an ACCOUNT has 64 hex digits, not "${word}"`);
-  return account;
+  if (account !== undefined) return account;
+  if (existsSync(word)) return (await ownerIn(word, keysIn)).id;
+  throw new CommandFailure("usage", `an ACCOUNT is 64 hex digits, or the name of its seed file, not "${word}"`);
 }
 
 function amountNamed(word: string): bigint {
@@ -190,7 +203,8 @@ function memberNamed(name: string, { members }: Members): AccountId {
 }
 
 /** The keys of this configuration, for the store that its node writes to. */
-async function changeOf({ keys, members, owner, chainId }: Request): Promise<KeyChange> {
+async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<KeyChange> {
+  const keys = await ownKeys();
   const ed25519PublicKey = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
   if (members.own?.key !== ed25519PublicKey)
     throw new CommandFailure(

@@ -14,7 +14,9 @@ import { inspectStore } from "../../storage/inspection.ts";
 import type { Store } from "../../storage/interface.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { assert } from "../../types/assert.ts";
+import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { FEE_ACCOUNT } from "../../types/transaction.ts";
 import { addToJson, jsonOf, type LocalNode, makeKeys, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, openRelease } from "./released_network.ts";
 
@@ -95,6 +97,20 @@ t.test("E17, E25, E40: another machine takes a seat: the sealing key stays, and 
   const gateway = createGateway({ nodes: [rpcUrl], chainId, deadlineMs: 60_000 });
   for (const path of [`accounts/${owner}?asset=${FEE_ASSET}`, "sealing"])
     t.equal((await gateway.fetch(new Request(`${rpcUrl}/v1/${path}`))).status, 200, path);
+});
+
+t.test("E13: validator owner: a mistyped or keyless account is refused, and the new owner needs no file of the validator", async (t) => {
+  const seedFile = join(directory, "owner.seed");
+  writeFileSync(seedFile, toHex(accounts[0]?.seed as Uint8Array), { mode: 0o600 });
+  const node = ["--node", nodeOf("v4").rpcUrl];
+  const name = (heir: string) => runMemberCommand(["owner", heir, ...node, "--owner", join(directory, "owner.json")]);
+  await t.rejects(name(`${account.id.startsWith("0") ? 1 : 0}${account.id.slice(1)}`), /has no account in the fee asset/);
+  await t.rejects(name(account.id.slice(1)), /64 hex digits, or the name of its seed file/);
+  await t.rejects(name(FEE_ACCOUNT), /nobody has its key/);
+  t.match(await said(() => name(seedFile)), { code: 0 });
+  const { address } = (await membersAt("v4")).members.find((each) => each.owner === account.id) as Members["members"][number];
+  t.match(await said(() => runMemberCommand(["address", address, ...node, "--owner", seedFile])), { code: 0 });
+  await t.rejects(runMemberCommand(["rotate", ...node, "--owner", seedFile]), /--config FILE/);
 });
 
 t.test(
