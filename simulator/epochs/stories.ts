@@ -7,6 +7,7 @@ import { Epoch, Height } from "../../types/ids.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { BOUNDARY_STORIES } from "./boundary_stories.ts";
 import { CONDUCT_STORIES } from "./conduct_stories.ts";
+import { DOWNTIME_STORIES } from "./downtime_stories.ts";
 import { SEALED_STORIES } from "./sealed_stories.ts";
 import { replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";
@@ -240,7 +241,7 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
   },
   {
     name: "sleeper",
-    about: "(i) A member sleeps over three boundaries, the last of which takes its seat.",
+    about: "(i) A node without a seat sleeps over three boundaries.",
     ...{ seats: 4, nodes: 7, epochs: 3 },
     play(stage) {
       const { after, join, leave, crash, start } = stage;
@@ -360,6 +361,7 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
     },
   },
   ...CONDUCT_STORIES,
+  ...DOWNTIME_STORIES,
   ...BOUNDARY_STORIES,
   ...SWITCH_STORIES,
   ...SEALED_STORIES,
