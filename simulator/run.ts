@@ -96,9 +96,10 @@ class Run {
     const keyChangeOf = changeOf.bind(undefined, world);
     this.#workload = createWorkload({ scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519, sealing, keyChangeOf });
     this.#searchers = createSearchers({ scenario, chainId, ed25519 });
+    const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
-      ...createAuditor({ cluster: checked, scenario, genesis, chainId, truths }),
+      ...createAuditor({ cluster: checked, scenario, genesis, chainId, truths, keygen }),
     ];
     const dispatch = createDispatcher(this.#checkers, {
       validators: count,

@@ -4,6 +4,7 @@ import type { Mutant } from "./mutant.ts";
 
 const END = "replica/epochs/epoch_end.ts";
 const CHOICE = "replica/epochs/choose_set.ts";
+const SEEDS = "test/simulator/epochs/seeds.test.ts";
 const TWINS = "test/simulator/twins/boundary.test.ts";
 
 export const EPOCH_MUTANTS: readonly Mutant[] = [
@@ -109,5 +110,36 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     replace: "export const SEATS_MIN = 3;",
     what: "A set shrinks below four, where no failure is borne any more.",
     scenario: "epochs/expelled",
+  },
+  {
+    name: "voices-outlast-the-seat",
+    rule: "E14",
+    class: "epochs",
+    file: "ledger/member_block.ts",
+    find: "isSeated, isAdmitted, admitting: [], expelling: [] }",
+    replace: "isSeated, isAdmitted }",
+    what: "The voices that gave a member its seat still count when it has lost it.",
+    needs: "All validators agree, so only the auditor's own state root shows it.",
+    test: SEEDS,
+  },
+  {
+    name: "epoch-keeps-its-age",
+    rule: "E1",
+    class: "epochs",
+    file: "replica/epochs/epoch_machine.ts",
+    find: "startView: view, startMs: timeMs, ",
+    replace: "startView: view, ",
+    what: "Only the first epoch lasts its least time.",
+    test: SEEDS,
+  },
+  {
+    name: "lost-turn-of-the-next-seat",
+    rule: "E23",
+    class: "epochs",
+    file: "ledger/member_conduct.ts",
+    find: "Math.floor((some - place) / validators.length)",
+    replace: "Math.floor((some - place + 1) / validators.length)",
+    what: "A lost view is held against the seat after the one whose turn it was.",
+    test: SEEDS,
   },
 ];

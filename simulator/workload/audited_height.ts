@@ -1,12 +1,11 @@
 /** One height as the auditor sees it: what the model expects of its block, and how a report differs from that. */
 
-import { describeCode, TRANSACTION_CODES } from "../../ledger/result_codes.ts";
+import { describeCode } from "../../ledger/result_codes.ts";
 import type { OperationEntry } from "../../replica/interface.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import type { BuiltBlock } from "../../types/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
-import { isMemberRequest } from "./member_requests.ts";
 import { type AuditedBlock, KEYGEN_CODE, type Prediction } from "./predictors.ts";
 
 /** One height of the final chain. */
@@ -27,8 +26,8 @@ export interface Report {
   readonly built?: { readonly told: BuiltBlock | undefined };
 }
 
-/** Of what validators send for free: it counted, or it did not. */
-const FREE_CODES: readonly number[] = [0, 1, TRANSACTION_CODES.reportVoid];
+/** Of a message of key generation: it counted, or it did not. */
+const FREE_CODES: readonly number[] = [0, 1];
 
 /** The receipts that the model expects. */
 export function predictedReceipts({ block, expected }: AuditedHeight): readonly TransactionReceipt[] {
@@ -75,12 +74,10 @@ export function difference(
 ): string | undefined {
   if (receipts.length !== expected.length) return `${receipts.length} receipts for ${expected.length} transactions`;
   for (const [index, receipt] of receipts.entries()) {
-    const { hash, payload } = block.transactions[index] as AuditedBlock["transactions"][number];
+    const { hash } = block.transactions[index] as AuditedBlock["transactions"][number];
     const wanted = expected[index] as ModelReceipt;
     if (receipt.hash !== hash) return `receipt ${index} is of ${receipt.hash} instead of ${hash}`;
     if (wanted.code === KEYGEN_CODE && FREE_CODES.includes(receipt.code) && receipt.operationCodes.length === 0) continue;
-    // It has paid and ran, whether it was granted or not.
-    if (isMemberRequest(payload) && wanted.operationCodes.length === 1 && receipt.operationCodes.length === 1) continue;
     if (receipt.code !== wanted.code)
       return `transaction ${hash} got ${describeCode(receipt.code)}, predicted ${describeCode(wanted.code)}`;
     const [got, predicted] = [receipt.operationCodes, wanted.operationCodes];

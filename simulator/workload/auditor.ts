@@ -1,8 +1,9 @@
 /** The auditor: executes every final block with an independent model and holds what validators report against it. Four checkers over one audit, which hears each
- *  fact once. It uses facts alone, never the workload's own notes, and none of the validators' code that parses, judges or executes transactions.
+ *  fact once. It uses facts alone, never the workload's own notes, and none of the validators' code that parses, judges or executes transactions,
+ *  but for key generation where the state root covers it (members_side.ts).
  *
  *  outcomes: receipts, operation codes and state roots of every honest validator, in `saved` and in `finalized`, equal the model's (roots where the model's is
- *  computed: after ROOT_TRANSACTIONS transactions, and at the head in the end), and what a validator answers at admission equals the model's verdict when both stand at the same height.
+ *  computed: after ROOT_TRANSACTIONS transactions, at the end of an epoch, and at the head in the end), and what a validator answers at admission equals the model's verdict when both stand at the same height.
  *  conservation: debits equal credits in the model; from receipts alone nobody overdraws and nothing is posted twice; balances and supplies of the two
  *  computations agree; MC1, MC2 and MC3 hold in the markets (markets/checks.ts). bonds: see bond_rules.ts. executedOnce: see executed_once.ts; and nobody honest proposes what it reported as final.
  *  everyTransactionAnswered: what is malformed, badly signed or never submitted is never accepted and never final. At the end each submission to a
@@ -35,6 +36,7 @@ import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
+import { createMembersSide } from "./members_side.ts";
 import { type AuditedBlock, createPredictor, type Predictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
@@ -70,7 +72,6 @@ type Audited = (typeof AUDITED)[number];
 class Audit {
   readonly #cluster: CheckedCluster;
   readonly #isLedger: boolean;
-  /** Then the state root covers the table of members and the epoch, which the model lacks: roots are compared among validators alone. */
   readonly #hasMembers: boolean;
   readonly #sets: Sets;
   readonly #answersAreLate: boolean;
@@ -96,13 +97,14 @@ class Audit {
   #isFinished = false;
   #last: Fact | undefined;
 
-  constructor({ cluster, scenario, genesis, chainId, truths, answersAreLate = false }: AuditorOptions) {
+  constructor({ cluster, scenario, genesis, chainId, truths, keygen, answersAreLate = false }: AuditorOptions) {
     this.#answersAreLate = answersAreLate;
     this.#cluster = cluster;
     this.#isLedger = scenario.application === "ledger";
     this.#hasMembers = scenario.members !== undefined;
     this.#sets = createSets(cluster, scenario);
-    this.#predictor = createPredictor(genesis, chainId);
+    const plan = scenario.members;
+    this.#predictor = createPredictor(genesis, chainId, plan && createMembersSide({ plan, genesis, cluster, keygen }));
     const isHonest = (validator: number): boolean => this.#isHonest(validator);
     this.#answers = createAnswers({
       isLedger: this.#isLedger,
@@ -240,7 +242,7 @@ class Audit {
     for (const { hash, bytes } of block.transactions) {
       const known = this.#answers.submitted.get(hash);
       if (known === undefined && (this.#hasMembers ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
-        transactions.push({ hash, payload: undefined, isKeygen: true });
+        transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }
       const flaw = flawOfFinal(known, bytes, { isLedger: this.#isLedger });
@@ -250,7 +252,7 @@ class Audit {
         if (known === undefined && this.#isLedger) this.#isStuck = true;
       }
       if (known !== undefined) known.isFinal = true;
-      transactions.push({ hash, payload: known?.payload, sealed: known === undefined ? undefined : sealedOf(known) });
+      transactions.push({ hash, bytes, payload: known?.payload, sealed: known === undefined ? undefined : sealedOf(known) });
     }
     if (this.#isStuck) return;
     const origin = this.#bids.originOf(header);
@@ -264,7 +266,7 @@ class Audit {
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
     if (expected.flaw !== undefined) this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.flaw });
     this.#sinceRoot += transactions.length;
-    const isRootDue = !this.#isLedger || this.#sinceRoot >= ROOT_TRANSACTIONS;
+    const isRootDue = !this.#isLedger || header.end !== undefined || this.#sinceRoot >= ROOT_TRANSACTIONS;
     if (isRootDue) this.#sinceRoot = 0;
     this.#heights.set(header.height, {
       block: audited,
@@ -288,9 +290,7 @@ class Audit {
     if (height === undefined || height.block.blockHash !== entry.blockHash) return;
     const flaw = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts);
     const wrongRoot =
-      !this.#hasMembers && height.root !== undefined && height.root !== entry.stateRoot
-        ? `state root ${entry.stateRoot}, predicted ${height.root}`
-        : undefined;
+      height.root !== undefined && height.root !== entry.stateRoot ? `state root ${entry.stateRoot}, predicted ${height.root}` : undefined;
     const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.told);
     const what = flaw ?? bundleDifference(height, entry.bundleReceipts) ?? wrongBuilt ?? wrongRoot;
     if (what !== undefined) {
@@ -357,7 +357,7 @@ class Audit {
     const head = this.#heights.get(this.#predictor.height);
     if (head === undefined) return;
     const root = this.#predictor.root();
-    if (!this.#hasMembers && head.reported !== undefined && head.reported.stateRoot !== root) {
+    if (head.reported !== undefined && head.reported.stateRoot !== root) {
       const detail = `At the head, height ${this.#predictor.height}: state root ${head.reported.stateRoot}, predicted ${root}.`;
       this.#report("outcomes", { kind: "safety", atUs, validators: [], detail });
     }

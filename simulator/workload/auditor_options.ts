@@ -1,5 +1,6 @@
 /** What the auditor is given, and what it hears. */
 
+import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
@@ -13,6 +14,8 @@ export interface AuditorOptions {
   readonly chainId: ChainId;
   /** What clients sealed; left out where nothing is sealed. */
   readonly truths?: SealedTruths;
+  /** An observer's, at genesis. Needed on a chain that has members and seals. */
+  readonly keygen?: Keygen | undefined;
   /** `answered` is told when the client has the answer, a while after the validator gave it: it is not compared with where the validator stands. */
   readonly answersAreLate?: boolean;
 }

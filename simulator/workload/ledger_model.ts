@@ -26,7 +26,7 @@ import {
   termsOf,
   usesReserved,
 } from "./ledger_model_records.ts";
-import { rootOfModel } from "./ledger_model_root.ts";
+import { type Field, rootOfModel } from "./ledger_model_root.ts";
 import { ModelSenders } from "./ledger_model_senders.ts";
 import { ModelStorage } from "./ledger_model_storage.ts";
 
@@ -109,6 +109,8 @@ export class LedgerModel {
     readonly bundle?: readonly (readonly TransactionPayload[] | undefined)[];
     /** Needed for the root of a chain with markets. */
     readonly hashes?: BlockHashes;
+    /** The open lane's receipts as the history of markets has them, where members add to them. */
+    readonly complete?: (open: readonly ModelReceipt[]) => readonly ModelReceipt[];
   }): ModelReceipt[] {
     this.height = block.height;
     this.timeMs = block.timeMs;
@@ -129,7 +131,8 @@ export class LedgerModel {
     this.groups = (block.bundle ?? []).map((group) => group && this.#group(group));
     const open = block.payloads.map((payload) => this.#transaction(payload));
     if (built !== undefined) this.paid = this.builders.settleShare(built);
-    this.markets?.finish({ lane, groups: this.groups, open }, block.hashes ?? { lane: [], groups: [], open: [] });
+    const completed = block.complete?.(open) ?? open;
+    this.markets?.finish({ lane, groups: this.groups, open: completed }, block.hashes ?? { lane: [], groups: [], open: [] });
     return [...lane, ...open];
   }
 
@@ -147,12 +150,13 @@ export class LedgerModel {
   }
 
   /** The state root by @chainsafe/ssz. */
-  root(): string {
+  root(ofMembers: readonly Field[] = []): string {
     const { state, height, timeMs } = this;
     const senders = this.#senders.list;
     const slotOf = (id: string, asset: number): number => this.account(id, asset)?.slot ?? 0;
     const markets = this.markets?.roots();
-    return rootOfModel({ ...state, senders, builders: this.builders.slots, markets, chainId: this.#chainId, height, timeMs, slotOf });
+    const builders = this.builders.slots;
+    return rootOfModel({ ...state, senders, builders, markets, chainId: this.#chainId, height, timeMs, slotOf }, ofMembers);
   }
 
   #move({ payer, payee }: Parties, amount: bigint, column: "posted" | "pending"): void {

@@ -37,7 +37,8 @@ const stateType = new ContainerType({
 const NOTHING = new Uint8Array(32);
 const EMPTY_LEAF = record.hashTreeRoot(new Uint8Array(128));
 
-export function rootOfModel(state: RootedState): string {
+/** `ofMembers`: what they add to the meta record. */
+export function rootOfModel(state: RootedState, ofMembers: readonly Field[]): string {
   const { accounts, senders, pendings, assets, resolved, builders } = state;
   const { first, next } = keyOrder(accounts);
   return toHex(
@@ -53,6 +54,7 @@ export function rootOfModel(state: RootedState): string {
         [48, 4, resolved[0] ?? 0],
         [52, 4, resolved.at(-1) ?? 0],
         [56, 4, resolved.length],
+        ...ofMembers,
       ]),
       builders: [EMPTY_LEAF, ...builders.map((each) => (each === undefined ? EMPTY_LEAF : builderLeaf(each)))],
       markets: state.markets?.state ?? NOTHING,

@@ -1,5 +1,5 @@
 /** A member's request as the auditor sees it: a transaction of one operation that moves nothing. Fee and nonce are those of any other. What it does to the
- *  table of members the model does not know; the sets that come of it are judged in `checks/seat_changes.ts`. */
+ *  table of members `member_model.ts` says. */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";

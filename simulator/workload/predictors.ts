@@ -3,6 +3,7 @@
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
+import { TRANSACTION_KINDS } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import type { BuiltBlock } from "../../types/builder.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
@@ -12,18 +13,21 @@ import type { TransactionPayload } from "../../types/transaction.ts";
 import { flawOfMarkets } from "../markets/checks.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
+import type { MembersSide } from "./members_side.ts";
 
 /** One transaction of a final block. `payload` is undefined for the null application, whose bytes mean nothing. */
 export interface AuditedTransaction {
   readonly hash: TransactionHash;
+  readonly bytes: Uint8Array;
   readonly payload: TransactionPayload | undefined;
   /** Of a sealed transaction. */
   readonly sealed?: ModelSealed | undefined;
   readonly isKeygen?: boolean;
 }
 
-/** What the model says of a key generation message: its code is none of the ledger's. */
+/** What the model says of a key generation message on a chain without members: its code is none of the ledger's. */
 export const KEYGEN_CODE = -1;
+const KEYGEN_RECEIPT: ModelReceipt = { code: KEYGEN_CODE, operationCodes: [] };
 
 export interface AuditedBlock {
   readonly header: BlockHeader;
@@ -63,11 +67,12 @@ export interface Predictor {
   readonly model: LedgerModel | undefined;
 }
 
-export function createPredictor(genesis: Genesis, chainId: ChainId): Predictor {
-  return genesis.application === "null" ? nullPredictor(chainId) : ledgerPredictor(new LedgerModel(genesis, chainId, LEDGER_LIMITS));
+export function createPredictor(genesis: Genesis, chainId: ChainId, members: MembersSide | undefined): Predictor {
+  if (genesis.application === "null") return nullPredictor(chainId);
+  return ledgerPredictor(new LedgerModel(genesis, chainId, LEDGER_LIMITS), members);
 }
 
-function ledgerPredictor(model: LedgerModel): Predictor {
+function ledgerPredictor(model: LedgerModel, members: MembersSide | undefined): Predictor {
   return {
     model,
     get height() {
@@ -79,25 +84,31 @@ function ledgerPredictor(model: LedgerModel): Predictor {
       const payloads = transactions.flatMap(({ payload }) => (payload === undefined ? [] : [payload]));
       const sealed = transactions.flatMap((transaction) => transaction.sealed ?? []);
       const groups = bundle.map((group) => group.payloads);
-      const hashesOf = (part: "sealed" | "payload") => transactions.filter((each) => each[part] !== undefined).map(({ hash }) => hash);
-      const hashes = { lane: hashesOf("sealed"), groups: bundle.map((group) => group.hashes), open: hashesOf("payload") };
-      const given = { height: header.height, timeMs: header.timeMs, rules: header.rules, payloads, sealed, built, bundle: groups, hashes };
-      const run = model.execute(given).values();
-      const receipts = new Map(
-        transactions.map(({ hash, isKeygen }) => [
-          hash,
-          isKeygen === true ? { code: KEYGEN_CODE, operationCodes: [] } : (run.next().value as ModelReceipt),
-        ]),
-      );
+      const inLane = transactions.filter((each) => each.sealed !== undefined);
+      const open = transactions.filter((each) => each.sealed === undefined);
+      const inLedger = open.filter(({ payload, bytes }) => payload !== undefined || bytes[0] === TRANSACTION_KINDS.report);
+      const receipts = new Map<TransactionHash, ModelReceipt>();
+      const receiptsOf = (some: readonly AuditedTransaction[]) => some.map(({ hash }) => receipts.get(hash) as ModelReceipt);
+      function complete(ran: readonly ModelReceipt[]): readonly ModelReceipt[] {
+        const run = ran.values();
+        const paid = open.map(({ isKeygen }) => (isKeygen === true ? KEYGEN_RECEIPT : (run.next().value as ModelReceipt)));
+        const all = members?.execute({ header, transactions: open }, paid) ?? paid;
+        for (const [at, { hash }] of open.entries()) receipts.set(hash, all[at] as ModelReceipt);
+        return receiptsOf(inLedger);
+      }
+      const hashesOf = (some: readonly AuditedTransaction[]) => some.map(({ hash }) => hash);
+      const hashes = { lane: hashesOf(inLane), groups: bundle.map((group) => group.hashes), open: hashesOf(inLedger) };
+      const ran = model.execute({ ...header, payloads, sealed, built, bundle: groups, hashes, complete });
+      for (const [at, { hash }] of inLane.entries()) receipts.set(hash, ran[at] as ModelReceipt);
       const flaw = flawOfMarkets(model);
       return {
-        receipts: inBlock.map(({ hash }) => receipts.get(hash) as ModelReceipt),
+        receipts: receiptsOf(inBlock),
         groups: model.groups,
         paid: built === undefined ? 0n : model.paid,
         flaw: flaw && `At height ${header.height}, ${flaw}.`,
       };
     },
-    root: () => model.root(),
+    root: () => model.root(members?.fields()),
     judge: (given) => (given === undefined ? 0 : model.judge(given)),
   };
 }

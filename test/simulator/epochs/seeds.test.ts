@@ -2,6 +2,8 @@
 
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/result_codes.ts";
+import type { FinalizedBlock } from "../../../replica/interface.ts";
 import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { Violation } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
@@ -15,8 +17,12 @@ import { readValue } from "../../../simulator/scenario/read.ts";
 import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { writeScenario } from "../../../simulator/scenario/write.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
+import { type AuditedHeight, difference } from "../../../simulator/workload/audited_height.ts";
+import { createAuditor } from "../../../simulator/workload/auditor.ts";
+import { KEYGEN_CODE } from "../../../simulator/workload/predictors.ts";
+import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
-import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
+import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
 
 const SCENARIOS = Array.from({ length: 200 }, (_, index) => expandEpochSeed(index + 1));
 
@@ -94,6 +100,45 @@ t.test(
     );
   },
 );
+
+t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and codes itself, whatever all validators agree on", async (t) => {
+  const scenario = scenarioOf({
+    ...FILE,
+    faults: [{ when: { on: "time", atMs: 200 }, action: { type: "crash", validator: 2 }, forMs: 1_000 }],
+  });
+  const facts: Fact[] = [];
+  t.equal(runScenario(scenario, { observers: [(fact) => facts.push(fact)] }).violation, undefined);
+  const { checked: cluster, genesis, chainId } = createWorld(scenario, "fast");
+
+  function audit(lie: (block: FinalizedBlock) => Partial<FinalizedBlock>): string | undefined {
+    const [outcomes] = createAuditor({ cluster, scenario, genesis, chainId });
+    for (const fact of facts) {
+      const told = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
+      const violation = outcomes?.observe(told);
+      if (violation !== undefined) return violation.detail;
+    }
+    return undefined;
+  }
+
+  const submitted = facts.flatMap((fact) => (fact.type === "submitted" ? [fact] : []));
+  const kindOf = (hash: string) => submitted.find((each) => each.hash === hash)?.bytes[0];
+  const recoded = (kind: number | undefined, change: Partial<TransactionReceipt>) => (block: FinalizedBlock) => ({
+    receipts: block.receipts.map((receipt) => (kindOf(receipt.hash) === kind ? { ...receipt, ...change } : receipt)),
+  });
+  t.match(
+    audit(({ header }) => (header.end === undefined ? {} : { stateRoot: header.executedRoot })),
+    /state root \w+, predicted/,
+  );
+  t.match(audit(recoded(TRANSACTION_KINDS.member, { operationCodes: [OPERATION_CODES.keyInUse] })), /got keyInUse, predicted ok/);
+  t.match(audit(recoded(undefined, { code: TRANSACTION_CODES.reportVoid })), /got reportVoid, predicted ok/, "the newcomer's answer");
+});
+
+t.test("difference: a message of key generation counts or not, and has no other code", async (t) => {
+  const hash = "ab".repeat(32) as TransactionHash;
+  const height = { block: { transactions: [{ hash }] }, expected: { receipts: [{ code: KEYGEN_CODE, operationCodes: [] }] } };
+  const differs = (code: number) => difference(height as unknown as AuditedHeight, [{ hash, code, operationCodes: [] }]) !== undefined;
+  t.same([0, 1, TRANSACTION_CODES.reportVoid].map(differs), [false, false, true]);
+});
 
 t.test("V4: bounds: a power cut takes finality back, and the records below it count as open again", async (t) => {
   t.equal(runScenario(expandEpochSeed(72)).violation, undefined);

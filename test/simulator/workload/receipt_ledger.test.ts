@@ -42,8 +42,13 @@ class Counted {
     const { receipts } = world.run(payloads, 10, lane, given.built);
     given.lie?.(receipts);
     const header = { height: world.ledger.height, timeMs: world.model.timeMs } as BlockHeader;
-    const sealed = lane.map(({ transaction, model }) => ({ hash: transaction.hash, payload: undefined, sealed: model }));
-    const open = payloads.map((payload) => ({ hash: world.parse(payload).hash, payload }));
+    const sealed = lane.map(({ transaction, model }) => ({
+      hash: transaction.hash,
+      bytes: transaction.bytes,
+      payload: undefined,
+      sealed: model,
+    }));
+    const open = payloads.map((payload) => ({ hash: world.parse(payload).hash, bytes: world.parse(payload).bytes, payload }));
     const flaw = this.receipts.take({ header, blockHash: "", transactions: [...sealed, ...open], built: given.built }, receipts);
     return flaw ?? imbalance(world.model, this.receipts);
   }
