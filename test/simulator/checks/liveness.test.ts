@@ -237,6 +237,24 @@ t.test("R10 bounds: sizes beyond their limits, records of views never entered, e
   t.equal(bounds([saved(0, { records: [recordOf(3, { admittedBy: SECOND.quorum })] }), far]), undefined);
 });
 
+t.test("V4 bounds: after a power cut, records count from the last finality that had to last, and one more fires", async (t) => {
+  const lasting = [saves(0, FIRST), saves(0, SECOND), saved(0, { records: [recordOf(3, {})] })];
+  const before = [entered(0, 7), ...lasting, saves(0, THIRD), saves(0, FOURTH), stopped(0)];
+  const rows = [
+    { what: "heights 3 and 4 are lost", after: [started(0, { life: 2, finalHeight: 2 })], most: 7 },
+    { what: "nothing is lost", after: [started(0, { life: 2, finalHeight: 4 })], most: 5 },
+    { what: "they are final again", after: [started(0, { life: 2, finalHeight: 2 }), saves(0, THIRD), saves(0, FOURTH)], most: 5 },
+    { what: "more is lost than may be", after: [started(0, { life: 2, finalHeight: 0 })], most: 7 },
+  ];
+  const empty = { type: "sizes", validator: 0, inputQueue: 0, pendingBlocks: 0, poolTransactions: 0, poolBytes: 0, votesHeld: 0 } as const;
+  for (const { what, after, most } of rows) {
+    const judge = (records: number): string | undefined =>
+      firstViolation(createBoundsChecker(cluster, { protocol: DEFAULT_PROTOCOL }), [...before, ...after, { ...empty, records }])?.detail;
+    t.equal(judge(most), undefined, what);
+    t.match(judge(most + 1), `holds ${most + 1} records; at most ${most} `, what);
+  }
+});
+
 t.test(
   "R12 bounds: a second proof against one offender before finality passed the first, fires; after it, or in another life, silent",
   async (t) => {
