@@ -103,7 +103,14 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const history = startNodeHistory({ config, machine, log });
   cleanups.push({ name: "history", run: async () => history.indexer?.stop() });
   if (config.history !== "all") {
-    const pruner = startPruner({ store: machine.store, historyGb: config.history, beside: [history.indexer, machine.markets], log });
+    const evidenceMs = (config.members?.parameters ?? identity.genesis.members)?.evidenceMs;
+    const pruner = startPruner({
+      store: machine.store,
+      historyGb: config.history,
+      evidenceMs,
+      beside: [history.indexer, machine.markets],
+      log,
+    });
     cleanups.push({ name: "pruner", run: () => pruner.stop() });
   }
   const base: Base = {

@@ -10,41 +10,29 @@ import { toHex } from "../types/bytes.ts";
 import type { Evidence } from "../types/evidence.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { beginAnew } from "./adoption.ts";
+import { withPlaces } from "./block_places.ts";
 import { type CheckedDurable, checkDurable, checkReplaced, checkSnapshot, contextOf, type DurableContext } from "./durable_check.ts";
 import { invalidCall, StoreError, stoppedError, writeError } from "./errors.ts";
-import type { FileStoreOptions } from "./file_store_options.ts";
-import { type FileLock, hookFiles, trackFiles } from "./files.ts";
+import { expiredEvidence } from "./evidence_log.ts";
+import { type FileStoreOptions, recoveryOf } from "./file_store_options.ts";
+import type { FileLock } from "./files.ts";
 import { openIndex } from "./index_filling.ts";
-import type { AdoptedHistory, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
+import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
 import type { LogPositions } from "./journal_codec.ts";
-import { FIRST_LAZY_FRAMES, STORE_LIMITS, type StoreLimits } from "./limits.ts";
-import { isFinalityAlone, type JournalChange, type StoredFinality } from "./live_state.ts";
+import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
+import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./live_state.ts";
 import type { StoredOperation } from "./operation_log.ts";
 import { historyBytes, nextBeginning, removePruned } from "./pruning.ts";
-import { createRealFiles } from "./real_files.ts";
 import { recoveredFrom } from "./recovered.ts";
 import { lockStore, openParts, type StoreParts } from "./recovery.ts";
-import type { FrameLocation } from "./segmented_log.ts";
+import type { FrameLocation, LogStart } from "./segmented_log.ts";
 import { Snapshots } from "./snapshots.ts";
 import type { StoreIndex } from "./store_index.ts";
 
 /** Opens or creates a store. Rejects with StoreError when it must not be used; `code` says why, the message what to do. */
 export async function openFileStore(options: FileStoreOptions): Promise<Store> {
-  const base = options.files ?? createRealFiles();
-  const tracked = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));
-  const { files } = tracked;
-  const limits = { ...STORE_LIMITS, ...options.limits };
-  const { directory, identity, counterFile } = options;
-  const recovery = {
-    files,
-    directory,
-    identity,
-    counterFile,
-    acceptMissingCounter: options.acceptMissingCounter === true,
-    acceptOldCopy: options.acceptOldCopy === true,
-    verifiesAll: options.verify === "all",
-    limits,
-  };
+  const { recovery, closeAll } = recoveryOf(options);
+  const { files, directory, limits } = recovery;
   const locks = lockStore(recovery);
   let index: StoreIndex | undefined;
   try {
@@ -54,7 +42,7 @@ export async function openFileStore(options: FileStoreOptions): Promise<Store> {
     return new FileStore({ parts, index, snapshots, limits, locks });
   } catch (error) {
     index?.close();
-    tracked.closeAll();
+    closeAll();
     for (const lock of locks) lock.release();
     throw error;
   }
@@ -97,6 +85,10 @@ class FileStore implements Store {
     return this.#recovered;
   }
 
+  get sizes(): LiveSizes {
+    return this.#parts.journal.live.sizes;
+  }
+
   get finalHeight(): Height {
     return this.#parts.journal.live.finalHeight;
   }
@@ -136,7 +128,7 @@ class FileStore implements Store {
     try {
       const stored = this.#appendSynced(operations);
       // Until the journal names them, an opening cuts them off again.
-      this.#saveInJournal({ records: [], finality: [], blocks: [], shares: [] }, { isLazy: false, blockPayloads: [] });
+      this.#saveInJournal(NO_CHANGE, { isLazy: false, blockPayloads: [] });
       this.#count();
       for (const operation of stored) this.#index.addOperations([operation]);
     } catch (error) {
@@ -191,14 +183,7 @@ class FileStore implements Store {
     const last = Height.of(Math.max(0, snapshotHeight - this.#limits.joiningBlocks + 1));
     const beginning = nextBeginning(parts, last);
     if (beginning === undefined) return undefined;
-    try {
-      // The ends that the journal names must not lie before the beginning.
-      this.#syncLazy();
-      this.#saveInJournal({ records: [], finality: [], blocks: [], shares: [], beginning }, { isLazy: false, blockPayloads: [] });
-      this.#count();
-    } catch (error) {
-      throw this.#stop(error);
-    }
+    this.#notePruned(() => ({ beginning }));
     this.#pruning = removePruned(parts, beginning);
     try {
       await this.#pruning;
@@ -206,6 +191,16 @@ class FileStore implements Store {
       this.#pruning = undefined;
     }
     return this.oldestHeight;
+  }
+
+  async pruneEvidence(keptMs: number): Promise<number> {
+    this.#requireOpen();
+    const { evidence, journal } = this.#parts;
+    const expired = expiredEvidence(this, keptMs);
+    if (expired.length === 0) return 0;
+    this.#notePruned(() => ({ evidenceStart: evidence.writeWithout(expired) }));
+    Array.from(evidence.removeBefore(journal.live.evidenceStart as LogStart));
+    return expired.length;
   }
 
   finality(height: Height): FinalityEntry | undefined {
@@ -283,17 +278,7 @@ class FileStore implements Store {
     const saved = blocks.save(checked.blocks);
     if (saved.isSynced) this.#synced = { ...this.#synced, blocks: blocks.end };
     evidence.save(newEvidence);
-    const storedBlocks = checked.blocks.map(({ blockHash, block }, index) => {
-      const location = saved.locations[index];
-      if (location === undefined) throw new Error("each block has a place");
-      return { blockHash, height: block.header.height, location };
-    });
-    const places = new Map(storedBlocks.map(({ blockHash, location }) => [blockHash, location]));
-    const storedFinality = checked.finality.map((entry): StoredFinality => {
-      const place = places.get(entry.blockHash) ?? journal.live.pending.get(entry.blockHash)?.location;
-      if (place === undefined) throw new Error("the check has found the block");
-      return { entry, block: place };
-    });
+    const { storedBlocks, storedFinality } = withPlaces(checked, { locations: saved.locations, pending: journal.live.pending });
     const hasEvidence = evidence.end.length !== evidenceEnd.length || evidence.end.segment !== evidenceEnd.segment;
     const { records, shares, stop } = checked;
     const isJournaled =
@@ -311,6 +296,18 @@ class FileStore implements Store {
     if (this.#framesSinceSync >= this.#limits.framesPerLazySync) this.#syncLazy();
     this.#index.addFinality(storedFinality);
     this.#index.addOperations(storedOperations);
+  }
+
+  /** E35: on the device before a file goes. */
+  #notePruned(prepare: () => Pick<JournalChange, "beginning" | "evidenceStart">): void {
+    try {
+      // The ends that the journal names must not lie before the beginning.
+      this.#syncLazy();
+      this.#saveInJournal({ ...NO_CHANGE, ...prepare() }, { isLazy: false, blockPayloads: [] });
+      this.#count();
+    } catch (error) {
+      throw this.#stop(error);
+    }
   }
 
   #rootAt(height: Height): StateRoot | undefined {

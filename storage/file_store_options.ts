@@ -1,8 +1,10 @@
 /** How a store on disk is opened. */
 
-import type { DurableWriteHook, Files } from "./files.ts";
+import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./files.ts";
 import type { StoreIdentity } from "./interface.ts";
-import type { StoreLimits } from "./limits.ts";
+import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
+import { createRealFiles } from "./real_files.ts";
+import type { RecoveryOptions } from "./recovery.ts";
 
 export interface FileStoreOptions {
   /** Created when it does not exist. One node per directory. */
@@ -21,4 +23,19 @@ export interface FileStoreOptions {
   readonly onDurableWrite?: DurableWriteHook | undefined;
   readonly files?: Files | undefined;
   readonly limits?: Partial<StoreLimits> | undefined;
+}
+
+/** With the defaults filled in. `closeAll`: for an opening that fails halfway. */
+export function recoveryOf(options: FileStoreOptions): { readonly recovery: RecoveryOptions; readonly closeAll: () => void } {
+  const base = options.files ?? createRealFiles();
+  const { files, closeAll } = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));
+  const { directory, identity, counterFile } = options;
+  const recovery = {
+    ...{ files, directory, identity, counterFile },
+    acceptMissingCounter: options.acceptMissingCounter === true,
+    acceptOldCopy: options.acceptOldCopy === true,
+    verifiesAll: options.verify === "all",
+    limits: { ...STORE_LIMITS, ...options.limits },
+  };
+  return { recovery, closeAll };
 }

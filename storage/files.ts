@@ -1,5 +1,5 @@
 /** The few file operations that the store is made of. One implementation over node:fs (`real_files.ts`), one in memory
- *  that loses and tears unsynced writes (tests). All calls throw the platform's error; callers give it a meaning. */
+ *  that loses and tears unsynced writes (the simulator's). All calls throw the platform's error; callers give it a meaning. */
 
 export interface OpenFile {
   readonly path: string;

@@ -73,9 +73,18 @@ export interface TransactionLocation {
   readonly index: number;
 }
 
+/** How much a store holds that finality has to free. */
+export interface LiveSizes {
+  readonly records: number;
+  readonly pendingBlocks: number;
+  /** Blocks whose shares are live. */
+  readonly shareBlocks: number;
+}
+
 /** Every call but the reads rejects with StoreError (errors.ts) when the store cannot or must not do it. */
 export interface Store {
   readonly recovered: Recovered;
+  readonly sizes: LiveSizes;
   /** E24: made with the store; a copied directory has the same, a new or restored store has another one (E32). */
   id(): StoreId;
   /** Drops recovered records, blocks, shares and snapshot from memory once the replica was built from them. */
@@ -99,6 +108,8 @@ export interface Store {
   /** E34: removes the oldest part of the history if it takes more than `bytesMax` on disk and nobody needs it (E33). Resolves to the height with which
    *  it begins now, or to undefined when nothing was removed. */
   prune(bytesMax: number): Promise<Height | undefined>;
+  /** E33: removes the evidence of epochs that ended `keptMs` or more before the last final block. Resolves to how many pieces that were. */
+  pruneEvidence(keptMs: number): Promise<number>;
   /** 0 while nothing is final. */
   readonly finalHeight: Height;
   /** The first final height of which everything is stored; 0 while nothing is final. E36: whoever asks for one below is told this one. */

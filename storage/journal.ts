@@ -192,6 +192,7 @@ function writeSegment(
     shares: [...live.shares.values()],
     stop,
     beginning: live.beginning,
+    evidenceStart: live.evidenceStart,
   };
   const checkpoint = encodeJournalFrame({ ...start, oldestHeight: live.oldestHeight, change, blockPayloads: [] });
   const checkpointHeader = frameHeader({ type: FRAME_TYPES.checkpoint, previous: checksumIn(openingHeader), parts: [checkpoint] });

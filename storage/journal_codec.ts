@@ -1,10 +1,10 @@
 /** Payloads of the journal: what one save added, or (checkpoint) everything that is live.
  *
- *    version 2 to 5 | sequence 8 | positions | operationHeight 8 | oldestHeight 8 | records | finality | blocks | shares | stop (3 to 5)
- *                   | payloads (4) | beginning (5)
+ *    version 2 to 6 | sequence 8 | positions | operationHeight 8 | oldestHeight 8 | records | finality | blocks | shares | stop (3 to 6)
+ *                   | payloads (4) | beginning (5) | start of evidence, 0 or 1, so many beginnings (6)
  *
- *  Version 3 is written only where signing stops, or begins again (R17), version 4 only where a save carries its blocks (V4), and version 5 only where
- *  history was pruned (E35).
+ *  Version 3 is written only where signing stops, or begins again (R17), version 4 only where a save carries its blocks (V4), version 5 only where
+ *  history was pruned (E35), and version 6 only where evidence was.
  *
  *  Records are kept in their own versioned encoding: a record of an unknown version is refused, never guessed (failure 3). */
 
@@ -61,6 +61,7 @@ export function encodeJournalFrame(frame: JournalFrame): Uint8Array {
   writer.u32(change.shares.length);
   for (const { blockHash, height, shares } of change.shares) writer.hash(blockHash).u64(height).u32(shares.length).bytes(shares);
   if (version !== JOURNAL_VERSION) writeStop(writer, change.stop);
+  if (change.evidenceStart !== undefined) writeStart(writer, change.evidenceStart).u8(change.beginning === undefined ? 0 : 1);
   if (change.beginning !== undefined) writeBeginning(writer, change.beginning);
   if (version !== JOURNAL_VERSION_WITH_BLOCKS) return writer.finish();
   assert(blockPayloads.length === change.blocks.length, "each block of the save has its payload");
@@ -69,7 +70,8 @@ export function encodeJournalFrame(frame: JournalFrame): Uint8Array {
 }
 
 function versionOf({ change, blockPayloads }: JournalFrame): number {
-  assert(blockPayloads.length === 0 || change.beginning === undefined, "no save carries blocks and prunes");
+  assert(blockPayloads.length === 0 || (change.beginning ?? change.evidenceStart) === undefined, "no save carries blocks and prunes");
+  if (change.evidenceStart !== undefined) return JOURNAL_VERSION_WITH_EVIDENCE_START;
   if (change.beginning !== undefined) return JOURNAL_VERSION_WITH_BEGINNING;
   if (blockPayloads.length > 0) return JOURNAL_VERSION_WITH_BLOCKS;
   return change.stop === undefined ? JOURNAL_VERSION : JOURNAL_VERSION_WITH_STOP;
@@ -78,7 +80,7 @@ function versionOf({ change, blockPayloads }: JournalFrame): number {
 export function decodeJournalFrame(payload: Uint8Array): JournalFrame | JournalDecodeFailure {
   const reader = new ByteReader(payload);
   const version = reader.u8();
-  if (version < JOURNAL_VERSION || version > JOURNAL_VERSION_WITH_BEGINNING) return "unknownVersion";
+  if (version < JOURNAL_VERSION || version > JOURNAL_VERSION_WITH_EVIDENCE_START) return "unknownVersion";
   const sequence = reader.u64();
   const [blocks, finality, operations, evidence] = POSITION_NAMES.map(() => ({ segment: reader.u32(), length: reader.u64() }));
   const operationHeight = Height.of(reader.u64());
@@ -103,7 +105,9 @@ export function decodeJournalFrame(payload: Uint8Array): JournalFrame | JournalD
   const stop = version === JOURNAL_VERSION ? undefined : readStop(reader);
   // Copies: they must not keep the journal's whole read buffer in memory.
   const blockPayloads = version === JOURNAL_VERSION_WITH_BLOCKS ? storedBlocks.map(() => reader.bytes(reader.u32()).slice()) : [];
-  const beginning = version === JOURNAL_VERSION_WITH_BEGINNING ? readBeginning(reader) : undefined;
+  const evidenceStart = version === JOURNAL_VERSION_WITH_EVIDENCE_START ? readStart(reader) : undefined;
+  const hasBeginning = evidenceStart === undefined ? version === JOURNAL_VERSION_WITH_BEGINNING : reader.u8() === 1;
+  const beginning = hasBeginning ? readBeginning(reader) : undefined;
   if (shares === undefined || stop === "malformed" || !reader.isExhausted) return "malformed";
   if (blocks === undefined || finality === undefined || operations === undefined || evidence === undefined) return "malformed";
   const positions = { blocks, finality, operations, evidence, operationHeight };
@@ -111,7 +115,7 @@ export function decodeJournalFrame(payload: Uint8Array): JournalFrame | JournalD
     sequence,
     positions,
     oldestHeight,
-    change: { records, finality: finalityEntries, blocks: storedBlocks, shares, stop, beginning },
+    change: { records, finality: finalityEntries, blocks: storedBlocks, shares, stop, beginning, evidenceStart },
     blockPayloads,
   };
 }
@@ -133,6 +137,7 @@ const JOURNAL_VERSION = 2;
 const JOURNAL_VERSION_WITH_STOP = 3;
 const JOURNAL_VERSION_WITH_BLOCKS = 4;
 const JOURNAL_VERSION_WITH_BEGINNING = 5;
+const JOURNAL_VERSION_WITH_EVIDENCE_START = 6;
 /** By position; 0 stands for the end of a stop, the code after the last one for no change. */
 const STOP_KINDS = ["vote", "commit", "timeout", "proposal", "store"] as const satisfies readonly SigningStop["kind"][];
 export const POSITION_NAMES = ["blocks", "finality", "operations", "evidence"] as const;
@@ -172,15 +177,23 @@ function readStop(reader: ByteReader): StopChange | "malformed" | undefined {
 function writeBeginning(writer: ByteWriter, { height, origin, finality, blocks, operations }: Beginning): void {
   writer.u64(height).u64(finality.height);
   writer.u64(origin?.height ?? 0).hash(origin?.root ?? ZERO_HASH);
-  for (const { segment, previous } of [finality, blocks, operations]) writer.u32(segment).bytes(previous);
+  for (const start of [finality, blocks, operations]) writeStart(writer, start);
 }
+
+const writeStart = (writer: ByteWriter, { segment, previous }: LogStart): ByteWriter => writer.u32(segment).bytes(previous);
+const readStart = (reader: ByteReader): LogStart => ({ segment: reader.u32(), previous: reader.bytes(CHECKSUM_BYTES).slice() });
 
 function readBeginning(reader: ByteReader): Beginning {
   const [height, finalityHeight] = [Height.of(reader.u64()), Height.of(reader.u64())];
   const origin = { height: Height.of(reader.u64()), root: reader.hash<StateRoot>() };
-  const readStart = (): LogStart => ({ segment: reader.u32(), previous: reader.bytes(CHECKSUM_BYTES).slice() });
-  const finality = { ...readStart(), height: finalityHeight };
-  return { height, origin: origin.height === Height.ZERO ? undefined : origin, finality, blocks: readStart(), operations: readStart() };
+  const finality = { ...readStart(reader), height: finalityHeight };
+  return {
+    height,
+    origin: origin.height === Height.ZERO ? undefined : origin,
+    finality,
+    blocks: readStart(reader),
+    operations: readStart(reader),
+  };
 }
 
 function readShares(reader: ByteReader): readonly StoredShares[] | undefined {

@@ -6,6 +6,7 @@ import { type BlockHash, Height, type StateRoot } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/safety_record.ts";
 import type { SigningStop, StopChange } from "../types/signing_stop.ts";
 import type { FinalityStart } from "./finality_log.ts";
+import type { LiveSizes } from "./interface.ts";
 import { SHARE_BLOCKS_MAX } from "./limits.ts";
 import type { FrameLocation, LogStart } from "./segmented_log.ts";
 
@@ -45,7 +46,11 @@ export interface JournalChange {
   readonly shares: readonly StoredShares[];
   readonly stop?: StopChange | undefined;
   readonly beginning?: Beginning | undefined;
+  /** E33: where the log of evidence begins from now on. */
+  readonly evidenceStart?: LogStart | undefined;
 }
+
+export const NO_CHANGE: JournalChange = { records: [], finality: [], blocks: [], shares: [] };
 
 export class LiveState {
   readonly #records = new Map<string, SafetyRecord>();
@@ -56,6 +61,7 @@ export class LiveState {
   #finalHead: StoredFinality | undefined;
   #oldestHeight: Height = Height.ZERO;
   #beginning: Beginning | undefined;
+  #evidenceStart: LogStart | undefined;
 
   get finalHead(): StoredFinality | undefined {
     return this.#finalHead;
@@ -75,6 +81,11 @@ export class LiveState {
     return this.#beginning;
   }
 
+  /** Undefined: no evidence was pruned. */
+  get evidenceStart(): LogStart | undefined {
+    return this.#evidenceStart;
+  }
+
   /** R17: whatever becomes final, it stays until the change that ends it. */
   get stop(): SigningStop | undefined {
     return this.#stop;
@@ -87,6 +98,10 @@ export class LiveState {
   /** By block, in the order of saving. */
   get shares(): ReadonlyMap<BlockHash, StoredShares> {
     return this.#shares;
+  }
+
+  get sizes(): LiveSizes {
+    return { records: this.#records.size, pendingBlocks: this.#pending.size, shareBlocks: this.#shares.size };
   }
 
   /** Ascending by (epoch, view). */
@@ -106,6 +121,7 @@ export class LiveState {
     this.#finalHead = change.finality[0];
     this.#oldestHeight = oldestHeight;
     this.#beginning = change.beginning;
+    this.#evidenceStart = change.evidenceStart;
     this.#stop = stopAfter(undefined, change.stop);
     for (const record of change.records) this.#records.set(keyOf(record), record);
     for (const block of change.blocks) this.#pending.set(block.blockHash, block);
@@ -119,6 +135,7 @@ export class LiveState {
     for (const block of change.blocks) this.#pending.set(block.blockHash, block);
     for (const entry of change.shares) this.#shares.set(entry.blockHash, entry);
     this.#stop = stopAfter(this.#stop, change.stop);
+    this.#evidenceStart = change.evidenceStart ?? this.#evidenceStart;
     this.#prune(change);
     if (change.beginning !== undefined) {
       this.#beginning = change.beginning;
@@ -143,8 +160,8 @@ export class LiveState {
 }
 
 /** V4: does a change hold nothing that a quorum would not give back? */
-export function isFinalityAlone({ records, blocks, shares, stop, beginning }: JournalChange): boolean {
-  return records.length === 0 && blocks.length === 0 && shares.length === 0 && stop === undefined && beginning === undefined;
+export function isFinalityAlone({ records, blocks, shares, stop, beginning, evidenceStart }: JournalChange): boolean {
+  return records.length === 0 && blocks.length === 0 && shares.length === 0 && (stop ?? beginning ?? evidenceStart) === undefined;
 }
 
 export function stopAfter(stop: SigningStop | undefined, change: StopChange | undefined): SigningStop | undefined {

@@ -13,9 +13,9 @@ import type { SafetyRecord } from "../types/safety_record.ts";
 import type { SigningStop } from "../types/signing_stop.ts";
 import { checkDurable, checkReplaced, checkSnapshot, type DurableContext } from "./durable_check.ts";
 import { divergedError, invalidCall, StoreError } from "./errors.ts";
-import { EvidenceSet } from "./evidence_log.ts";
+import { EvidenceSet, expiredEvidence } from "./evidence_log.ts";
 import { checkIdentity } from "./identity_file.ts";
-import type { AdoptedHistory, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
+import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
 import { SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
 import { isPrunable, type Origin, stopAfter } from "./live_state.ts";
 import { operationsEqual } from "./operation_codec.ts";
@@ -31,17 +31,8 @@ export interface MemoryStore extends Store {
   adoptNow(history: AdoptedHistory): void;
   /** It has no files whose size could ask for it: the history begins with `height` from now on. */
   pruneTo(height: Height): void;
-  /** How much is held that finality has to free. */
-  readonly sizes: MemoryStoreSizes;
   /** Simulates a crash and restart. Throws StoreError "foreign" for another identity; the same one when left out. */
   reopen(identity?: StoreIdentity): MemoryStore;
-}
-
-export interface MemoryStoreSizes {
-  readonly records: number;
-  readonly pendingBlocks: number;
-  /** Blocks whose shares are live. */
-  readonly shareBlocks: number;
 }
 
 export function createMemoryStore(options: { readonly identity: StoreIdentity }): MemoryStore {
@@ -148,6 +139,13 @@ class MemoryStoreTwin implements MemoryStore {
 
   async prune(): Promise<undefined> {
     return undefined;
+  }
+
+  async pruneEvidence(keptMs: number): Promise<number> {
+    this.#requireOpen();
+    const expired = expiredEvidence(this, keptMs);
+    this.#disk.evidence.forget(expired);
+    return expired.length;
   }
 
   pruneTo(height: Height): void {
@@ -264,7 +262,7 @@ class MemoryStoreTwin implements MemoryStore {
     return this.#disk.boundaries.get(epoch);
   }
 
-  get sizes(): MemoryStoreSizes {
+  get sizes(): LiveSizes {
     const { records, pending, shares } = this.#disk;
     return { records: records.size, pendingBlocks: pending.size, shareBlocks: shares.length };
   }

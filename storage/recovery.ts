@@ -169,9 +169,9 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   // Before the counters are written anew, which are all that knows of it.
   if (!isNewest) journal.save(STOPPED, positions);
   const reports = [...repairs];
-  const { beginning } = journal.live;
+  const { beginning, evidenceStart } = journal.live;
   const openLog = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]) => {
-    const start = (log === "evidence" ? undefined : beginning?.[log]) ?? FIRST_SEGMENT;
+    const start = (log === "evidence" ? evidenceStart : beginning?.[log]) ?? FIRST_SEGMENT;
     const { verifiesAll } = options;
     return SegmentedLog.open(logOptions(options, log, storeId), { start, committed, earlier: earlier[log], verifiesAll, accept });
   };

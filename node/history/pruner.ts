@@ -1,4 +1,4 @@
-/** Keeps the history within the room that the configuration gives it (E33), a step a second at most (E34). */
+/** Keeps the history within the room that the configuration gives it (E33), a step a second at most (E34), and removes evidence that has expired. */
 
 import { messageOf } from "../../command/failure.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -13,10 +13,14 @@ const STEP_MS = 1_000;
 /** After a failure, and while there is nothing to do: a segment takes longer to fill. */
 const REST_MS = 2_000;
 const GB = 1e9;
+const EVIDENCE_KEPT_MS_MIN = 14 * 86_400_000;
+const EVIDENCE_LOOK_MS = 3_600_000;
 
 export function startPruner(options: {
-  readonly store: Pick<Store, "prune">;
+  readonly store: Pick<Store, "prune" | "pruneEvidence">;
   readonly historyGb: number;
+  /** E21: for so long after its epoch evidence counts on this chain. Undefined: the chain has no members. */
+  readonly evidenceMs: number | undefined;
   /** What is kept beside the store and forgets the same heights: the histories of accounts and of markets. */
   readonly beside: readonly ({ readonly bytes: number } | undefined)[];
   readonly log: Pick<Logger, "info" | "warn">;
@@ -26,9 +30,17 @@ export function startPruner(options: {
   let step = Promise.resolve();
   let hasStopped = false;
   let complaint = "";
+  let evidenceDueMs = 0;
+
+  async function pruneEvidence(): Promise<void> {
+    evidenceDueMs = performance.now() + EVIDENCE_LOOK_MS;
+    const count = await store.pruneEvidence(Math.max(EVIDENCE_KEPT_MS_MIN, options.evidenceMs ?? 0));
+    if (count > 0) log.info({ count }, "evidence pruned");
+  }
 
   async function prune(): Promise<number> {
     try {
+      if (performance.now() >= evidenceDueMs) await pruneEvidence();
       const besideBytes = beside.reduce((sum, part) => sum + (part?.bytes ?? 0), 0);
       const oldestHeight = await store.prune(Math.max(0, historyGb * GB - besideBytes));
       if (oldestHeight !== undefined) log.info({ oldestHeight }, "history pruned");

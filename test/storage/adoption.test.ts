@@ -1,6 +1,7 @@
 /** E30: a store begins anew with a history that was loaded from others: whole, or as if nothing had been, whenever the process is killed. */
 
 import t from "tap";
+import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { AdoptedHistory, Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
@@ -8,7 +9,6 @@ import { nameOfBytes } from "../../storage/snapshots.ts";
 import { blockCodec } from "../../types/block.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
-import { type CrashMode, FaultyDisk } from "./faulty_files.ts";
 import {
   blockHashOf,
   blockOf,

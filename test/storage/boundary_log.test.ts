@@ -1,11 +1,11 @@
 /** E7: proofs of how epochs ended outlive the process; a torn end was never vouched for, damage before it is refused. */
 
 import t from "tap";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { BOUNDARY_FILE, BoundaryLog } from "../../storage/boundary_log.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { Epoch } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
-import { FaultyDisk } from "./faulty_files.ts";
 
 const DIRECTORY = "/store";
 const PATH = `${DIRECTORY}/${BOUNDARY_FILE}`;

@@ -3,6 +3,7 @@
 
 import t from "tap";
 import type { Durable } from "../../replica/interface.ts";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { type Files, nameOf, type OpenFile } from "../../storage/files.ts";
@@ -14,7 +15,6 @@ import { createRealFiles } from "../../storage/real_files.ts";
 import { segmentsAmong } from "../../storage/segment_header.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
-import { FaultyDisk } from "./faulty_files.ts";
 import {
   blockHashOf,
   blockOf,

@@ -12,11 +12,11 @@
 
 import t from "tap";
 import type { Durable } from "../../replica/interface.ts";
+import { type CrashMode, FaultyDisk, randomOf } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { Height } from "../../types/ids.ts";
-import { type CrashMode, FaultyDisk, randomOf } from "./faulty_files.ts";
 import { describeRecovered, describeStore, EMPTY, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
 // Thousands of runs: minutes on a machine that is busy with other tests.

@@ -7,11 +7,11 @@
 
 import t from "tap";
 import type { Durable, OperationEntry } from "../../replica/interface.ts";
+import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { Height } from "../../types/ids.ts";
-import { type CrashMode, FaultyDisk } from "./faulty_files.ts";
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, describeStore, EMPTY, IDENTITY } from "./fixtures.ts";
 

@@ -2,11 +2,11 @@
 
 import t from "tap";
 import type { Durable, StoredShares } from "../../replica/interface.ts";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { BLOCK_SHARES_BYTES_MAX, SHARE_BLOCKS_MAX } from "../../storage/limits.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
-import { FaultyDisk } from "./faulty_files.ts";
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, EMPTY, IDENTITY, sharesOf } from "./fixtures.ts";
 

@@ -2,10 +2,10 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import type { Files } from "../../storage/files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
-import { FaultyDisk } from "./faulty_files.ts";
 import { snapshotOf } from "./fixtures.ts";
 
 const PAGES = 640;

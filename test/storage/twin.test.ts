@@ -4,10 +4,10 @@
 import fc from "fast-check";
 import t from "tap";
 import type { Durable } from "../../replica/interface.ts";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
-import { FaultyDisk } from "./faulty_files.ts";
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, describeRecovered, describeStore, EMPTY, IDENTITY, snapshotOf } from "./fixtures.ts";
 

@@ -19,7 +19,13 @@ t.test("E33: startPruner: the events of markets count while they are kept, besid
     return Height.of(11);
   };
   const log = { info: () => undefined, warn: () => t.fail("nothing goes wrong") };
-  const pruner = startPruner({ store: { prune }, historyGb: 0.25, beside: [{ bytes: 30e6 }, undefined, events], log });
+  const pruner = startPruner({
+    store: { prune, pruneEvidence: async () => 0 },
+    historyGb: 0.25,
+    evidenceMs: undefined,
+    beside: [{ bytes: 30e6 }, undefined, events],
+    log,
+  });
   // The pruner's own timer keeps no process alive.
   const alive = setInterval(() => undefined, 1_000);
   await twoSteps;
@@ -44,4 +50,21 @@ t.test("E33: forgetSome: candles of one second go with their blocks in every mar
     t.same(kept("1s"), ["3000: 2", "4000: 1"], "a second of which a block is kept stays whole");
     t.same(kept("1m"), ["0: 6"]);
   }
+});
+
+t.test("E33: startPruner: evidence is kept for 14 days, and longer where it counts longer", async (t) => {
+  const dayMs = 86_400_000;
+  const alive = setInterval(() => undefined, 1_000);
+  t.teardown(() => clearInterval(alive));
+  const keptDays = [undefined, dayMs, 30 * dayMs].map(async (evidenceMs) => {
+    const { promise, resolve } = Promise.withResolvers<number>();
+    const pruneEvidence = async (keptMs: number): Promise<number> => {
+      resolve(keptMs / dayMs);
+      return 0;
+    };
+    const log = { info: () => undefined, warn: () => t.fail("nothing goes wrong") };
+    const pruner = startPruner({ store: { prune: async () => undefined, pruneEvidence }, historyGb: 1, evidenceMs, beside: [], log });
+    return promise.finally(() => pruner.stop());
+  });
+  t.same(await Promise.all(keptDays), [14, 14, 30]);
 });
