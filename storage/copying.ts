@@ -1,21 +1,25 @@
 /** A store's files in another place, taken while its node may run. The journal comes first: what it names is in the other logs already and never changes,
- *  and what they gain meanwhile is cut off when the copy is opened. Where history is pruned meanwhile, what is new is copied after it. Counter and indexes stay behind. Without its counter, a copy opens only where somebody
- *  accepts that it may be old, and then with signing stopped (R17), so no copy makes a validator contradict itself. */
+ *  and what they gain meanwhile is cut off when the copy is opened. Logs are copied twice, the second time only what is new, and snapshots in between.
+ *  Counter and indexes stay behind. Without its counter, a copy opens only where somebody accepts that it may be old, and then with signing stopped (R17),
+ *  so no copy makes a validator contradict itself. */
 
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { BOUNDARY_FILE } from "./boundary_log.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
 import { IDENTITY_FILE, readIdentity } from "./identity_file.ts";
 import { noStoreError } from "./inspection.ts";
+import { MARKETS_FILE } from "./market_events.ts";
 import { createRealFiles } from "./real_files.ts";
 import { segmentName, segmentsAmong } from "./segment_header.ts";
 import { MANIFEST_NAME } from "./snapshots.ts";
 
 const LOGS = ["evidence", "blocks", "finality", "operations"] as const;
 const ATTEMPTS_MAX = 5;
+const BUSY_MS = 5_000;
 
 /** `to` must be empty or not exist. On an error, nothing of the copy is left. */
 export async function copyStore(from: string, to: string): Promise<void> {
@@ -46,14 +50,29 @@ export async function restoreStore(copy: string, directory: string): Promise<voi
 }
 
 async function copyAll(from: string, to: string): Promise<void> {
-  for (let attempt = 1; !(await copyLogs(from, to)); attempt++) if (attempt === ATTEMPTS_MAX) throw noStoreError(from);
+  // The bulk, which may take longer than the node keeps any snapshot.
+  await copyLogs(from, to);
+  for (let attempt = 1; !(await copyRest(from, to)); attempt++) {
+    if (attempt < ATTEMPTS_MAX) continue;
+    const message = `The node in ${from} prunes its history faster than it can be copied. It is the operator's move: copy to a faster disk, or stop the node meanwhile.`;
+    throw new StoreError({ code: "writeFailed", message });
+  }
   // E7: after the journal, since a proof is written before the finality that it belongs to.
   await copyOne(from, to, BOUNDARY_FILE).catch(unlessMissing);
-  await copySnapshots(join(from, "snapshots"), join(to, "snapshots"));
+  // After the snapshots: a start executes only what follows them, and events with a gap would begin anew.
+  await copyMarkets(from, to);
   await syncNow(to);
   // Last, as at creation: it proves that the copy is whole.
   await copyOne(from, to, IDENTITY_FILE);
   await syncNow(to);
+}
+
+/** Snapshots, then what the logs have gained. A snapshot that the node still has after that lies within the copied history (E33). False: none does. */
+async function copyRest(from: string, to: string): Promise<boolean> {
+  await copySnapshots(join(from, "snapshots"), join(to, "snapshots"));
+  if (!(await copyLogs(from, to))) return false;
+  const [copied, kept] = await Promise.all([manifestsIn(join(to, "snapshots")), manifestsIn(join(from, "snapshots"))]);
+  return kept.length === 0 || kept.some((name) => copied.includes(name));
 }
 
 /** False: a segment was pruned before its turn came. The journal that is copied next says so; what was copied already stays. */
@@ -94,14 +113,37 @@ async function copyJournal(from: string, to: string): Promise<void> {
 
 /** Chunks before the manifest that names them. One that a newer snapshot has replaced meanwhile is left out. */
 async function copySnapshots(from: string, to: string): Promise<void> {
-  const names = await readdir(from).catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
-  const manifests = names.filter((name) => MANIFEST_NAME.test(name));
+  const manifests = await manifestsIn(from);
   await mkdir(join(to, "chunks"), { recursive: true, mode: 0o700 });
   for (const chunk of manifests.length === 0 ? [] : await readdir(join(from, "chunks")))
     await copyOne(from, to, join("chunks", chunk)).catch(unlessMissing);
   for (const name of manifests) await copyOne(from, to, name).catch(unlessMissing);
   await syncNow(join(to, "chunks"));
   await syncNow(to);
+}
+
+async function manifestsIn(directory: string): Promise<readonly string[]> {
+  return ((await readdir(directory).catch(unlessMissing)) ?? []).filter((name) => MANIFEST_NAME.test(name));
+}
+
+/** As of one moment, whatever the node writes meanwhile. */
+async function copyMarkets(from: string, to: string): Promise<void> {
+  const [file, copy] = [join(from, MARKETS_FILE), join(to, MARKETS_FILE)];
+  if ((await stat(file).catch(unlessMissing)) === undefined) return;
+  let database: DatabaseSync | undefined;
+  try {
+    database = new DatabaseSync(file, { readOnly: true });
+    database.exec(`PRAGMA busy_timeout = ${BUSY_MS}`);
+    database.prepare("VACUUM INTO ?").run(copy);
+  } catch (cause) {
+    const message =
+      `${file} could not be copied (${cause instanceof Error ? cause.message : String(cause)}). It is the operator's move: see that ${to} has room. ` +
+      "If the file is damaged, stop the node and remove it: the history of the markets then begins anew.";
+    throw new StoreError({ code: "writeFailed", message, cause });
+  } finally {
+    database?.close();
+  }
+  await syncNow(copy);
 }
 
 /** Shares the blocks of the disk where the file system can. */

@@ -6,7 +6,7 @@
 
 import { bytesEqual, concatBytes } from "../types/bytes.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
-import { corruptError, StoreError, versionError } from "./errors.ts";
+import { BEGIN_AGAIN, corruptError, StoreError, versionError } from "./errors.ts";
 import { type Files, nameOf, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_HEADER_BYTES, FRAME_TYPES, frameHeader } from "./frame.ts";
 import { identityDigest, type StoredIdentity } from "./identity_file.ts";
@@ -92,8 +92,7 @@ export function checkCounterOwner(reading: CounterReading, identity: StoredIdent
 export function lostError(what: string): StoreError {
   const message =
     `${what} The store was lost: what this key has signed is forgotten, and signing again could contradict it. ` +
-    "It is the operator's move: put the newest data directory back. If it is gone for good, this key must never sign again: register a new key " +
-    "and start it with an empty directory and without the old counter file.";
+    `It is the operator's move: put the newest data directory back. If it is gone for good, ${BEGIN_AGAIN}`;
   return new StoreError({ code: "lost", message });
 }
 
@@ -101,7 +100,7 @@ export function counterMissingError(path: string, counter: number): StoreError {
   const message =
     `The counter file ${path} is missing, so nothing proves that the journal (at save ${counter}) is the newest one. ` +
     "It is the operator's move: put the counter file back. Only if you know that this directory was never restored from a copy, " +
-    "start once with acceptMissingCounter, which writes a new counter file.";
+    "start once with --accept-missing-counter, which writes a new counter file.";
   return new StoreError({ code: "counterMissing", message });
 }
 

@@ -59,20 +59,28 @@ export function writeError(what: string, cause: unknown): StoreError {
   });
 }
 
+/** What is left to do with a store that cannot be used. It needs neither a backup nor other keys. */
+export const BEGIN_AGAIN =
+  "move the data directory away, and restore a backup in its place (`sealstone store restore`) or leave it empty: the node loads the rest from its peers. " +
+  "A validator then starts once with --resume-signing, when no other process has its key; on a chain with members it also needs `sealstone validator rotate`. " +
+  "docs/operate/restore.md has the steps.";
+
 /** Damage that is more than a torn tail. `what` is one sentence naming the file and the fault. */
 export function corruptError(what: string, cause?: unknown): StoreError {
-  const message =
-    `${what} This is damage that a crash cannot cause, so the store refuses to open. ` +
-    "It is the operator's move: check the disk, then restore the newest complete copy of the directory, taken while this validator was stopped. " +
-    "If there is none, do not start with an empty directory: this key may have signed what is lost. Register a new key.";
+  const message = `${what} This is damage that a crash cannot cause, so the store refuses to open. It is the operator's move: check the disk, then ${BEGIN_AGAIN}`;
   return new StoreError({ code: "corrupt", message, cause });
 }
 
-/** Damage to the history, found when something old was read. Nothing new depends on it, so the store goes on. */
-export function unreadableError(name: string, fault: string): StoreError {
+/** Damage to the history, found when something old was read. Nothing new depends on it, so the store goes on. `next`: the name of the segment after it, if
+ *  there is one: whichever copy has that has the whole of this one. */
+export function unreadableError({ name, next }: { readonly name: string; readonly next: string | undefined }, fault: string): StoreError {
+  const putBack =
+    next === undefined
+      ? "The file is still written to, so no copy can replace it: stop the node,"
+      : `If a backup of this very directory has both ${name} and ${next}, stop the node, put ${name} back from it, and start it again; files of other nodes do not fit. Otherwise stop the node,`;
   const message =
-    `${name}: ${fault}. This part of the history cannot be shown or served; everything newer is unharmed, and the node goes on. ` +
-    `It is the operator's move: check the disk, and put ${name} back from any copy of this directory in which it has the same size: a finished segment never changes.`;
+    `${name}: ${fault}. This part of the history cannot be shown or served, and pruning may stop at it; everything newer is unharmed, and the node goes on. ` +
+    `It is the operator's move: check the disk. ${putBack} ${BEGIN_AGAIN}`;
   return new StoreError({ code: "corrupt", message });
 }
 

@@ -3,15 +3,16 @@
 import { toHex } from "../types/bytes.ts";
 import type { ChainId, Height, StoreId } from "../types/ids.ts";
 import type { SigningStop } from "../types/signing_stop.ts";
-import { StoreError } from "./errors.ts";
-import { trackFiles } from "./files.ts";
+import { corruptError, StoreError } from "./errors.ts";
+import { type Files, trackFiles } from "./files.ts";
+import { holdLogs } from "./held_files.ts";
 import { readIdentity } from "./identity_file.ts";
 import { STORE_LIMITS } from "./limits.ts";
 import { createMemoryChanges } from "./memory_changes.ts";
 import { createRealFiles } from "./real_files.ts";
-import { openParts } from "./recovery.ts";
+import { openParts, type StoreParts } from "./recovery.ts";
 import { LOG_KINDS, type LogName, segmentName, segmentsAmong } from "./segment_header.ts";
-import { snapshotHeightsAmong } from "./snapshots.ts";
+import { Snapshots, snapshotHeightsAmong } from "./snapshots.ts";
 
 export interface StoreSummary {
   readonly chainId: ChainId;
@@ -32,13 +33,14 @@ export interface StoreSummary {
   readonly repairs: readonly string[];
 }
 
-/** `checksAll`: reads every byte of every log. Throws StoreError for what no start would accept. */
-export function inspectStore(directory: string, { checksAll }: { readonly checksAll: boolean }): StoreSummary {
+/** `checksAll`: reads every byte of every log, and the snapshot that a start would use. Throws StoreError for what no start would accept. */
+export function inspectStore(directory: string, options: { readonly checksAll: boolean; readonly files?: Files }): StoreSummary {
+  const { checksAll, files = createRealFiles({ isReadOnly: true }) } = options;
   for (let attempt = 1; ; attempt++) {
     try {
-      return inspect(directory, checksAll);
+      return inspect(files, directory, checksAll);
     } catch (error) {
-      // A running node has written its journal anew meanwhile.
+      // A running node has pruned, or written its journal anew, meanwhile.
       const isGone = error instanceof Error && "code" in error && error.code === "ENOENT";
       if (!isGone || attempt === ATTEMPTS_MAX) throw error;
     }
@@ -47,27 +49,27 @@ export function inspectStore(directory: string, { checksAll }: { readonly checks
 
 const ATTEMPTS_MAX = 5;
 
-function inspect(directory: string, checksAll: boolean): StoreSummary {
-  const { files, closeAll } = trackFiles(createRealFiles({ isReadOnly: true }));
+function inspect(given: Files, directory: string, checksAll: boolean): StoreSummary {
+  const tracked = trackFiles(given);
   try {
-    const identity = readIdentity(files, directory);
+    const identity = readIdentity(given, directory);
     if (identity === undefined) throw noStoreError(directory);
+    const files = holdLogs(tracked.files, directory);
     const names = files.list(directory);
     const bytesOf = (log: LogName): number => {
       const sizes = segmentsAmong(names, log).map((segment) => files.open(`${directory}/${segmentName(log, segment)}`).size);
       return sizes.reduce((sum, size) => sum + size, 0);
     };
     const bytes = Object.fromEntries(Object.keys(LOG_KINDS).map((log) => [log, bytesOf(log as LogName)])) as Record<LogName, number>;
-    const parts = openParts({
-      files: createMemoryChanges(files),
-      directory,
-      identity,
-      counterFile: undefined,
-      acceptMissingCounter: true,
-      acceptOldCopy: false,
-      verifiesAll: checksAll,
-      limits: STORE_LIMITS,
-    });
+    const open = (verifiesAll: boolean): StoreParts =>
+      openParts({
+        ...{ files: createMemoryChanges(files), directory, identity, counterFile: undefined },
+        ...{ acceptMissingCounter: true, acceptOldCopy: false, verifiesAll, limits: STORE_LIMITS },
+      });
+    const parts = open(false);
+    // Before the logs, which take longer than a running node keeps a snapshot.
+    const setAside = checksAll ? checkSnapshots(createMemoryChanges(files), directory, parts) : [];
+    if (checksAll) open(true);
     const { live } = parts.journal;
     return {
       chainId: identity.chainId,
@@ -80,11 +82,20 @@ function inspect(directory: string, checksAll: boolean): StoreSummary {
       stop: live.stop,
       hasCounter: names.includes("counter"),
       bytes,
-      repairs: parts.repairs,
+      repairs: [...parts.repairs, ...setAside],
     };
   } finally {
-    closeAll();
+    tracked.closeAll();
   }
+}
+
+/** Returns what a start would say of damaged ones. */
+function checkSnapshots(files: Files, directory: string, { journal, operations }: StoreParts): readonly string[] {
+  const { beginning } = journal.live;
+  const executed = Math.max(operations.lastHeight, beginning?.origin?.height ?? 0);
+  const { snapshot, repairs } = new Snapshots(files, { directory, limits: STORE_LIMITS }).load(() => true, executed);
+  if (beginning === undefined || (snapshot !== undefined && snapshot.height >= beginning.height - 1)) return repairs;
+  throw corruptError(`The history begins with height ${beginning.height}, and no snapshot is whole from which the state could be made.`);
 }
 
 export function noStoreError(directory: string): StoreError {

@@ -50,6 +50,8 @@ export interface WrittenBlock extends MarketBlock {
   readonly trades: readonly BlockTrades[];
 }
 
+export const MARKETS_FILE = "markets.sqlite";
+
 /** Levels of the tree over all heights whose complete nodes are kept: each has 256 of the one below. */
 export const KEPT_LEVELS = 8;
 const FORGOTTEN_AT_ONCE = 64;

@@ -135,7 +135,7 @@ export class SegmentedLog {
   startAt(segment: number): LogStart {
     const file = segment === this.#segment ? this.#file : this.#reader(segment);
     const header = decodeFrame(file.read(0, SEGMENT_HEADER_BYTES));
-    if (typeof header === "string") throw unreadableError(nameOf(file.path), "its header is damaged");
+    if (typeof header === "string") throw this.#unreadable(segment, "its header is damaged");
     return { segment, previous: header.previous.slice() };
   }
 
@@ -158,7 +158,7 @@ export class SegmentedLog {
     const frame = decodeFrame(file.read(location.offset, location.length));
     if (frame === "unknownVersion") throw versionError(`A record in ${nameOf(file.path)}`);
     if (frame === "damaged" || frame.type !== this.#options.frameType) {
-      throw unreadableError(nameOf(file.path), `the record at byte ${location.offset} is damaged`);
+      throw this.#unreadable(location.segment, `the record at byte ${location.offset} is damaged`);
     }
     return frame.payload;
   }
@@ -182,6 +182,14 @@ export class SegmentedLog {
     this.#readers.clear();
   }
 
+  #unreadable(segment: number, fault: string): Error {
+    const { log } = this.#options;
+    return unreadableError(
+      { name: segmentName(log, segment), next: segment < this.#segment ? segmentName(log, segment + 1) : undefined },
+      fault,
+    );
+  }
+
   #sizeOf(segment: number): number {
     const path = `${this.#options.directory}/${segmentName(this.#options.log, segment)}`;
     return this.#options.files.exists(path) ? sizeOf(this.#options.files, path) : 0;
@@ -191,11 +199,11 @@ export class SegmentedLog {
     const known = this.#readers.get(segment);
     if (known !== undefined) return known;
     const path = `${this.#options.directory}/${segmentName(this.#options.log, segment)}`;
-    if (!this.#options.files.exists(path)) throw unreadableError(nameOf(path), "the segment is missing");
+    if (!this.#options.files.exists(path)) throw this.#unreadable(segment, "the segment is missing");
     const file = this.#options.files.open(path);
     if (previousLengthIn(this.#options, file, { segment, chain: undefined }) === undefined) {
       file.close();
-      throw unreadableError(nameOf(path), "it does not begin with the header of this store's segment");
+      throw this.#unreadable(segment, "it does not begin with the header of this store's segment");
     }
     this.#readers.set(segment, file);
     return file;

@@ -122,7 +122,7 @@ async function written(saving: Promise<void>): Promise<void> {
 }
 
 function failureText(failure: RecoveryFailure): string {
-  const restore = "restore the data directory from a healthy copy of this validator, or start a new validator with new keys";
+  const restore = "restore a backup or begin with an empty data directory, as docs/operate/restore.md says";
   // X8, E38: with other markets or members, or none, a good store looks damaged.
   const compare = 'see whether "members" and "markets" in the configuration are as on the other nodes; only then';
   switch (failure.reason) {

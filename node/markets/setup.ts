@@ -6,7 +6,7 @@ import { sha256 } from "../../crypto/hashes.ts";
 import { HistoryRanges } from "../../storage/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
-import { MarketEvents } from "../../storage/market_events.ts";
+import { MARKETS_FILE, MarketEvents } from "../../storage/market_events.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import { marketParametersCodec } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -42,7 +42,7 @@ export function startMarkets(options: {
   const oldestHeight = () => store.oldestHeight;
   const blockHashAt = (height: Parameters<Store["finality"]>[0]) => store.finality(height)?.blockHash;
   try {
-    const events = MarketEvents.open({ file: join(directory, "markets.sqlite"), chainId: chainWith(config.markets, chainId) });
+    const events = MarketEvents.open({ file: join(directory, MARKETS_FILE), chainId: chainWith(config.markets, chainId) });
     // The index of orders names places of events, and begins anew with them.
     const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
     const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };

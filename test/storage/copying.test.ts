@@ -3,12 +3,15 @@
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { setImmediate } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
+import { MarketEvents } from "../../storage/market_events.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
-import { Height } from "../../types/ids.ts";
+import { Height, TimestampMs } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
@@ -130,4 +133,92 @@ t.test("copyStore: no store there, or something where the copy should go, says s
   await t.rejects(copyStore(directory, full), { code: "invalidCall", message: /is not empty/ });
   t.same(fs.readdirSync(full), ["mine"]);
   await store.close();
+});
+
+const PRUNED_LIMITS = {
+  blockSegmentBytesMax: 2_500,
+  operationSegmentBytesMax: 700,
+  joiningBlocks: 2,
+  snapshotsKept: 1,
+  journaledBlockBytesMax: 0,
+};
+
+t.test("E32: copyStore: the node replaces all its snapshots while the logs are copied, the copy has one to start from", async (t) => {
+  const root = temporary(t);
+  const [directory, copy] = [path.join(root, "data"), path.join(root, "copy")];
+  const store = await openFileStore({ directory, identity: IDENTITY, limits: PRUNED_LIMITS });
+  const saves = scriptedSaves(30);
+  for (const save of saves.slice(0, -12)) await store.save(save);
+  await store.saveSnapshot(snapshotOf(20));
+  await store.prune(0);
+  const copying = copyStore(directory, copy);
+  while (!fs.existsSync(copy) || !fs.readdirSync(copy).some((name) => name.startsWith("blocks"))) await setImmediate();
+  for (const save of saves.slice(-12)) await store.save(save);
+  await store.saveSnapshot(snapshotOf(30));
+  await copying;
+  await store.close();
+  await restoreStore(copy, path.join(root, "again"));
+  const restored = await openFileStore({ directory: path.join(root, "again"), identity: IDENTITY });
+  t.ok(restored.oldestHeight > 1);
+  t.ok(restored.recovered.snapshot);
+  await restored.close();
+});
+
+t.test("E32: copyStore, restoreStore: what happened in the markets comes along, since no block gives it back", async (t) => {
+  const root = temporary(t);
+  const open = (name: string) => MarketEvents.open({ file: path.join(root, name, "markets.sqlite"), chainId: IDENTITY.chainId });
+  const store = await openFileStore({ directory: path.join(root, "data"), identity: IDENTITY });
+  const events = open("data");
+  const [height, hash] = [Height.of(1), new Uint8Array(32)];
+  const block = { height, timeMs: TimestampMs.of(1), events: new Uint8Array(64).fill(7), eventsRoot: hash, receiptsRoot: hash };
+  events.write([{ ...block, names: [], trades: [] }]);
+  await copyStore(path.join(root, "data"), path.join(root, "copy"));
+  events.close();
+  await store.close();
+  const copied = imageOf(path.join(root, "copy"));
+  await restoreStore(path.join(root, "copy"), path.join(root, "again"));
+  t.same(imageOf(path.join(root, "copy")), copied, "a backup is only read");
+  const restored = open("again");
+  t.same(restored.blockAt(height), block);
+  restored.close();
+  fs.writeFileSync(path.join(root, "data", "markets.sqlite"), "no database".repeat(99));
+  await t.rejects(copyStore(path.join(root, "data"), path.join(root, "later")), {
+    message: /markets\.sqlite could not be copied.*remove it/,
+  });
+  t.notOk(fs.existsSync(path.join(root, "later")));
+});
+
+t.test("inspectStore: a damaged snapshot is a repair where all blocks are there, and damage where history was pruned", async (t) => {
+  const directory = path.join(temporary(t), "data");
+  const store = await openFileStore({ directory, identity: IDENTITY, limits: PRUNED_LIMITS });
+  for (const save of SAVES) await store.save(save);
+  await store.saveSnapshot(snapshotOf(HEIGHTS));
+  fs.writeFileSync(path.join(directory, "snapshots", "chunks", `${snapshotOf(HEIGHTS).names[1]}.part`), "damage");
+  t.match(inspectStore(directory, { checksAll: true }).repairs, [/Snapshot of height 12 was set aside/]);
+  t.ok(await store.prune(0));
+  t.throws(() => inspectStore(directory, { checksAll: true }), { code: "corrupt", message: /no snapshot is whole/ });
+  await store.close();
+});
+
+t.test("E35: inspectStore: the node prunes while the blocks are read, that is no damage", async (t) => {
+  const directory = path.join(temporary(t), "data");
+  const store = await openFileStore({ directory, identity: IDENTITY, limits: PRUNED_LIMITS });
+  for (const save of SAVES) await store.save(save);
+  await store.saveSnapshot(snapshotOf(HEIGHTS));
+  await store.close();
+  const real = createRealFiles({ isReadOnly: true });
+  const pruned = path.join(directory, "operations-00000001.log");
+  const open = (name: string) => {
+    const file = real.open(name);
+    const read = file.read.bind(file);
+    if (name.endsWith("blocks-00000001.log")) {
+      file.read = (position, length) => {
+        fs.rmSync(pruned, { force: true });
+        return read(position, length);
+      };
+    }
+    return file;
+  };
+  t.match(inspectStore(directory, { checksAll: true, files: { ...real, open } }), { oldestHeight: 1, repairs: [] });
+  t.notOk(fs.existsSync(pruned));
 });

@@ -222,7 +222,7 @@ t.test("openFileStore: damage in the middle of the journal, is refused with the 
   await t.rejects(open(changed(image, { [journal]: bytes })), {
     code: "corrupt",
     message:
-      /journal-\d+\.log is damaged at byte \d+, with valid records after it.*operator's move: check the disk, then restore the newest complete copy/,
+      /journal-\d+\.log is damaged at byte \d+, with valid records after it.*operator's move: check the disk, then move the data directory away.*or leave it empty/,
   });
 });
 
@@ -310,13 +310,22 @@ t.test(
       const store = await open(changed(image, { [name]: bytes }), "tail");
       t.throws(() => store.blockAt(Height.of(1)), { code: "corrupt", message: expected });
       t.throws(() => store.blockAt(Height.of(1)), {
-        message: /the node goes on.*put blocks-00000001\.log back from any copy of this directory/,
+        message: /the node goes on.*has both blocks-00000001\.log and blocks-00000002\.log, stop the node.*Otherwise.*leave it empty/,
       });
       t.ok(store.blockAt(Height.of(HEIGHTS)), "what is newer is unharmed");
       await store.close();
     }
   },
 );
+
+t.test("blockAt: damage in the segment that is still written to, the advice asks for no copy of it", async (t) => {
+  const disk = new FaultyDisk();
+  const store = await openFileStore({ directory: "/data", identity: IDENTITY, limits: { cacheEntriesMax: 1 }, files: disk.files() });
+  for (const save of SAVES) await store.save(save);
+  disk.files().open("/data/blocks-00000001.log").writeAt(new Uint8Array(9).fill(1), 300);
+  t.throws(() => store.blockAt(Height.of(1)), { code: "corrupt", message: /no copy can replace it.*leave it empty.*--resume-signing/ });
+  await store.close();
+});
 
 t.test("save: the disk is full at any byte, the save is not acknowledged, the store stops, and a restart goes on", async (t) => {
   let failures = 0;

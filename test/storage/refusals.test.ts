@@ -146,7 +146,7 @@ t.test("R9: openFileStore: an old journal was put back, is refused as rolled bac
     t,
     { directory: data },
     "rolledBack",
-    /ends with save 4, but save 5 was acknowledged.*restore the newest copy.*this key must never sign again/,
+    /ends with save 4, but save 5 was acknowledged.*put the newest data directory back.*--resume-signing.*validator rotate/,
   );
 });
 
@@ -179,7 +179,7 @@ t.test("R9: openFileStore: the journal is missing, is refused as lost", async (t
     t,
     { directory: data },
     "lost",
-    /journal of .* is missing.*put the newest data directory back.*this key must never sign again/,
+    /journal of .* is missing.*put the newest data directory back.*--resume-signing.*validator rotate/,
   );
 });
 
@@ -216,7 +216,7 @@ t.test("R9: openFileStore: the counter file is missing, is refused, and accepted
     t,
     { directory: data, counterFile },
     "counterMissing",
-    /elsewhere\/counter is missing.*start once with acceptMissingCounter/,
+    /elsewhere\/counter is missing.*start once with --accept-missing-counter/,
   );
   await use({ directory: data, counterFile, acceptMissingCounter: true }, [3, 4]);
   await use({ directory: data, counterFile }, [4, 5]);
