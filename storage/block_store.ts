@@ -79,9 +79,11 @@ export class BlockStore {
   /** Puts back what the journal carries and a power cut may have taken. Returns by how many bytes the log grew. */
   restore(blocks: readonly JournaledBlock[]): number {
     const before = this.#log.end;
-    for (const { location, payload } of blocks) {
-      const [place] = this.#log.append([[payload]]);
-      if (place?.segment !== location.segment || place.offset !== location.offset)
+    // Segment by segment: the blocks of one save stand in one, however full the first of them has made it.
+    for (const [segment, own] of Map.groupBy(blocks, ({ location }) => location.segment)) {
+      if (segment > this.#log.end.segment) this.#log.rotate();
+      const places = this.#log.append(own.map(({ payload }) => [payload]));
+      if (own.some(({ location }, index) => places[index]?.segment !== segment || places[index].offset !== location.offset))
         throw corruptError("The journal carries a block that does not follow the block log.");
     }
     this.#log.sync();
