@@ -5,8 +5,7 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, messageOf } from "../command/failure.ts";
 import { runCommand } from "../command/run.ts";
-import { playStory } from "../simulator/epochs/run_story.ts";
-import { EPOCH_STORIES } from "../simulator/epochs/stories.ts";
+import { PLAYBILL } from "../simulator/epochs/playbill.ts";
 import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
@@ -62,13 +61,13 @@ function main(args: readonly string[]): number {
 
 type Say = (text: string) => boolean;
 
-function playStories(wanted: string, say: Say): number {
-  const stories = EPOCH_STORIES.filter(({ name }) => wanted === "all" || name === wanted);
+async function playStories(wanted: string, say: Say): Promise<number> {
+  const stories = PLAYBILL.filter(({ name }) => wanted === "all" || name === wanted);
   if (stories.length === 0)
-    throw new CommandFailure("usage", `--story takes all or one of ${EPOCH_STORIES.map(({ name }) => name).join(", ")}, not "${wanted}"`);
+    throw new CommandFailure("usage", `--story takes all or one of ${PLAYBILL.map(({ name }) => name).join(", ")}, not "${wanted}"`);
   let exitCode: number = EXIT_CODES.ok;
   for (const story of stories) {
-    const { violation, height, simulatedMs } = playStory(story);
+    const { violation, height, simulatedMs } = await story.run();
     say(`${story.name}: ${story.about}`);
     say(violation === undefined ? `  passed, height ${height} after ${simulatedMs} ms` : `  ${violation.invariant}: ${violation.detail}`);
     if (violation !== undefined) exitCode = EXIT_CODES[violation.kind];

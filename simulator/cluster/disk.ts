@@ -2,14 +2,14 @@
  *  loses or tears it; damage is found at the next start, as the file store finds it by its checksums and its counter. */
 
 import type { Durable, ReplicaSnapshot } from "../../replica/interface.ts";
-import type { AdoptedHistory, StoreIdentity } from "../../storage/interface.ts";
+import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { assert } from "../../types/assert.ts";
 import { Height, type StoreId } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 
-export type DiskOpening = { readonly ok: true; readonly store: MemoryStore } | { readonly ok: false; readonly reason: string };
+export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
 
 export interface CrashRemains {
   /** Writes that were under way and are not there, or not whole. */
@@ -21,7 +21,7 @@ export interface CrashRemains {
 export interface SimulatedDisk {
   /** Names the store (E24). */
   readonly storeId: StoreId;
-  readonly store: MemoryStore;
+  readonly store: Store;
   /** Starts a write; one at a time. */
   begin(durable: Durable): void;
   /** The write is synced. */

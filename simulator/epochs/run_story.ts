@@ -30,7 +30,26 @@ const TRANSFER_MS = 40;
 const HEIGHTS_AFTER = 5;
 const POLL_US = 20_000;
 
+/** A story for those who have to wait for something outside of simulated time in between. */
+export interface StoryRun {
+  readonly stage: Stage;
+  /** Starts the nodes and the play. */
+  start(): void;
+  /** Lets time pass until `pauses` holds. False: the story is over. */
+  runUntil(pauses: () => boolean): boolean;
+  /** As if this node had halted. */
+  fail(node: number, error: string): void;
+  result(): StoryResult;
+}
+
 export function playStory(story: EpochStory, observers: readonly ((fact: Fact) => void)[] = []): StoryResult {
+  const run = beginStory(story, observers);
+  run.start();
+  run.runUntil(() => false);
+  return run.result();
+}
+
+export function beginStory(story: EpochStory, observers: readonly ((fact: Fact) => void)[]): StoryRun {
   const world = worldOf(story);
   let violation: Violation | undefined;
   const check = createEpochChecks((found) => {
@@ -56,10 +75,7 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
     ],
   });
   const stage = createStage(cluster, story, watch);
-  for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
-  sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
-  const sealed = startSealedPlay(stage, story);
-  story.play(stage);
+  let sealed: ReturnType<typeof startSealedPlay>;
   const { scheduler } = cluster;
   const endUs = (story.withinMs ?? 40_000) * 1_000;
   let firstHeight: number | undefined;
@@ -73,13 +89,26 @@ export function playStory(story: EpochStory, observers: readonly ((fact: Fact) =
     isDone = isThere && sealed?.owed() === undefined && running.every(({ index }) => (heights[index] as number) >= goal);
     if (!isDone) scheduler.after(POLL_US, poll);
   };
-  poll();
-  scheduler.run(endUs, () => isDone || violation !== undefined);
-  if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
-  const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
-  if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
-  violation ??= watch.unmet(scheduler.nowUs);
-  return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
+  const isOver = (): boolean => isDone || violation !== undefined;
+  return {
+    stage,
+    start() {
+      for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
+      sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
+      sealed = startSealedPlay(stage, story);
+      story.play(stage);
+      poll();
+    },
+    runUntil: (pauses) => scheduler.run(endUs, () => isOver() || pauses()) && !isOver(),
+    fail: (validator, error) => cluster.emit({ type: "halted", atUs: scheduler.nowUs, validator, error }),
+    result() {
+      if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
+      const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
+      if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
+      violation ??= watch.unmet(scheduler.nowUs);
+      return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
+    },
+  };
 }
 
 function worldOf(story: EpochStory): World {

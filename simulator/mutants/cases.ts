@@ -3,8 +3,7 @@
 
 import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
-import { playStory } from "../epochs/run_story.ts";
-import { EPOCH_STORIES } from "../epochs/stories.ts";
+import { PLAYBILL } from "../epochs/playbill.ts";
 import { compareMarkets } from "../markets/comparison.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
@@ -15,7 +14,7 @@ import type { CaseName, CaseSource, Finding } from "./protocol.ts";
 export interface HuntCase {
   readonly name: CaseName;
   /** What gave a bug away; undefined: nothing did. */
-  run(): Finding | undefined;
+  run(): Finding | undefined | Promise<Finding | undefined>;
 }
 
 /** Known failures and Byzantine validators find most; sealing and builders make a run several times as long, and few bugs need them. */
@@ -30,8 +29,8 @@ const STORY = "epochs/";
 
 /** Index of the first scenario whose name begins like this. Stories of changing validator sets stand before all others, below 0. */
 export function caseNamed(beginning: string): number {
-  const story = EPOCH_STORIES.findIndex(({ name }) => `${STORY}${name}`.startsWith(beginning));
-  if (story >= 0) return story - EPOCH_STORIES.length;
+  const story = PLAYBILL.findIndex(({ name }) => `${STORY}${name}`.startsWith(beginning));
+  if (story >= 0) return story - PLAYBILL.length;
   const index = corpus.findIndex((name) => name.startsWith(beginning));
   assert(index >= 0, `the corpus has a scenario ${beginning}`);
   return index;
@@ -39,10 +38,10 @@ export function caseNamed(beginning: string): number {
 
 export function caseAt(index: number, source: CaseSource): HuntCase {
   if (source === "markets") return marketsCase(index);
-  const story = index < 0 ? EPOCH_STORIES.at(index) : undefined;
+  const story = index < 0 ? PLAYBILL.at(index) : undefined;
   if (story !== undefined) {
     const replay = ["scripts/simulate.ts", "--story", story.name];
-    return { name: { index, name: `${STORY}${story.name}`, replay }, run: () => findingOf(playStory(story).violation) };
+    return { name: { index, name: `${STORY}${story.name}`, replay }, run: async () => findingOf((await story.run()).violation) };
   }
   const name = corpus[index];
   if (name !== undefined) {

@@ -38,7 +38,7 @@ async function hunt(order: HuntOrder): Promise<void> {
   while (cases < order.count && spentSeconds() < order.seconds) {
     const next = caseAt(from + cases, order.source);
     say({ type: "case", case: next.name });
-    const finding = judge(() => next.run());
+    const finding = await judge(() => next.run());
     cases++;
     if (finding !== undefined) return say({ type: "found", case: next.name, finding, cases, seconds: spentSeconds() });
     // Lets the end of standard input through.
@@ -48,9 +48,9 @@ async function hunt(order: HuntOrder): Promise<void> {
 }
 
 /** A run that throws has found something too: the same case without the bug tells whether it was the bug. */
-function judge(run: () => Finding | undefined): Finding | undefined {
+async function judge(run: () => Finding | undefined | Promise<Finding | undefined>): Promise<Finding | undefined> {
   try {
-    return run();
+    return await run();
   } catch (error) {
     return { invariant: "noCrash", kind: "crash", detail: `the run itself failed: ${messageOf(error)}` };
   }

@@ -140,7 +140,6 @@ const PRUNED_LIMITS = {
   operationSegmentBytesMax: 700,
   joiningBlocks: 2,
   snapshotsKept: 1,
-  journaledBlockBytesMax: 0,
 };
 
 t.test("E32: copyStore: the node replaces all its snapshots while the logs are copied, the copy has one to start from", async (t) => {

@@ -6,7 +6,7 @@ import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../command/runtimes.ts";
-import { EPOCH_STORIES } from "../../../simulator/epochs/stories.ts";
+import { PLAYBILL } from "../../../simulator/epochs/playbill.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {
   type Edit,
@@ -73,7 +73,7 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
 });
 
 t.test("MUTANTS: the scenario that a bug names is in the corpus", async (t) => {
-  const corpus = [...listCorpus(), ...EPOCH_STORIES.map(({ name }) => `epochs/${name}`)];
+  const corpus = [...listCorpus(), ...PLAYBILL.map(({ name }) => `epochs/${name}`)];
   for (const { name, scenario } of MUTANTS) if (scenario !== undefined) t.ok(corpus.includes(scenario), `${name}: ${scenario}`);
   for (const { name, test, rule } of MUTANTS) if (test !== undefined) t.match(sourceOf(test), rule, `${name}: ${test} cites its rule`);
 });

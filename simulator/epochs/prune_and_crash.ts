@@ -1,0 +1,144 @@
+/** E33 to E35: four validators with the store that ships prune in turn. One after the other ends before the first write of a step, before the second, and
+ *  so on to after the last: by a kill, a power cut, and a power cut that tears sectors. Each has to start again with a whole history, and to catch up from
+ *  the others. The validator set changes before and after. */
+
+import { messageOf } from "../../command/failure.ts";
+import { SCHEDULE_WINDOW_BLOCKS } from "../../consensus/leader_schedule.ts";
+import type { StoreLimits } from "../../storage/limits.ts";
+import { Height } from "../../types/ids.ts";
+import type { CrashMode } from "../cluster/faulty_files.ts";
+import { createFileDisk, type FileDisk } from "../cluster/file_disk.ts";
+import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import { beginStory, type StoryResult, type StoryRun } from "./run_story.ts";
+import type { EpochStory } from "./story.ts";
+
+const SEATS = 4;
+const STORY: EpochStory = {
+  name: "prune-and-crash",
+  about: "Validators prune, and are killed or lose power at every write of a step; each starts again and catches up.",
+  ...{ seats: SEATS, nodes: SEATS + 1, epochs: 2, snapshotBlocks: 8, withinMs: 120_000 },
+  play: ({ after, join }) => after(300, () => join(SEATS)),
+};
+
+export const PRUNE_AND_CRASH = { name: STORY.name, about: STORY.about, run };
+
+/** Each step removes segments of every log, and the journal is written anew every few steps. */
+const LIMITS: Partial<StoreLimits> = {
+  blockSegmentBytesMax: 6_000,
+  operationSegmentBytesMax: 1_000,
+  finalitySegmentEntries: 6,
+  journalBytesMax: 32_000,
+  // Just what a start reads again, on a chain without sealed transactions.
+  joiningBlocks: SCHEDULE_WINDOW_BLOCKS,
+  commonSnapshotsKept: 1,
+};
+const LOGS = ["blocks", "finality", "operations"] as const;
+const APPEND = "append journal before the frame";
+const END = "the end of the step";
+const NEEDED = [APPEND, "sync journal after the frame", ...LOGS.map((log) => `remove ${log} after the frame`), END];
+/** Of the oldest ones: several segments of each log. The start reads the newer ones. */
+const READ_HEIGHTS = 32;
+const DOWN_MS = 100;
+const LOOK_MS = 20;
+
+/** The run has its result: there is nothing more to do. */
+class Over extends Error {}
+
+interface Play {
+  readonly story: StoryRun;
+  readonly disks: readonly FileDisk[];
+  /** The node that ends next. */
+  turn: number;
+}
+
+async function run(): Promise<StoryResult> {
+  const disks: FileDisk[] = [];
+  const story = beginStory(STORY, []);
+  const { world, nodes } = story.stage.cluster;
+  for (const node of nodes.slice(0, SEATS)) {
+    const identity = { chainId: world.chainId, validatorKey: world.storeKeys[node.index] as string };
+    node.disk = await createFileDisk({ identity, storeId: node.disk.storeId, limits: LIMITS });
+    disks.push(node.disk as FileDisk);
+  }
+  const play: Play = { story, disks, turn: 0 };
+  story.start();
+  try {
+    for (const mode of ["kill", "powerLost", "torn"] as const) await crashEverywhere(play, mode);
+    story.stage.leave(0);
+    await until(play, () => false);
+  } catch (error) {
+    if (!(error instanceof Over)) story.fail(play.turn, messageOf(error));
+  }
+  await Promise.allSettled(disks.map(({ store }) => store.close()));
+  return story.result();
+}
+
+/** Steps differ in what they have to sync and to remove. So a node ends before the first write at which none has ended yet, or else after the last one. */
+async function crashEverywhere(play: Play, mode: "kill" | "powerLost" | "torn"): Promise<void> {
+  const met = new Set<string>();
+  while (!NEEDED.every((place) => met.has(place))) {
+    const { oldestHeight, place } = await untilStep(play, met);
+    met.add(place);
+    await crash(play, { oldestHeight, place, mode: mode === "torn" ? { torn: met.size } : mode });
+    play.turn = (play.turn + 1) % SEATS;
+  }
+}
+
+/** Until the node whose turn it is has stopped in a step, or done one. `oldestHeight`: before that step. */
+async function untilStep(play: Play, met: ReadonlySet<string>): Promise<{ readonly oldestHeight: Height; readonly place: string }> {
+  const disk = play.disks[play.turn] as FileDisk;
+  for (;;) {
+    await pass(play, LOOK_MS);
+    const { oldestHeight } = disk.store;
+    const passed: string[] = [];
+    const hasEnded = await disk.prune((change) => {
+      const place = `${change.replace(/-\d+\.log$/, "")} ${passed.includes(APPEND) ? "after" : "before"} the frame`;
+      passed.push(passed.includes(place) ? `${place}, again` : place);
+      return !met.has(passed.at(-1) as string);
+    });
+    if (hasEnded || disk.store.oldestHeight > oldestHeight) return { oldestHeight, place: hasEnded ? (passed.at(-1) as string) : END };
+  }
+}
+
+async function crash(play: Play, step: { readonly oldestHeight: Height; readonly place: string; readonly mode: CrashMode }): Promise<void> {
+  const { stage } = play.story;
+  const [disk, node] = [play.disks[play.turn] as FileDisk, stage.cluster.nodes[play.turn] as SimulatedValidator];
+  const named = disk.store.oldestHeight;
+  disk.crashMode = step.mode;
+  stage.crash(node.index);
+  await pass(play, DOWN_MS);
+  const where = `ended (${JSON.stringify(step.mode)}) at "${step.place}"`;
+  const opened = disk.open();
+  const fault = opened.ok ? faultOf(disk, { least: named, mayBeLater: named === step.oldestHeight }) : opened.reason;
+  if (fault !== undefined) throw new Error(`${where}: ${fault}`);
+  const goal = Math.max(...play.disks.map(({ store }) => store.finalHeight)) + 1;
+  stage.start(node.index);
+  if (node.state !== "up") throw new Error(`${where}, it does not start again`);
+  await until(play, () => node.status.finalHeight >= goal);
+}
+
+/** `least`: where the history began when the process ended. A frame that was written and not synced may have made it later. */
+function faultOf({ store }: FileDisk, { least, mayBeLater }: { readonly least: Height; readonly mayBeLater: boolean }) {
+  const { oldestHeight } = store;
+  if (oldestHeight < least || (oldestHeight > least && !mayBeLater))
+    return `its history begins with ${oldestHeight}, and began with ${least}`;
+  for (let height = oldestHeight; height < oldestHeight + READ_HEIGHTS; height = Height.next(height)) {
+    if (store.blockAt(height)?.header.height !== height || store.operation(height) === undefined) return `height ${height} is gone`;
+  }
+  return undefined;
+}
+
+function pass(play: Play, ms: number): Promise<void> {
+  let hasPassed = false;
+  play.story.stage.after(ms, () => {
+    hasPassed = true;
+  });
+  return until(play, () => hasPassed);
+}
+
+async function until({ story, disks }: Play, isReached: () => boolean): Promise<void> {
+  do {
+    if (!story.runUntil(() => isReached() || disks.some(({ isBusy }) => isBusy))) throw new Over();
+    for (const disk of disks) await disk.settle();
+  } while (!isReached());
+}
