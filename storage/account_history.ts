@@ -95,7 +95,11 @@ export class AccountHistory {
     return this.#filling.heightCount === 0 && !this.#isWithinHeight;
   }
 
-  /** To be done before more is noted. */
+  /** Noting is faster than writing: whoever notes more now lets memory and the number of runs grow without bound. */
+  get isBehind(): boolean {
+    return this.#waiting.length > 0 || this.#runs.isCrowded;
+  }
+
   get isWorkDue(): boolean {
     return this.#waiting.length > 0 || this.#runs.isMergeDue;
   }
@@ -147,6 +151,11 @@ export class AccountHistory {
     } finally {
       this.#database.close();
     }
+  }
+
+  /** Of a file that is about to be removed: nothing more is written. */
+  abandon(): void {
+    this.#database.close();
   }
 
   /** Places in one number, in their order. */

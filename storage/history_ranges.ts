@@ -73,6 +73,11 @@ export class HistoryRanges {
     return this.#ranges.some(({ history }) => history.isWorkDue);
   }
 
+  /** Nothing more is to be noted before `work` has caught up. */
+  get isBehind(): boolean {
+    return this.#ranges.some(({ history }) => history.isBehind);
+  }
+
   note(place: TransactionLocation, accounts: Iterable<AccountId>): void {
     this.#newest.history.note(place, accounts);
   }
@@ -108,7 +113,7 @@ export class HistoryRanges {
     const pruned = rangesBelow(this.#ranges, height);
     this.#ranges = this.#ranges.slice(pruned.length);
     for (const { history, name } of pruned) {
-      history.close();
+      history.abandon();
       removeDatabase(createRealFiles(), join(this.#options.directory, name));
     }
   }

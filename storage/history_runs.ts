@@ -11,6 +11,7 @@ export const RUNS_SCHEMA = `
   CREATE TABLE places (run INTEGER NOT NULL, account BLOB NOT NULL, place INTEGER NOT NULL, PRIMARY KEY (run, account, place)) WITHOUT ROWID;`;
 
 const RUNS_MERGED = 8;
+const CROWDED_RUNS = 64;
 /** Rows of one piece of the work; removing them costs less. */
 const PIECE_ROWS = 256;
 const REMOVED_ROWS = 2_048;
@@ -38,6 +39,11 @@ export class HistoryRuns {
 
   get isMergeDue(): boolean {
     return this.#runs.some(({ state }) => state !== "complete") || this.#mergeable() !== undefined;
+  }
+
+  /** So many runs wait for a merge that every look-up would be slow with more. */
+  get isCrowded(): boolean {
+    return this.#runs.length >= CROWDED_RUNS && this.isMergeDue;
   }
 
   /** True when the run is complete. */

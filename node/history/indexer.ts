@@ -62,10 +62,11 @@ export function startHistory(options: {
     reading = undefined;
   }
 
-  /** One piece; false when nothing is left to do. Writing takes turns with reading, so that a long merge does not keep out what is new. */
+  /** One piece; false when nothing is left to do. A full run is written before more is read. Merging takes turns with reading, so that a long merge
+   *  does not keep out what is new. */
   function proceed(): boolean {
     history.removeBelow(store.oldestHeight);
-    isWriting = history.isWorkDue && !isWriting;
+    isWriting = history.isBehind || (history.isWorkDue && !isWriting);
     if (isWriting) history.work();
     else if (reading !== undefined || beginNext()) readSome(reading as Reading);
     else return history.isWorkDue;
