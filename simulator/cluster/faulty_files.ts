@@ -1,11 +1,12 @@
 /** Files in memory that behave as badly as a disk may: after a crash, writes that were not synced are lost, torn at
  *  sectors or kept, and directory changes that were not synced are undone. POSIX promises no more than this.
  *
- *  kill: the process dies, the kernel keeps everything. powerLost: nothing unsynced survives. torn: a random part does. */
+ *  kill: the process dies, the kernel keeps everything. powerLost: nothing unsynced survives. torn: a random part does.
+ *  contentLost: all changes of directories do, and nothing else. */
 
 import type { FileLock, Files, OpenFile } from "../../storage/files.ts";
 
-export type CrashMode = "kill" | "powerLost" | { readonly torn: number };
+export type CrashMode = "kill" | "powerLost" | "contentLost" | { readonly torn: number };
 
 const SECTOR_BYTES = 512;
 
@@ -43,6 +44,7 @@ export class FaultyDisk {
   crash(mode: CrashMode): FaultyDisk {
     this.#isDead = true;
     if (mode === "kill") return new FaultyDisk(this.image());
+    if (mode === "contentLost") return new FaultyDisk(new Map(Array.from(this.#names, ([path, { durable }]) => [path, durable])));
     const random = mode === "powerLost" ? () => 0 : randomOf(mode.torn);
     const names = new Map(this.#durableNames);
     // Metadata is journaled in order: a prefix of the changes survives.

@@ -1,5 +1,5 @@
 /** E33 to E35: four validators with the store that ships prune in turn. One after the other ends before the first write of a step, before the second, and
- *  so on to after the last: by a kill, a power cut, and a power cut that tears sectors. Each has to start again with a whole history, and to catch up from
+ *  so on to after the last: by a kill, a power cut that takes unsynced content and keeps removals, and one that tears sectors. Each has to start again with a whole history, and to catch up from
  *  the others. The validator set changes before and after. */
 
 import { messageOf } from "../../command/failure.ts";
@@ -63,7 +63,7 @@ async function run(): Promise<StoryResult> {
   const play: Play = { story, disks, turn: 0 };
   story.start();
   try {
-    for (const mode of ["kill", "powerLost", "torn"] as const) await crashEverywhere(play, mode);
+    for (const mode of ["kill", "contentLost", "torn"] as const) await crashEverywhere(play, mode);
     story.stage.leave(0);
     await until(play, () => false);
   } catch (error) {
@@ -74,7 +74,7 @@ async function run(): Promise<StoryResult> {
 }
 
 /** Steps differ in what they have to sync and to remove. So a node ends before the first write at which none has ended yet, or else after the last one. */
-async function crashEverywhere(play: Play, mode: "kill" | "powerLost" | "torn"): Promise<void> {
+async function crashEverywhere(play: Play, mode: "kill" | "contentLost" | "torn"): Promise<void> {
   const met = new Set<string>();
   while (!NEEDED.every((place) => met.has(place))) {
     const { oldestHeight, place } = await untilStep(play, met);
