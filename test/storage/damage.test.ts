@@ -327,18 +327,6 @@ t.test("blockAt: damage in the segment that is still written to, the advice asks
   await store.close();
 });
 
-t.test("V4: openFileStore: the first of several journaled blocks of one save has filled its segment, all come back", async (t) => {
-  const disk = new FaultyDisk();
-  const options = { directory: "/data", identity: IDENTITY, limits: { blockSegmentBytesMax: 200 } };
-  const store = await openFileStore({ ...options, files: disk.files() });
-  const saved = (heights: readonly number[]) => heights.map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) }));
-  await store.save({ ...EMPTY, blocks: saved([1, 2]) });
-  await store.save({ ...EMPTY, blocks: saved([3, 4]) });
-  const again = await openFileStore({ ...options, files: disk.crash("kill").files() });
-  t.same(again.recovered.pendingBlocks, saved([1, 2, 3, 4]));
-  await Promise.allSettled([store.close(), again.close()]);
-});
-
 t.test("save: the disk is full at any byte, the save is not acknowledged, the store stops, and a restart goes on", async (t) => {
   let failures = 0;
   for (let roomBytes = 1_500; ; roomBytes += 97) {

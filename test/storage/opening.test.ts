@@ -2,6 +2,7 @@
 
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import t from "tap";
+import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Files, OpenFile } from "../../storage/files.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -93,4 +94,16 @@ t.test("openFileStore: some saves after the journal was written anew, the logs a
   t.ok(savesSince > 0, "the journal was written anew");
   const [read, stored] = [await readAtOpening(directory), statSync(`${directory}/${BLOCKS}`).size];
   t.ok(read < stored / 4, `${read} bytes, of ${stored} in blocks alone`);
+});
+
+t.test("V4: openFileStore: the first of several journaled blocks of one save has filled its segment, all come back", async (t) => {
+  const disk = new FaultyDisk();
+  const options = { directory: "/data", identity: IDENTITY, limits: { blockSegmentBytesMax: 200 } };
+  const store = await openFileStore({ ...options, files: disk.files() });
+  const saved = (heights: readonly number[]) => heights.map((height) => ({ blockHash: blockHashOf(height), block: blockOf(height) }));
+  await store.save({ ...EMPTY, blocks: saved([1, 2]) });
+  await store.save({ ...EMPTY, blocks: saved([3, 4]) });
+  const again = await openFileStore({ ...options, files: disk.crash("kill").files() });
+  t.same(again.recovered.pendingBlocks, saved([1, 2, 3, 4]));
+  await Promise.allSettled([store.close(), again.close()]);
 });
