@@ -6,16 +6,18 @@ import { hash } from "node:crypto";
 import { useHashRoutines } from "../../crypto/hashes.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
 
-/** In both runtimes, and not yet in the types of the language version that we write in. */
-const { fromHex, prototype } = Uint8Array as unknown as {
-  readonly fromHex: (text: string) => Uint8Array;
-  readonly prototype: { readonly toHex: (this: Uint8Array) => string };
-};
+/** Not yet in the types of the language version that we write in, nor in Node 24. */
+interface HexMethods {
+  readonly fromHex?: (text: string) => Uint8Array;
+  readonly prototype: { readonly toHex?: (this: Uint8Array) => string };
+}
 
 export function useNativeBytes(): void {
+  const { fromHex, prototype } = Uint8Array as unknown as HexMethods;
+  const { toHex } = prototype;
   useByteRoutines({
-    toHex: (bytes) => prototype.toHex.call(bytes),
-    fromHex: (text) => fromHex.call(Uint8Array, text),
+    toHex: toHex === undefined ? bufferToHex : (bytes) => toHex.call(bytes),
+    fromHex: fromHex === undefined ? bufferFromHex : (text) => fromHex.call(Uint8Array, text),
     compare: (left, right) => Buffer.compare(left, right),
   });
   useHashRoutines({
@@ -23,4 +25,12 @@ export function useNativeBytes(): void {
     sha256: (bytes) => new Uint8Array(hash("sha256", bytes, "buffer")),
     sha256Hex: (bytes) => hash("sha256", bytes, "hex"),
   });
+}
+
+const bufferToHex = ({ buffer, byteOffset, length }: Uint8Array): string => Buffer.from(buffer, byteOffset, length).toString("hex");
+
+/** A Buffer stops silently at what is no digit, and takes some letters beyond ASCII for digits. */
+function bufferFromHex(text: string): Uint8Array {
+  if (/[^0-9a-f]/.test(text)) throw new SyntaxError("no hex digit");
+  return new Uint8Array(Buffer.from(text, "hex"));
 }
