@@ -3,6 +3,8 @@
 
 import { join } from "node:path";
 import process from "node:process";
+import { setTimeout as pause } from "node:timers/promises";
+import { createRpc } from "../client/rpc.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../command/runtimes.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -58,9 +60,11 @@ export interface Testnet extends AsyncDisposable {
 const VALIDATORS_DEFAULT = 4;
 const VALIDATORS_MAX = 16;
 const ACCOUNTS = 64;
+const SEALING_DEADLINE_MS = 120_000;
+const LOOK_INTERVAL_MS = 100;
 let started = 0;
 
-/** Resolves when the first block is final. Throws CommandFailure with advice. */
+/** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure with advice. */
 export async function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
   const { validators = VALIDATORS_DEFAULT, load = 0, receipts, runtime = OWN_RUNTIME, onProgress = () => undefined } = options;
   if (!Number.isInteger(validators) || validators < 1 || validators > VALIDATORS_MAX) {
@@ -90,10 +94,12 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
   };
   try {
     const status = await testnet.start();
+    const urls = status.validators.map(({ rpc }) => rpc ?? "");
+    await Promise.all(urls.map(untilSealing));
     const accounts = await readAccounts(join(place.network, "accounts.json"));
     return {
       name,
-      urls: status.validators.map(({ rpc }) => rpc ?? ""),
+      urls,
       // The testnet's own load begins with the first ones.
       accounts: accounts.slice(-ACCOUNTS).map(({ account, seed }) => ({ id: account, seed })),
       openDashboard: kept.openDashboard,
@@ -115,4 +121,14 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     await stop();
     throw error;
   }
+}
+
+/** The validators make their key through the first blocks. */
+async function untilSealing(baseUrl: string): Promise<void> {
+  const rpc = createRpc({ baseUrl, deadlineMs: SEALING_DEADLINE_MS });
+  for (const untilMs = performance.now() + SEALING_DEADLINE_MS; performance.now() < untilMs; await pause(LOOK_INTERVAL_MS)) {
+    const answer = await rpc.sealing();
+    if (answer.ok && answer.value.type === "live") return;
+  }
+  throw new CommandFailure("liveness", `${baseUrl} has no sealing key after ${SEALING_DEADLINE_MS / 1_000} s; is the machine overloaded?`);
 }

@@ -14,6 +14,7 @@ t.test("X59: startTestnet with receipts: a payment that failed is proven to have
   const [chain, account] = [await rpc.genesis(), payer && accountFromSeed(payer.seed)];
   if (!chain.ok || account === undefined || payee === undefined) throw new Error("a testnet answers, and has accounts");
   const { chainId } = chain.value;
+  t.match(await rpc.sealing(), { value: { type: "live" } }, "a test can seal at once");
   const operations = [transfer({ to: payee.id, asset: 1, amount: 2n ** 100n })];
   const result = await createTrader({ rpc, chainId, account }).send(operations);
   const history = await untilFound(async () => {
