@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import { EXIT_CODES } from "../command/failure.ts";
-import { asksForHelp, helpOf, readOptions } from "../command/options.ts";
+import { asksForHelp, helpOf, integerOf, readOptions } from "../command/options.ts";
 import { runCommand } from "../command/run.ts";
 import { loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
@@ -12,13 +12,14 @@ import { checkPackage } from "./package/check.ts";
 const OPTIONS = {
   "for-install": { type: "boolean", about: "only where npm prepares a copy of its own, as for an install from a git address" },
   check: { type: "boolean", about: "packs it as well, installs it into an empty folder and runs a testnet there" },
+  node: { type: "string", value: "MAJOR", about: "with --check: installs this version of Node there, and runs on it" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run package -- [options]        (with Deno: deno task package [options])",
   about: "Builds dist/, from which npm makes the package.",
-  examples: ["npm run package -- --check"],
+  examples: ["npm run package -- --check", "npm run package -- --check --node 24"],
 });
 
 async function main(args: readonly string[]): Promise<number> {
@@ -32,8 +33,9 @@ async function main(args: readonly string[]): Promise<number> {
     await loadPage().catch(() => undefined);
     return EXIT_CODES.ok;
   }
+  const nodeMajor = options.node === undefined ? undefined : integerOf(options.node, { name: "--node", min: 24, max: 99, fallback: 0 });
   await buildPackage();
-  if (options.check === true) checkPackage();
+  if (options.check === true) checkPackage(nodeMajor);
   return EXIT_CODES.ok;
 }
 

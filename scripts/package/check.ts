@@ -23,8 +23,8 @@ await testnet.stop();
 if (!status.ok || status.value.finalHeight < 1 || accountFromSeed(generateSeed()) === undefined) process.exit(1);
 `;
 
-/** Throws CommandFailure "crash" with what went wrong. */
-export function checkPackage(): void {
+/** `nodeMajor`: a version of Node to install and run it on; undefined: the project's. Throws CommandFailure "crash" with what went wrong. */
+export function checkPackage(nodeMajor: number | undefined): void {
   const npm = findNpm();
   const node = findRuntime("node");
   assert(npm !== undefined && node !== undefined, "npm makes and installs the package, and brings Node along");
@@ -39,12 +39,20 @@ export function checkPackage(): void {
     run(npm, ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], PROJECT_ROOT);
     const [packed] = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
     assert(packed !== undefined, "npm names the package");
-    writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
-    run(npm, ["install", "--no-audit", "--no-fund", "--prefer-offline", `./${packed}`]);
+    writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module", allowScripts: { node: true } }));
+    run(npm, [
+      "install",
+      "--no-audit",
+      "--no-fund",
+      "--prefer-offline",
+      `./${packed}`,
+      ...(nodeMajor === undefined ? [] : [`node@${nodeMajor}`]),
+    ]);
+    const runtime = nodeMajor === undefined ? node.executable : join(folder, "node_modules", "node", "bin", "node");
     const installed = join(folder, "node_modules", "sealstone", "dist", "scripts", "sealstone.js");
-    run(installed, ["testnet", "--duration", "3", "--load", "20"]);
+    run(runtime, [installed, "testnet", "--duration", "3", "--load", "20"]);
     writeFileSync(join(folder, "program.mjs"), PROGRAM);
-    run(join(folder, "program.mjs"), []);
+    run(runtime, [join(folder, "program.mjs")]);
   } catch (error) {
     throw new CommandFailure("crash", `the package does not work by itself: ${messageOf(error)}`);
   } finally {
