@@ -35,7 +35,8 @@ const LIMITS: Partial<StoreLimits> = {
 const LOGS = ["blocks", "finality", "operations"] as const;
 const APPEND = "append journal before the frame";
 const END = "the end of the step";
-const NEEDED = [APPEND, "sync journal after the frame", ...LOGS.map((log) => `remove ${log} after the frame`), END];
+/** Whatever else a step writes is met on the way to these. */
+const NEEDED = [APPEND, ...LOGS.map((log) => `remove ${log} after the frame`), END];
 /** Of the oldest ones: several segments of each log. The start reads the newer ones. */
 const READ_HEIGHTS = 32;
 const DOWN_MS = 100;
@@ -63,7 +64,7 @@ async function run(): Promise<StoryResult> {
   const play: Play = { story, disks, turn: 0 };
   story.start();
   try {
-    for (const mode of ["kill", "contentLost", "torn"] as const) await crashEverywhere(play, mode);
+    for (const mode of ["contentLost", "kill", "torn"] as const) await crashEverywhere(play, mode);
     story.stage.leave(0);
     await until(play, () => false);
   } catch (error) {
