@@ -64,6 +64,8 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
   function noteFinal(blocks: readonly FinalizedBlock[]): void {
     const nowMs = performance.now();
     options.sealed.noteFinal(blocks);
+    // What a bundle has executed has left the pool, and is none of the work that the header counts.
+    for (const { hash } of blocks.flatMap(receiptsOfBundle)) options.door.noteDropped(hash);
     options.door.noteFinal(blocks);
     for (const block of blocks) tracker.noteFinal(executedIn(block), nowMs);
     options.onFinalized(blocks);
@@ -169,9 +171,12 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
 }
 
 /** All that has a receipt: of the block's own transactions each, of its bundle those whose group left a trace. */
-function executedIn({ receipts, bundle = [] }: FinalizedBlock): readonly TransactionHash[] {
-  const ofBundle = bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
-  return [...receipts, ...ofBundle].map(({ hash }) => hash);
+function executedIn(block: FinalizedBlock): readonly TransactionHash[] {
+  return [...block.receipts, ...receiptsOfBundle(block)].map(({ hash }) => hash);
+}
+
+function receiptsOfBundle({ bundle = [] }: FinalizedBlock): FinalizedBlock["receipts"] {
+  return bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 
 /** One snapshot is written at a time; of those that come due meanwhile only the newest waits, but one of a common height (E26) goes before the rest:
