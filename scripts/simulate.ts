@@ -23,7 +23,7 @@ import type { Fact } from "../simulator/trace/facts.ts";
 const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
 
-function main(args: readonly string[]): number {
+function main(args: readonly string[]): number | Promise<number> {
   const parsed = parseSimulateOptions(args);
   if (parsed.type === "help") {
     process.stdout.write(`${SIMULATE_USAGE}\n`);
