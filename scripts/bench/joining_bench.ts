@@ -1,6 +1,6 @@
 /** What a long chain with a large state costs: the start of a validator, a newcomer until it is in step (E30), and the finality of the others while snapshots
  *  are made and served (E28, E29). Each node is a process of its own, linked over loopback; `long_chain.ts` says how the chain is made.
- *  Run: node scripts/bench/joining_bench.ts [--heights N] [--accounts N] [--keep DIRECTORY] [--only start|newcomer|finality|nothing]… [--seconds N]
+ *  Run: node scripts/bench/joining_bench.ts [--heights N] [--accounts N] [--keep DIRECTORY] [--only start|idle|newcomer|finality|nothing]… [--seconds N]
  *  With `--keep`, the chain is made once and stays for later runs. */
 
 import fs from "node:fs";
@@ -20,7 +20,7 @@ import { copyNetwork, prepareNetwork, stagesOf } from "./long_network.ts";
 import { medianOf } from "./median.ts";
 import { type NodeEvent, watchNode } from "./watched_node.ts";
 
-export const JOINING_PARTS = ["start", "newcomer", "finality"] as const;
+export const JOINING_PARTS = ["start", "idle", "newcomer", "finality"] as const;
 
 export interface JoiningPlan {
   readonly size: ChainSize;
@@ -40,11 +40,12 @@ export async function benchJoining({ size, parts, seconds, keep }: JoiningPlan) 
   try {
     await prepareNetwork(directory, size);
     const start = parts.includes("start") ? await benchStart(directory, size) : undefined;
+    const idle = parts.includes("idle") ? await withValidators({ directory, size, isIdle: true }, benchNewcomer) : undefined;
     const newcomer = parts.includes("newcomer") ? await withValidators({ directory, size }, benchNewcomer) : undefined;
     const finality = parts.includes("finality")
       ? await withValidators({ directory, size }, (cluster) => benchFinality(cluster, seconds))
       : undefined;
-    return { start, newcomer, finality };
+    return { start, idle, newcomer, finality };
   } finally {
     fs.rmSync(keep === undefined ? directory : path.join(directory, "run"), { recursive: true, force: true });
   }
@@ -69,9 +70,9 @@ async function benchStart(directory: string, size: ChainSize) {
   return { few, many, ratio: many.readyMs / few.readyMs };
 }
 
-/** Four validators at the end of the chain, which go on with 200 transfers a second. */
+/** Four validators at the end of the chain, which go on with 200 transfers a second, or with none. */
 async function withValidators<Figures>(
-  { directory: parent, size }: { readonly directory: string; readonly size: ChainSize },
+  { directory: parent, size, isIdle }: { readonly directory: string; readonly size: ChainSize; readonly isIdle?: boolean },
   measure: (cluster: LoadedCluster) => Promise<Figures>,
 ) {
   const { directory, configFiles } = await copyNetwork({ directory: parent, size, stage: "whole", stores: VALIDATORS });
@@ -91,7 +92,10 @@ async function withValidators<Figures>(
       },
     };
     const measured = sleep(WARMING_MS).then(() => measure(cluster));
-    const [figures, transfersPerSecond] = await Promise.all([measured.finally(() => load.abort()), sendTransfers(urls, size, load.signal)]);
+    const [figures, transfersPerSecond] = await Promise.all([
+      measured.finally(() => load.abort()),
+      isIdle === true ? 0 : sendTransfers(urls, size, load.signal),
+    ]);
     return { ...figures, transfersPerSecond };
   } finally {
     load.abort();
