@@ -51,7 +51,7 @@ export interface NetworkLimits {
   /** Frames per second accepted from a validator whose score is below `scoreMin`; a frame counts once for each begun `throttledFrameBytes`. */
   readonly throttledFramesPerSecond: number;
   readonly throttledFrameBytes: number;
-  /** Shares, seeds and disputes that are read of one validator: about what a core can verify. Decoded they take six times as much. */
+  /** What is read of one validator of each kind of message that opens lanes: about what a core can verify. Decoded they take six times as much. */
   readonly openingBytesPerSecond: number;
   readonly openingBytesAtOnce: number;
 

@@ -3,7 +3,7 @@
 import { createBoundedMap } from "../types/bounded_map.ts";
 import type { ValidatorIndex } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
-import { isOpeningFrame } from "../types/message.ts";
+import { openingKindOf } from "../types/message.ts";
 import type { NetworkLimits } from "./limits.ts";
 import type { Peer } from "./peer_table.ts";
 import { createRateLimiter, type RateLimiter } from "./rate_limiter.ts";
@@ -12,14 +12,15 @@ import { createRateLimiter, type RateLimiter } from "./rate_limiter.ts";
 export type RateVerdict = "read" | "skip" | "flood";
 
 export function createLinkRates(limits: NetworkLimits): (peer: Peer, body: Uint8Array, nowMs: number) => RateVerdict {
-  /** By validator, so that a new connection brings no new allowance. */
-  const openings = createBoundedMap<ValidatorIndex, RateLimiter>(2 * VALIDATORS_MAX);
+  /** By validator, so that a new connection brings no new allowance. And by kind: shares that are repeated must not crowd out the proofs that are waited for. */
+  const openings = createBoundedMap<ValidatorIndex, Map<number, RateLimiter>>(2 * VALIDATORS_MAX);
 
-  function openingsOf(validator: ValidatorIndex, nowMs: number): RateLimiter {
-    const known = openings.get(validator);
+  function limiterOf(validator: ValidatorIndex, kind: number, nowMs: number): RateLimiter {
+    const byKind = openings.get(validator) ?? new Map<number, RateLimiter>();
+    const known = byKind.get(kind);
     if (known !== undefined) return known;
     const limiter = createRateLimiter({ perSecond: limits.openingBytesPerSecond, burst: limits.openingBytesAtOnce, nowMs });
-    openings.set(validator, limiter);
+    openings.set(validator, byKind.set(kind, limiter));
     return limiter;
   }
 
@@ -28,7 +29,8 @@ export function createLinkRates(limits: NetworkLimits): (peer: Peer, body: Uint8
       return peer.builderFrameLimiter.take(1, nowMs) && peer.builderByteLimiter.take(body.length, nowMs) ? "read" : "flood";
     }
     const { validator } = peer.identity;
-    if (validator === undefined || !isOpeningFrame(body)) return "read";
-    return openingsOf(validator, nowMs).take(body.length, nowMs) ? "read" : "skip";
+    const kind = openingKindOf(body);
+    if (validator === undefined || kind === undefined) return "read";
+    return limiterOf(validator, kind, nowMs).take(body.length, nowMs) ? "read" : "skip";
   };
 }

@@ -81,8 +81,10 @@ export function encodeMessage(message: Message): Uint8Array {
   }
 }
 
-/** Does the frame say that it holds shares, seeds or a dispute? */
-export const isOpeningFrame = (frame: Uint8Array): boolean => frame[0] === FRAME_TYPES.sealing && isOpeningKind(frame[1]);
+/** The kind byte of a frame that says it holds shares, seeds, proofs or a request for them; undefined for all others. */
+export function openingKindOf([type, kind = 0]: Uint8Array): number | undefined {
+  return type === FRAME_TYPES.sealing && isOpeningKind(kind) ? kind : undefined;
+}
 
 /** Never throws; a peer chooses the bytes. */
 export function decodeMessage(frame: Uint8Array): DecodedMessage {

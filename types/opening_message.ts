@@ -295,8 +295,8 @@ assert(VALIDATORS_MAX <= 256, "a validator is one byte in a proven share");
 /** By kind byte, which stands before the encoding. */
 const KINDS = { shares: 1, seeds: 2, openingRequest: 3, proofRequest: 4, proofs: 5, list: 6 } as const;
 
-/** By the kind byte of an encoding: anything but an inclusion list. */
-export const isOpeningKind = (kind: number | undefined): boolean => kind !== KINDS.list;
+/** Is it the kind byte of an `OpeningMessage`? */
+export const isOpeningKind = (kind: number): boolean => kind >= KINDS.shares && kind <= KINDS.proofs;
 
 /** kind (1 byte) ‖ encoding of that kind. */
 export function encodeSealingMessage(message: SealingMessage): Uint8Array {

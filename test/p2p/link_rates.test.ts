@@ -8,6 +8,7 @@ import { PENALTY_WEIGHTS } from "../../p2p/scores.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
+import type { SeedsMessage } from "../../types/opening_message.ts";
 import {
   areLinked,
   hostOptions,
@@ -36,15 +37,17 @@ t.test(
     const [first, second] = nodes as [TestNode, TestNode];
     await until("linked", () => areLinked(nodes));
     const seed = { type: "seed", seed: new Uint8Array(32) } as const;
-    const large: Message = {
+    const large: SeedsMessage = {
       type: "seeds",
       blockHash,
       openings: Array.from({ length: 2_048 }, (_, position) => ({ position, opening: seed })),
     };
+    const shares: Message = { type: "shares", blockHash, shares: large.openings.map(({ position }) => ({ position, share: seed.seed })) };
     const bytes = encodeMessage(large).length;
     const read = (type: Message["type"]): number => second.messages.filter(({ message }) => message.type === type).length;
     const flood = async (round: number): Promise<void> => {
       for (let count = 0; count < 30; count++) first.network.broadcast(large);
+      first.network.broadcast(shares);
       first.network.broadcast(list);
       first.network.broadcast(voteMessage(0, round));
       await until("the vote behind them", () => read("vote") === round);
@@ -54,7 +57,7 @@ t.test(
     nowMs += 1_000;
     await flood(2);
     t.equal(read("seeds"), Math.floor((TEST_LIMITS.openingBytesAtOnce + TEST_LIMITS.openingBytesPerSecond) / bytes));
-    t.equal(read("list"), 2);
+    t.same([read("shares"), read("list")], [2, 2]);
     t.equal(second.network.peers[0]?.score, 0);
     await until("the report", () => second.events.some(({ code, detail }) => code === "frameDropped" && detail.includes("not read")));
   },
