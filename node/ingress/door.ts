@@ -97,7 +97,8 @@ export function createDoor(options: DoorOptions): Door {
   /** W1. What other validators let in is seen late: while there is a queue, each keeps to its own part as well, which is an equal one at least. */
   function waitMsAt(now: number): number {
     const all = entering + workOf(lane, options.waiting());
-    const own = entering + clients.work;
+    // What has left the pool without a word must not keep the door closed.
+    const own = Math.min(all, entering + clients.work);
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
     // W6: a faulty validator can fill our pool with sealed transactions that nobody else lists, and that are never ordered.
     if (lane === "sealed") return Math.min(all, own / part) / rate.perMs;

@@ -50,6 +50,14 @@ t.test("W1: the door closes when what is ahead takes longer than the bound, and 
   t.equal(door.refusal, undefined);
 });
 
+t.test("W1: what has left the pool untold keeps nobody out", async (t) => {
+  const { state, codeFor } = bench();
+  t.equal(codeFor("a", FULL), undefined);
+  t.equal(codeFor("b"), "busy");
+  state.count = 0;
+  t.equal(codeFor("b"), undefined);
+});
+
 t.test("W1: a request on an idle chain gets in whole, whatever its size", async (t) => {
   const { door } = bench();
   const visit = door.visit();
