@@ -74,10 +74,12 @@ export function createEnding(parts: {
   };
 }
 
-/** Runs and removes all cleanups, last first. A part that fails or takes too long is named in the log and passed over. */
-export async function runCleanups(cleanups: Cleanup[], log: Logger): Promise<void> {
+/** Runs and removes all cleanups, last first, or those that came `after` the one of this name. A part that fails or takes too long is named in the log and
+ *  passed over. */
+export async function runCleanups(cleanups: Cleanup[], log: Logger, after?: string): Promise<void> {
   const deadline = performance.now() + STOP_DEADLINE_MS;
-  for (let cleanup = cleanups.pop(); cleanup !== undefined; cleanup = cleanups.pop()) {
+  for (let cleanup = cleanups.at(-1); cleanup !== undefined && cleanup.name !== after; cleanup = cleanups.at(-1)) {
+    cleanups.pop();
     try {
       await withDeadline(Promise.resolve(cleanup.run()), Math.max(100, deadline - performance.now()));
     } catch (error) {

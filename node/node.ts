@@ -242,6 +242,8 @@ function startNodeJoining(
   const { store, replica, application, identity } = machine;
   const onLoaded = async (history: LoadedHistory): Promise<void> => {
     await driving.stop();
+    // Adopting closes the store: nothing may be left that reads it.
+    await runCleanups(cleanups, log, "store");
     // Blocks may have overtaken it; then the node goes on from those.
     if (store.finalHeight < history.snapshot.height) await store.adopt(history);
     ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);

@@ -26,15 +26,18 @@ const DISTANCES = { snapshotBlocks: 16, commonHeightsApart: 16, joiningLeadMin: 
 const openStore: OpenStore = (options) => openFileStore({ ...options, limits: { commonHeightsApart: DISTANCES.commonHeightsApart } });
 
 /** Each snapshot of its own removes the parts that no manifest names. */
-const openBusyStore: OpenStore = async (options) => {
-  const store = await openStore(options);
-  const adopt = store.adopt.bind(store);
-  store.adopt = async (history) => {
-    for (const height of [1, 2]) await (store.snapshots as Snapshots).save(snapshotOf(height));
-    return adopt(history);
+const busyStore =
+  (beforeAdopting: () => Promise<void>): OpenStore =>
+  async (options) => {
+    const store = await openStore(options);
+    const adopt = store.adopt.bind(store);
+    store.adopt = async (history) => {
+      for (const height of [1, 2]) await (store.snapshots as Snapshots).save(snapshotOf(height));
+      await beforeAdopting();
+      return adopt(history);
+    };
+    return store;
   };
-  return store;
-};
 
 const openFullStore: OpenStore = async (options) => {
   const store = await openStore(options);
@@ -100,7 +103,8 @@ async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
     const { waitsForRoomOf } = await (await start(guest, DISTANCES, openFullStore)).ended;
     t.equal(waitsForRoomOf, path.join(directory, "g0", "data"), "on a full disk it ends and waits for room");
   }
-  const first = await start(guest, DISTANCES, openBusyStore);
+  const expectSilence = async (): Promise<void> => void (await t.rejects(statusOf(first), "nothing reads the store when it closes"));
+  const first: RunningNode = await start(guest, DISTANCES, busyStore(expectSilence));
   const end = await first.ended;
   t.match(end, { exitCode: 0, startsAgain: true, reason: /^the state after height \d+ was loaded from peers$/ });
   const again = await start(guest, { ...DISTANCES, joiningLeadMin: 10_000 });
