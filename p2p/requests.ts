@@ -13,7 +13,14 @@ import type { BlockHeader } from "../types/block.ts";
 import type { Height, ValidatorIndex } from "../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../types/sender.ts";
-import { answerBytesMax, CHAIN_REQUESTS, type SyncRequest, type SyncResponse, syncResponseCodec } from "../types/sync.ts";
+import {
+  answerBytesMax,
+  CHAIN_REQUESTS,
+  decodeResponseInPlace,
+  type SyncRequest,
+  type SyncResponse,
+  syncResponseCodec,
+} from "../types/sync.ts";
 import { syncRequestCodec } from "../types/sync_request.ts";
 import { describeError, NetworkError } from "./errors.ts";
 import type { NetworkLimits } from "./limits.ts";
@@ -134,7 +141,7 @@ export function createRequests(options: {
   }
 
   function judgeResponse(peer: Peer, wanted: SyncRequest, bytes: Uint8Array): SyncResponse {
-    const decoded = syncResponseCodec.decode(bytes);
+    const decoded = decodeResponseInPlace(bytes);
     if (!decoded.ok) {
       penalize(peer, "malformedMessage");
       throw new NetworkError({ code: "invalid", detail: `answer does not decode: ${decoded.reason}`, cause: undefined });

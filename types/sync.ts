@@ -328,7 +328,7 @@ const endingResponseCodec: Codec<SyncResponse> = defineCodec({
   },
 });
 
-export const copyingResponseCodec: Codec<SyncResponse> = eitherCodec({
+export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
   earlier: defineCodec({
     name: "SyncResponse",
     bytesMax: RESPONSE_SSZ_BYTES_MAX,
@@ -345,11 +345,8 @@ export const copyingResponseCodec: Codec<SyncResponse> = eitherCodec({
   },
 });
 
-/** The same, but pages that it reads are views of the bytes given. */
-export const syncResponseCodec: Codec<SyncResponse> = {
-  ...copyingResponseCodec,
-  decode(bytes) {
-    const parts = partsIn(bytes, copyingResponseCodec.version);
-    return parts === undefined ? copyingResponseCodec.decode(bytes) : { ok: true, value: { type: "parts", parts } };
-  },
-};
+/** For a caller that never writes to `bytes` again: the same as the codec reads, but pages are views of them. */
+export function decodeResponseInPlace(bytes: Uint8Array): ReturnType<typeof syncResponseCodec.decode> {
+  const parts = partsIn(bytes, syncResponseCodec.version);
+  return parts === undefined ? syncResponseCodec.decode(bytes) : { ok: true, value: { type: "parts", parts } };
+}

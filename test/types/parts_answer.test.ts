@@ -3,14 +3,14 @@
 import fc from "fast-check";
 import t from "tap";
 import { partsIn } from "../../types/parts_answer.ts";
-import { copyingResponseCodec, syncResponseCodec } from "../../types/sync.ts";
+import { decodeResponseInPlace, syncResponseCodec } from "../../types/sync.ts";
 
 const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 5 });
 
 t.test("partsIn: an answer with pages, gives them as views of its bytes", async (t) => {
   const pages = [new Uint8Array(65_536).fill(1), Uint8Array.of(2)];
   const bytes = syncResponseCodec.encode({ type: "parts", parts: pages });
-  const decoded = syncResponseCodec.decode(bytes);
+  const decoded = decodeResponseInPlace(bytes);
   t.same(decoded, { ok: true, value: { type: "parts", parts: pages } });
   t.ok(decoded.ok && decoded.value.type === "parts" && decoded.value.parts.every(({ buffer }) => buffer === bytes.buffer));
 });
@@ -24,7 +24,7 @@ t.test("partsIn: any byte changed or the end cut, reads nothing that the codec d
     const found = partsIn(bytes, syncResponseCodec.version);
     if (found === undefined) return true;
     read++;
-    return JSON.stringify(copyingResponseCodec.decode(bytes)) === JSON.stringify({ ok: true, value: { type: "parts", parts: found } });
+    return JSON.stringify(syncResponseCodec.decode(bytes)) === JSON.stringify({ ok: true, value: { type: "parts", parts: found } });
   };
   fc.assert(fc.property(parts, fc.nat(), fc.nat(40), fc.nat(3), isAlike), { numRuns: 2_000 });
   t.ok(read > 100, `${read} were read`);
