@@ -4,11 +4,12 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
+import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./places.ts";
+import { findPrebuilt, PREBUILT_PROGRAMS, prebuildPlace } from "./prebuild.ts";
 
-export type RuntimeName = "node" | "deno";
+export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
 
 /** mixed: every other process runs on Deno. */
 export type RuntimeChoice = RuntimeName | "mixed";
@@ -25,14 +26,8 @@ export interface CommandLine {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** The project's root: where scripts/ and node_modules/ are. */
-export const PROJECT_ROOT = fileURLToPath(new URL("..", import.meta.url));
-
-/** What Node compiled at a first start serves all later ones. It lies with the installed packages and goes away with them; Deno
- *  has a cache of its own. */
-export const COMPILE_CACHE = join(PROJECT_ROOT, "node_modules", ".cache", "sealstone", "compile");
-
-export const OWN_RUNTIME: RuntimeName = "deno" in process.versions ? "deno" : "node";
+/** What Node compiled at a first start serves all later ones. */
+export const COMPILE_CACHE = join(CACHE, "compile");
 
 /** Transactions wait for half a second: half of this space makes the main thread a sixth slower under load, and more of it costs memory only. */
 const V8_FLAGS = "--max-semi-space-size=8";
@@ -69,7 +64,11 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   }
   // Another checkout runs from its sources, wherever this runs from.
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
-  if (name === "node") return { command: runtime.executable, args: [V8_FLAGS, path, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
+  if (name === "node") {
+    const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
+    const file = (isPrebuilt ? findPrebuilt(script, prebuildPlace()) : undefined) ?? path;
+    return { command: runtime.executable, args: [V8_FLAGS, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
+  }
   const options = ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`];
   if (checkout !== undefined) options.push("--config", join(checkout, "deno.json"));
   return { command: runtime.executable, args: [...options, path, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };

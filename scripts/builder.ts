@@ -1,14 +1,5 @@
 /** `npm run builder -- …`: one builder, its key, or its registration. See `--help`. */
 
-import { asksForHelp } from "../command/options.ts";
-import { runCommand } from "../command/run.ts";
-import { runBuilderCommandLine } from "../node/builder/command_line.ts";
-import { REGISTRATION_COMMANDS, runRegistration } from "./builder_registration.ts";
+import { runProgram } from "../command/prebuild.ts";
 
-await runCommand({
-  name: "builder",
-  run: (args) => {
-    const command = asksForHelp(args) ? undefined : REGISTRATION_COMMANDS.find((each) => each === args[0]);
-    return command === undefined ? runBuilderCommandLine(args) : runRegistration(command, args.slice(1));
-  },
-});
+await runProgram("scripts/programs/builder.ts", () => import("./programs/builder.ts"));

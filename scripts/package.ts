@@ -8,6 +8,7 @@ import { runCommand } from "../command/run.ts";
 import { loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
 import { checkPackage } from "./package/check.ts";
+import { providePrebuild } from "./package/prebuild.ts";
 
 const OPTIONS = {
   "for-install": { type: "boolean", about: "only where npm prepares a copy of its own, as for an install from a git address" },
@@ -31,6 +32,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (options["for-install"] === true && isOwnCheckout()) {
     // Without the development packages there is nothing to build it with; whoever opens the dashboard is told so.
     await loadPage().catch(() => undefined);
+    await providePrebuild();
     return EXIT_CODES.ok;
   }
   const nodeMajor = options.node === undefined ? undefined : integerOf(options.node, { name: "--node", min: 24, max: 99, fallback: 0 });

@@ -8,6 +8,7 @@ import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../com
 import { type Check, type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
 import { endAllProcesses, runBounded } from "./gate/processes.ts";
 import { type FileResult, findTestFiles, runTestFile } from "./gate/test_files.ts";
+import { providePrebuild } from "./package/prebuild.ts";
 
 const PARTS = ["check", "lint", "tidy", "types", "simulate", "node", "deno"] as const;
 type Part = (typeof PARTS)[number];
@@ -77,6 +78,7 @@ async function runGate(options: Options): Promise<number> {
   const jobs = runtimes
     .filter((runtime) => runtime !== undefined)
     .flatMap((runtime) => files.map((file) => () => runAndReport(runtime, file)));
+  if (jobs.length > 0) await providePrebuild();
   const results = await runBounded(jobs, options.jobs);
   reportSkips(results);
   const ran = totals.passed + totals.failed;

@@ -1,12 +1,5 @@
 /** `npm run validator -- …`: one validator, its keys, or a genesis. See `--help`. */
 
-import process from "node:process";
-import { runCommand } from "../command/run.ts";
-import { runCommandLine } from "../node/operator/command_line.ts";
-import { isMemberCommand } from "./sealstone/member_names.ts";
+import { runProgram } from "../command/prebuild.ts";
 
-const isAboutSeats = isMemberCommand(process.argv[2]);
-await runCommand({
-  name: "validator",
-  run: async (args) => (isAboutSeats ? (await import("./sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args)),
-});
+await runProgram("scripts/programs/validator.ts", () => import("./programs/validator.ts"));

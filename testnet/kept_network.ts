@@ -1,7 +1,7 @@
 /** A network that an earlier run kept, read back: the same keys, chain and accounts. Where its accounts stand is asked of a validator once it serves. */
 
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import type { Output } from "../command/output.ts";
 import { readGenesis } from "../node/operator/genesis_file.ts";
 import { readJsonFile } from "../node/operator/json_file.ts";

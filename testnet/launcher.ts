@@ -9,7 +9,6 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure, reportFailure } from "../command/failure.ts";
-import { rememberImports } from "../command/import_cache.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 
@@ -18,7 +17,6 @@ const FACTS = process.argv.indexOf("--facts");
 /** The same of a builder: its bids. */
 const BID_FACTS = process.argv.indexOf("--bid-facts");
 
-const noteImports = rememberImports();
 const LOADED = Promise.all([
   import("../node/operator/command_line.ts"),
   import("../node/node.ts"),
@@ -29,7 +27,6 @@ const FAULTS = CONTROL < 0 ? undefined : Promise.all([import("./faults/faulty_pa
 
 async function run(line: string): Promise<number> {
   const [{ runCommandLine }] = await LOADED;
-  noteImports();
   const args = JSON.parse(line) as string[];
   return runCommandLine(args, await withWatch(await withBids(await partsOf(args))));
 }

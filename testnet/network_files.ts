@@ -6,7 +6,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../crypto/key_file.ts";
 import { sealingPublicKeyOf } from "../node/machine/sealing_setup.ts";

@@ -1,6 +1,6 @@
 /** Answers about the chain: blocks, certificates, genesis, accounts. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { createSchema } from "zod-openapi";
 import { genesisSchema } from "../operator/genesis_file.ts";
 import { amount, builder, count, flag, hash, height, hex, lane, ms, paid, sentence, validator } from "./values.ts";

@@ -1,6 +1,6 @@
 /** Answers about markets. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { GONE_REASONS } from "../../types/market_event.ts";
 import { AGENT_RIGHTS } from "../../types/market_operation.ts";
 import { MARKET_STATES } from "../../types/markets.ts";

@@ -1,6 +1,6 @@
 /** Answers about who has a seat, where the validator set can change. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { amount, count, flag, hash, height, hex, ms, sentence } from "./values.ts";
 
 const member = () => hash("a member, named by the account that registered it");

@@ -1,6 +1,6 @@
 /** Answers about the node itself: where it stands, what it waits for, whether it can be asked. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { amount, builder, count, durations, failure, flag, hash, height, hex, ms, paid, sentence, validator } from "./values.ts";
 
 const marketsPlan = z.object({ fromHeight: count("0: from genesis"), parametersHash: hash("equal on all nodes of a chain") });

@@ -1,6 +1,6 @@
 /** Answers about transactions and bundles. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { amount, builder, count, flag, hash, height, lane, paid, refusal, sentence, validator } from "./values.ts";
 
 export const acceptedAnswer = z.object({ hash: hash("the transaction's"), status: z.literal("accepted") });

@@ -1,6 +1,6 @@
 /** What answers are made of, as the description of the RPC tells it. */
 
-import { z } from "zod";
+import * as z from "zod";
 
 const text = (pattern: string, description: string) => z.string().regex(new RegExp(pattern)).meta({ description });
 

@@ -3,7 +3,7 @@
  *  or from a file named on the command line. */
 
 import { dirname, resolve } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { STRATEGIES, type StrategyName } from "../../builder/strategies.ts";
 import type { MarketsSwitch } from "../../ledger/ledger.ts";
 import type { MembersSwitch } from "../../ledger/members_switch.ts";

@@ -2,7 +2,7 @@
  *  encoding, not of this text, so layout and key order of the file do not matter. */
 
 import { writeFile } from "node:fs/promises";
-import { z } from "zod";
+import * as z from "zod";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
 import {

@@ -1,7 +1,7 @@
 /** Amounts as people write them. What is read is exact or refused: a refusal shows the digits that were probably meant, since a genesis with one zero too
  *  many cannot be changed later. */
 
-import { z } from "zod";
+import * as z from "zod";
 
 const DIGITS = /^(0|[1-9][0-9]*)$/;
 const DECIMAL = /^([0-9]+)(?:\.([0-9]+))?(?:[eE]\+?([0-9]{1,3}))?$/;

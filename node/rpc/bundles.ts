@@ -1,7 +1,7 @@
 /** What searchers ask of a builder: to take a bundle, what became of it, and who the builder is. Only a builder's node answers. */
 
 import type { Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { BundleId, BundleRefusalCode } from "../../builder/bundle.ts";
 import { tryFromHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";

@@ -1,7 +1,7 @@
 /** Reading the chain: blocks, certificates, accounts with proofs, genesis. */
 
 import type { Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/block.ts";

@@ -4,7 +4,7 @@
 import { upgradeWebSocket } from "@hono/node-server";
 import type { Context, Hono } from "hono";
 import type { WebSocket } from "ws";
-import { z } from "zod";
+import * as z from "zod";
 import { Height } from "../../types/ids.ts";
 import { type Connection, createFollowers, type Following, type Format } from "../events/followers.ts";
 import { followSocket, SOCKET_FORMAT } from "../events/socket.ts";

@@ -1,7 +1,7 @@
 /** `GET /v1/accounts/:id/history`: the transactions that an account sent or that name it, the newest first, by pages. */
 
 import type { Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import type { TransactionLocation } from "../../storage/interface.ts";
 import { receiptAt } from "../../storage/receipt_places.ts";
 import type { AccountId, Height } from "../../types/ids.ts";

@@ -1,7 +1,7 @@
 /** Reading the markets: terms, books, candles; what a subaccount holds and has open; what became of orders; trades. */
 
 import type { Context, Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { CANDLE_SPANS_MS, type CandleSpan } from "../../storage/market_events.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";

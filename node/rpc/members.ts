@@ -1,7 +1,7 @@
 /** `GET /v1/members`: who has seats, who is to get one, and who asks for one (E13). `GET /v1/boundaries`: the proofs by which clients follow the sets (E25). */
 
 import type { Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { seatOf } from "../../replica/epochs/choose_set.ts";
 import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import { isOwnSeat, type OwnKeys } from "../../replica/epochs/epochs.ts";

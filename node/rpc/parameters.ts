@@ -1,7 +1,7 @@
 /** What requests name in their path and their query, as schemas: requests are judged by them, and the description of the RPC is made from them. */
 
 import type { Context } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { type AccountId, Height, parseHash } from "../../types/ids.ts";
 import { badRequest, failureResponse } from "./errors.ts";
 

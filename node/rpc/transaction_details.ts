@@ -1,7 +1,7 @@
 /** `GET /v1/transactions/:hash/details`: what a final transaction says, and when it was where, as far as this node saw it. */
 
 import type { Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { NodeCore, TransactionStatus } from "./core.ts";

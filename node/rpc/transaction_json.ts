@@ -1,7 +1,7 @@
 /** A signed transaction as JSON: hashes, keys and the signature in hex, amounts and other integers as decimal strings or
  *  whole numbers. Mistakes are named by their path in the document. The bytes are what the signer signed, or the check fails. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { fromHex, tryFromHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";

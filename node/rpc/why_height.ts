@@ -2,7 +2,7 @@
  *  `GET /v1/views/latest`: the same of the latest views, whatever became of them, for charts that are kept up to date. */
 
 import type { Hono } from "hono";
-import { z } from "zod";
+import * as z from "zod";
 import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import { isQuorum } from "../../types/validator_set.ts";
 import type { VoteKind } from "../../types/vote.ts";

@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import type { Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import {
   type AccountId,
   type Answer,

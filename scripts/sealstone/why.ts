@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { EXIT_CODES } from "../../command/failure.ts";
 import { printResult } from "../../command/options.ts";
 import { type NodeChoice, nodeOption } from "./node_option.ts";

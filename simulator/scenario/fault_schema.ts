@@ -1,6 +1,6 @@
 /** The shapes of triggers and fault actions in a scenario file. */
 
-import { z } from "zod";
+import * as z from "zod";
 import {
   integer,
   listOf,

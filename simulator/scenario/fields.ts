@@ -1,6 +1,6 @@
 /** Building blocks of the scenario's schema. Every message says what is allowed, so that it can be put right without other documents. */
 
-import { z } from "zod";
+import * as z from "zod";
 
 export const VALIDATOR_INDEX_MAX = 63;
 

@@ -1,7 +1,7 @@
 /** Latency matrices that scenarios name: our small one, or a JSON file of measured round trips, `{ unit: "ms", kind: "rtt", regions, matrix }`
  *  with `matrix[i][j]` from `regions[i]` to `regions[j]`. Never opens a file: text comes from whoever may read. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { readJson } from "../../node/operator/json_text.ts";
 import type { LatencyMatrix } from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";

@@ -1,7 +1,7 @@
 /** The shape of a scenario file, and the scenario that comes of it. Unknown keys are mistakes; what has a default may be left out
  *  (defaults.ts). Each mistake names its path and what is allowed there. How fields go together is judged in check.ts. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { pathText } from "../../node/operator/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";

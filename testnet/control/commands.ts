@@ -1,7 +1,7 @@
 /** What a running testnet can be told over its control socket. Faults are those of scenario files, whoever names them: a person in words
  *  (`words.ts`), or a program. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { CommandFailure } from "../../command/failure.ts";
 import { pathText } from "../../node/operator/json_file.ts";
 import { actionSchema } from "../../simulator/scenario/fault_schema.ts";

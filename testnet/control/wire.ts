@@ -4,7 +4,7 @@
 
 import { timingSafeEqual } from "node:crypto";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
-import { z } from "zod";
+import * as z from "zod";
 import { CommandFailure, EXIT_CODES, type FailureCode, failureOf, messageOf } from "../../command/failure.ts";
 import type { FaultFeed, FaultInForce } from "../faults/in_force.ts";
 

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/operator/config.ts";

@@ -1,0 +1,67 @@
+/** Makes the prebuild that command/prebuild.ts finds. Several processes may do so at once: each builds beside the place, and moves the whole there. */
+
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Plugin } from "esbuild";
+import { PROJECT_ROOT } from "../../command/places.ts";
+import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildPlace } from "../../command/prebuild.ts";
+import { assert } from "../../types/assert.ts";
+
+/** Programs that run read parts of theirs late, so earlier prebuilds stay for a while. Each has about 5 MB. */
+export const PREBUILDS_MAX = 32;
+
+/** They find their binaries beside themselves. */
+const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtree"];
+/** For packages that are written as CommonJS. */
+const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
+
+/** Threads, and files that modules read, are found from where the module's source is. */
+const SOURCE_URLS: Plugin = {
+  name: "source URLs",
+  setup(build) {
+    build.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
+      loader: "ts",
+      contents: readFileSync(path, "utf8").replaceAll("import.meta.url", JSON.stringify(pathToFileURL(path).href)),
+    }));
+  },
+};
+
+/** Makes the prebuild where it is wanted and missing. Never rejects: without the development packages, without the right to write, or with a mistake in
+ *  a source, the sources run, and say best what is wrong with them. */
+export async function providePrebuild(place = prebuildPlace()): Promise<void> {
+  if (place === undefined || existsSync(place)) return;
+  await makePrebuild(place, () => prebuildPlace() === place).catch(() => undefined);
+}
+
+/** `isCurrent`: asked at the end, since a source may be saved meanwhile. */
+export async function makePrebuild(place: string, isCurrent: () => boolean): Promise<void> {
+  const { build } = await import("esbuild");
+  mkdirSync(dirname(place), { recursive: true });
+  const beside = mkdtempSync(`${place}-`);
+  try {
+    const { metafile } = await build({
+      entryPoints: PREBUILT_PROGRAMS.map((program) => ({ in: join(PROJECT_ROOT, program), out: entryNameOf(program) })),
+      ...{ absWorkingDir: PROJECT_ROOT, outdir: beside, outExtension: { ".js": ".mjs" }, metafile: true, logLevel: "silent" },
+      ...{ bundle: true, splitting: true, format: "esm", platform: "node", target: "esnext" },
+      ...{ external: NATIVE_PACKAGES, banner: { js: REQUIRE }, plugins: [SOURCE_URLS] },
+    });
+    for (const input of Object.keys(metafile.inputs)) {
+      const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && input.endsWith(".ts"));
+      assert(isNamed, `a change of ${input} changes the name of the prebuild`);
+    }
+    // Whoever installs is often not the user that runs.
+    chmodSync(beside, statSync(dirname(place)).mode);
+    if (isCurrent() && !existsSync(place)) renameSync(beside, place);
+  } finally {
+    rmSync(beside, { recursive: true, force: true });
+  }
+  removeOldest(dirname(place));
+}
+
+function removeOldest(prebuilds: string): void {
+  const all = readdirSync(prebuilds).map((name) => join(prebuilds, name));
+  const aged = all.map((path) => ({ path, madeMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
+  aged.sort((left, right) => right.madeMs - left.madeMs);
+  for (const { path } of aged.slice(PREBUILDS_MAX)) rmSync(path, { recursive: true, force: true });
+}

@@ -1,0 +1,52 @@
+/** Command line of the local cluster: `npm run testnet`, see testnet/README.md. The clock of "first final block" starts with this
+ *  process, so everything heavy is imported only when a run really begins. */
+
+import module from "node:module";
+import process from "node:process";
+import { EXIT_CODES } from "../../command/failure.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
+import { COMPILE_CACHE, OWN_RUNTIME } from "../../command/runtimes.ts";
+import { EXPORT, isLiveCommand, refuseNearCommand } from "../../testnet/control/names.ts";
+import { parseOptions, type TestnetOptions, USAGE } from "../../testnet/options.ts";
+
+/** npm and Deno pass on a Ctrl-C that the terminal has sent to all, on a busy machine a while later. One that comes later still means "now". */
+const SECOND_INTERRUPT_AFTER_MS = 2_000;
+
+async function main(args: readonly string[]): Promise<number> {
+  if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args);
+  if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1));
+  refuseNearCommand(args[0]);
+  const parsed = parseOptions(args, OWN_RUNTIME);
+  if (parsed.type === "help") {
+    process.stdout.write(`${USAGE}\n`);
+    return EXIT_CODES.ok;
+  }
+  return run(parsed.options);
+}
+
+async function run(options: TestnetOptions): Promise<number> {
+  const ending = new AbortController();
+  if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
+  const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../command/output.ts")]);
+  const nowMs = (): number => performance.now();
+  const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
+  const started = startRun({ options, output, ending, nowMs });
+  process.on("exit", () => started.abandon());
+  endOnSignals(ending);
+  // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
+  return started.finished;
+}
+
+function endOnSignals(ending: AbortController): void {
+  let firstMs: number | undefined;
+  const onSignal = (): void => {
+    const nowMs = performance.now();
+    firstMs ??= nowMs;
+    if (nowMs - firstMs > SECOND_INTERRUPT_AFTER_MS) process.exit(INTERRUPTED_EXIT_CODE);
+    ending.abort();
+  };
+  for (const signal of END_SIGNALS) process.on(signal, onSignal);
+}
+
+await runCommand({ name: "testnet", run: main });

@@ -1,0 +1,12 @@
+/** The validator as a command: it runs, makes keys or a genesis, or changes its seat. */
+
+import process from "node:process";
+import { runCommand } from "../../command/run.ts";
+import { runCommandLine } from "../../node/operator/command_line.ts";
+import { isMemberCommand } from "../sealstone/member_names.ts";
+
+const isAboutSeats = isMemberCommand(process.argv[2]);
+await runCommand({
+  name: "validator",
+  run: async (args) => (isAboutSeats ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args)),
+});
