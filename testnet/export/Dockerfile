@@ -2,7 +2,8 @@
 FROM node:26-slim
 WORKDIR /opt/sealstone
 COPY package.json package-lock.json ./
-RUN npm ci --omit=dev --no-audit --no-fund && npm cache clean --force
+# No package needs a script, and the project's own would look for sources that are not there yet.
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund && npm cache clean --force
 COPY . .
 RUN mkdir /var/lib/sealstone && chown node /var/lib/sealstone
 USER node
