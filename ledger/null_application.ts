@@ -19,9 +19,9 @@ import type {
 } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
+import { createRecentHashes } from "../types/hash_list.ts";
 import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
-import { createRecentSet } from "../types/recent_set.ts";
 
 /** NA3: how many ordered hashes are remembered at least; at most twice as many are. */
 export const NULL_RECENT_HASHES_MAX = 65_536;
@@ -35,7 +35,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
   const { chainId } = options;
   let height = Height.ZERO;
   let root: Uint8Array = sha256(concatBytes([ROOT_TAG, fromHex(chainId)]));
-  const recent = createRecentSet<TransactionHash>(NULL_RECENT_HASHES_MAX);
+  const recent = createRecentHashes<TransactionHash>(NULL_RECENT_HASHES_MAX);
 
   function execute(block: ExecutableBlock): ExecutionResult {
     assert(block.height === Height.next(height), "blocks are executed in order of height");

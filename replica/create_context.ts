@@ -4,8 +4,8 @@ import type { ConsensusInput, RecoveredConsensus } from "../consensus/interface.
 import { createOpenPool } from "../mempool/open_pool.ts";
 import type { Application } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
+import { createRecentHashes } from "../types/hash_list.ts";
 import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../types/ids.ts";
-import { createRecentSet } from "../types/recent_set.ts";
 import type { SigningDomain } from "../types/signing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
@@ -146,7 +146,7 @@ function createBlocks(
     }),
     finalHeader: recentFinalHeaders.at(-1),
     retained: [],
-    recentlyFinal: createRecentSet(RECENTLY_FINAL_MAX),
+    recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
     work: createPendingWork({
       bodies,
       isPooled: (hash, which) =>

@@ -90,7 +90,7 @@ export class IndexRange {
     this.#checkHealth();
     yield* this.#database.findTransaction(hash, filters);
     for (const run of this.#runs) {
-      const location = run.places.get(hash);
+      const location = run.find(hash);
       if (location !== undefined) yield location;
     }
   }
@@ -128,7 +128,7 @@ export class IndexRange {
     if (entry.height <= run.end.height) return;
     run.add(entry);
     const { indexRunTransactions, indexRunHeights } = this.#limits;
-    if (run.places.size >= indexRunTransactions || run.heightCount >= indexRunHeights) this.#runs.push(new PendingRun(run.end));
+    if (run.size >= indexRunTransactions || run.heightCount >= indexRunHeights) this.#runs.push(new PendingRun(run.end));
   }
 
   get #isWorkDue(): boolean {

@@ -1,9 +1,11 @@
 /** Executed transactions that stand in no run of the index yet: whole heights, found at once in memory. */
 
 import type { OperationEntry } from "../replica/interface.ts";
+import { HashList } from "../types/hash_list.ts";
 import { Height, type TransactionHash } from "../types/ids.ts";
 import type { TransactionLocation } from "./interface.ts";
 import { receiptPlaces } from "./receipt_places.ts";
+import type { HashStart } from "./run_pages.ts";
 
 /** How far transactions are in runs. `ordinal`: each place of each height has one, counted over the whole chain. */
 export interface RunsEnd {
@@ -18,9 +20,11 @@ export interface HeightStart {
 
 export class PendingRun {
   readonly first: number;
-  readonly places = new Map<TransactionHash, TransactionLocation>();
   /** Of heights with transactions, ascending. */
   readonly starts: HeightStart[] = [];
+  readonly #hashes = new HashList<TransactionHash>();
+  /** Of each hash, counted from the first of the run. */
+  readonly #places: number[] = [];
   #end: RunsEnd;
   #heightCount = 0;
 
@@ -33,6 +37,11 @@ export class PendingRun {
     return this.#end;
   }
 
+  /** Different transactions. */
+  get size(): number {
+    return this.#hashes.size;
+  }
+
   get heightCount(): number {
     return this.#heightCount;
   }
@@ -42,18 +51,25 @@ export class PendingRun {
     const { ordinal } = this.#end;
     const places = receiptPlaces(entry);
     // The first place wins: a transaction that is ordered again does not execute again.
-    for (const { hash, index } of places) if (!this.places.has(hash)) this.places.set(hash, { height, index });
+    for (const { hash, index } of places) if (this.#hashes.add(hash)) this.#places.push(ordinal - this.first + index);
     if (places.length > 0) this.starts.push({ height, ordinal });
     this.#end = { height, ordinal: ordinal + places.length };
     this.#heightCount += 1;
   }
 
-  /** Each transaction with its place in the run. */
-  *entries(): Generator<readonly [TransactionHash, number]> {
-    let at = 0;
-    for (const [hash, { height, index }] of this.places) {
-      while ((this.starts[at] as HeightStart).height < height) at += 1;
-      yield [hash, (this.starts[at] as HeightStart).ordinal - this.first + index];
+  find(hash: TransactionHash): TransactionLocation | undefined {
+    const at = this.#hashes.indexOf(hash);
+    if (at < 0) return undefined;
+    const ordinal = this.first + (this.#places[at] as number);
+    const start = this.starts.findLast((each) => each.ordinal <= ordinal) as HeightStart;
+    return { height: start.height, index: ordinal - start.ordinal };
+  }
+
+  /** Hands each transaction on, with its place in the run. */
+  readEntries(onEntry: (start: HashStart, place: number) => void): void {
+    for (let index = 0; index < this.size; index++) {
+      const start = { high: this.#hashes.wordOf({ index, word: 0 }), low: this.#hashes.wordOf({ index, word: 1 }) };
+      onEntry(start, this.#places[index] as number);
     }
   }
 }

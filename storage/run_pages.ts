@@ -3,6 +3,8 @@
  *
  *  Entries stand in the memory order of this machine, little-endian everywhere that this runs; the index is never copied between machines. */
 
+import { hexWordAt } from "../types/bytes.ts";
+
 /** A run of level 0 has up to 2^16 places, one of the next level four times as many, and so on. More runs to a merge would cost fewer writes, which are
  *  few anyway, and more pages to read for each look-up. */
 const PLACE_BITS_MIN = 16;
@@ -21,8 +23,8 @@ export interface HashStart {
 }
 
 export const hashStartOf = (hash: string): HashStart => ({
-  high: Number.parseInt(hash.slice(0, 8), 16),
-  low: Number.parseInt(hash.slice(8, 16), 16),
+  high: hexWordAt(hash, 0) >>> 0,
+  low: hexWordAt(hash, 8) >>> 0,
 });
 
 /** A power of two. */

@@ -58,9 +58,9 @@ export class TransactionRuns {
   }
 
   write(run: PendingRun): void {
-    const entries = run.places.size;
+    const entries = run.size;
     const writer = new EntryWriter({ level: 0, capacity: entries });
-    for (const [hash, place] of run.entries()) writer.add(hashStartOf(hash), place);
+    run.readEntries((start, place) => writer.add(start, place));
     const total = pageCountFor(entries);
     const written: Run = { first: run.first, level: 0, entries, page: this.#nextPage };
     this.#atOnce(() => {

@@ -76,6 +76,17 @@ export function writeHex(text: string, target: Uint8Array, at: number): void {
   }
 }
 
+/** Eight digits of our own lower-case hex from `at` on, as the 32 bits of a signed number. */
+export function hexWordAt(text: string, at: number): number {
+  let word = 0;
+  for (let index = at; index < at + 8; index++) {
+    const code = text.charCodeAt(index);
+    // The low bits of "a" are 1, and only letters have bit 6.
+    word = (word << 4) | ((code & 15) + 9 * (code >> 6));
+  }
+  return word;
+}
+
 /** The same memory as a plain Uint8Array. A runtime's own subclass (Node's Buffer) gives views where Uint8Array gives copies:
  *  its `slice` shares memory, so a decoder that was handed one could change the bytes that it decodes. */
 export function plainBytes(bytes: Uint8Array): Uint8Array {

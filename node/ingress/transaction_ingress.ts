@@ -11,9 +11,9 @@
 import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
 import type { ReplicaInput, TransactionSource } from "../../replica/interface.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
+import { createRecentHashes } from "../../types/hash_list.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
-import { createRecentSet } from "../../types/recent_set.ts";
 import type { KeyId } from "../../types/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
@@ -111,7 +111,7 @@ const HEIGHTS_APART_MAX = 64;
 
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
   const { parse, workers, limits } = options;
-  const verified = createRecentSet<TransactionHash>(options.limits.verifiedMax);
+  const verified = createRecentHashes<TransactionHash>(options.limits.verifiedMax);
   const running = createRunningChecks<Checked>(options.limits.repeatedBytesMax);
   const admissions = new Map<TransactionHash, Admission>();
   let admissionCount = 0;

@@ -11,7 +11,7 @@ import type { PeerKey, Sender } from "../../../types/sender.ts";
 
 export const peer: Sender = { type: "relay", peer: "p" as PeerKey };
 export const KEY = "key" as KeyId;
-export const hashOf = (byte: number) => `hash ${byte}` as TransactionHash;
+export const hashOf = (byte: number) => byte.toString(16).padStart(64, "0") as TransactionHash;
 export const bytesOf = (...bytes: number[]) => bytes.map((byte) => Uint8Array.of(byte));
 
 /** Byte 0 does not parse; bytes from 200 on have a bad signature. Bytes from 160 to 199 and from 230 on are sealed, odd ones badly. */
