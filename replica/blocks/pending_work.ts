@@ -17,6 +17,8 @@ export interface FinalHeads {
   readonly finalHeight: Height;
 }
 
+export type Carried = Pick<ReadonlySet<TransactionHash>, "has">;
+
 export interface PendingWork {
   /** The block that would be extended next: a valid proposal of the current view, else the highest certified block. */
   setTip(blockHash: BlockHash): void;
@@ -28,20 +30,26 @@ export interface PendingWork {
   /** The last view that ended by a TC. */
   noteViewLost(view: View): void;
   /** What the blocks from the tip down to the head carry. */
-  carriedByTip(finalHash: BlockHash): ReadonlySet<TransactionHash>;
+  carriedByTip(finalHash: BlockHash): Carried;
   /** Hashes that the blocks from `tip` down to the head carry: a new block on `tip` must not repeat them. */
-  carriedBy(tip: BlockHash, finalHash: BlockHash): ReadonlySet<TransactionHash>;
+  carriedBy(tip: BlockHash, finalHash: BlockHash): Carried;
 }
 
 /** What the blocks between the executed head and the tip hold. */
 interface UnderWay {
-  /** Of what waits in the pools. */
-  readonly carried: PoolCounts;
+  readonly bodies: readonly Body[];
+  /** All their transactions. */
+  readonly transactionCount: number;
+  /** Those that wait in the pools; counted when `transactionCount` does not answer the question. */
+  carried: PoolCounts | undefined;
   /** Of the first block with content that is not final. */
   readonly contentView: View | undefined;
   /** E5: a closing block waits to become final. */
   readonly isEnding: boolean;
 }
+
+/** So many blocks are asked one after the other whether they carry a transaction; the hashes of more are put together first. */
+const LISTS_ASKED_MAX = 3;
 
 export function createPendingWork(sources: {
   readonly bodies: Bodies;
@@ -62,21 +70,38 @@ export function createPendingWork(sources: {
     }
   }
 
-  function carriedBy(from: BlockHash | undefined, head: BlockHash): ReadonlySet<TransactionHash> {
-    const carried = new Set<TransactionHash>();
-    for (const { hashes } of bodiesDown(from, ({ blockHash }) => blockHash === head)) for (const hash of hashes.keys()) carried.add(hash);
-    return carried;
+  function carriedBy(from: BlockHash | undefined, head: BlockHash): Carried {
+    const lists = [...bodiesDown(from, ({ blockHash }) => blockHash === head)].map(({ hashes }) => hashes).filter(({ size }) => size > 0);
+    if (lists.length <= LISTS_ASKED_MAX) return { has: (hash) => lists.some((hashes) => hashes.has(hash)) };
+    return new Set(lists.flatMap((hashes) => [...hashes.keys()]));
   }
 
-  function count(): UnderWay {
-    const carried = { open: 0, sealed: 0 };
+  function survey(): UnderWay {
+    const under = [...bodiesDown(tip, (body) => body.proposal.header.height <= heads.executedHeight)];
     let contentView: View | undefined;
-    const above: Body["hashes"][] = [];
-    const seen = new Set<TransactionHash>();
-    for (const { hashes, proposal } of bodiesDown(tip, (body) => body.proposal.header.height <= heads.executedHeight)) {
+    let transactionCount = 0;
+    for (const { hashes, proposal } of under) {
       const { height, view, bundleCount } = proposal.header;
       // Nobody can name the transactions of a bundle yet, but it is content as well.
       if (height > heads.finalHeight && (hashes.size > 0 || bundleCount > 0)) contentView = view;
+      transactionCount += hashes.size;
+    }
+    const tipHeader = tip === undefined ? undefined : bodies.get(tip)?.proposal.header;
+    const isEnding = tipHeader?.end !== undefined && tipHeader.height > heads.finalHeight;
+    return { bodies: under, transactionCount, carried: undefined, contentView, isEnding };
+  }
+
+  function isMoreThanCarried(under: UnderWay, pool: keyof PoolCounts, count: number): boolean {
+    if (count === 0 || count > under.transactionCount) return count > 0;
+    under.carried ??= countCarried(under.bodies);
+    return count > under.carried[pool];
+  }
+
+  function countCarried(under: readonly Body[]): PoolCounts {
+    const carried = { open: 0, sealed: 0 };
+    const above: Body["hashes"][] = [];
+    const seen = new Set<TransactionHash>();
+    for (const { hashes } of under) {
       // Mostly one block is under way, and nothing has to be remembered.
       for (const hash of above.pop()?.keys() ?? []) seen.add(hash);
       above.push(hashes);
@@ -86,8 +111,7 @@ export function createPendingWork(sources: {
         else if (isPooled(hash, "sealed")) carried.sealed++;
       }
     }
-    const tipHeader = tip === undefined ? undefined : bodies.get(tip)?.proposal.header;
-    return { carried, contentView, isEnding: tipHeader?.end !== undefined && tipHeader.height > heads.finalHeight };
+    return carried;
   }
 
   /** Of the next block, behind what is executed. */
@@ -108,10 +132,12 @@ export function createPendingWork(sources: {
     isAvailable({ open, sealed }) {
       const behind = lag();
       if (behind > EXECUTION_LAG_MAX) return false;
-      underWay ??= count();
-      const { carried, contentView, isEnding } = underWay;
-      const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && sealed > carried.sealed;
-      return isEnding || open > carried.open || isSealedWork || (contentView !== undefined && contentView <= lostView);
+      underWay ??= survey();
+      const { contentView, isEnding } = underWay;
+      const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && isMoreThanCarried(underWay, "sealed", sealed);
+      return (
+        isEnding || isSealedWork || isMoreThanCarried(underWay, "open", open) || (contentView !== undefined && contentView <= lostView)
+      );
     },
     get mayCarry() {
       return lag() <= EXECUTION_LAG_MAX;

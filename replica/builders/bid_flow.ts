@@ -18,6 +18,7 @@ import type { KeyId } from "../../types/sealing.ts";
 import type { Sender } from "../../types/sender.ts";
 import { areMessagesFew, type Body } from "../blocks/bodies.ts";
 import { findHeld } from "../blocks/held.ts";
+import type { Carried } from "../blocks/pending_work.ts";
 import { type Context, penalizePeer } from "../context.ts";
 import { answersFor } from "../epochs/answer_flow.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
@@ -169,7 +170,7 @@ export function isBundleWaiting(context: Context): boolean {
 function tailOf(
   context: Context,
   { bid, tailHashes }: OfferedBid,
-  block: { readonly height: Height; readonly carried: ReadonlySet<TransactionHash>; readonly budget: { lookUpsLeft: number } },
+  block: { readonly height: Height; readonly carried: Carried; readonly budget: { lookUpsLeft: number } },
 ): readonly ParsedTransaction[] | undefined {
   const tail: ParsedTransaction[] = [];
   const seen = new Set<TransactionHash>();

@@ -4,10 +4,11 @@
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
+import { type ChainId, Height } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import { seatAnswerSigningBytes, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
+import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isOwnSeat } from "./epochs.ts";
 import { reportsFor, tendReports } from "./report_flow.ts";
@@ -53,7 +54,7 @@ export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction)
 }
 
 /** What a block of ours may carry of them, and of reports. */
-export function answersFor(context: Context, carried: ReadonlySet<TransactionHash>): readonly ParsedTransaction[] {
+export function answersFor(context: Context, carried: Carried): readonly ParsedTransaction[] {
   const { epochs } = context;
   const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, seatAnswer }) => {
     return !carried.has(hash) && seatAnswer !== undefined && epochs?.machine.isAwaited(seatAnswer) === true;

@@ -8,7 +8,7 @@ import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import { type Evidence, offenceOf } from "../../types/evidence.ts";
-import { Epoch, type TransactionHash } from "../../types/ids.ts";
+import { Epoch } from "../../types/ids.ts";
 import {
   type Accusation,
   BLOCK_REPORTS_MAX,
@@ -20,6 +20,7 @@ import {
 import { ANY_STORE, MEMBERS_MAX } from "../../types/members.ts";
 import { domainOf } from "../../types/signing.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isBeforeMembers } from "./before_members.ts";
 
@@ -83,7 +84,7 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
 }
 
 /** What a block of ours may carry of them. */
-export function reportsFor({ epochs }: Context, carried: ReadonlySet<TransactionHash>): readonly ParsedTransaction[] {
+export function reportsFor({ epochs }: Context, carried: Carried): readonly ParsedTransaction[] {
   const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, report }) => report !== undefined && !carried.has(hash));
   return waiting.slice(0, BLOCK_REPORTS_MAX);
 }
