@@ -8,7 +8,7 @@
 import type { Connection, Stream } from "@libp2p/interface";
 import { decode } from "it-length-prefixed";
 import { pipe } from "it-pipe";
-import type { Uint8ArrayList } from "uint8arraylist";
+import { Uint8ArrayList } from "uint8arraylist";
 import type { BlockHeader } from "../types/block.ts";
 import type { Height, ValidatorIndex } from "../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../types/limits.ts";
@@ -17,9 +17,9 @@ import {
   answerBytesMax,
   CHAIN_REQUESTS,
   decodeResponseInPlace,
+  encodeResponseInPlace,
   type SyncRequest,
   type SyncResponse,
-  syncResponseCodec,
 } from "../types/sync.ts";
 import { syncRequestCodec } from "../types/sync_request.ts";
 import { describeError, NetworkError } from "./errors.ts";
@@ -28,6 +28,7 @@ import { createPartTurns } from "./part_turns.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
 import { createDeadline, type Deadline, endStream, isOversizeError, orAborted, writeMessage } from "./stream_io.ts";
 import { CHAIN_PROTOCOL, SYNC_PROTOCOL } from "./wire.ts";
+import { createGarbageCount } from "./young_garbage.ts";
 
 export interface Requests {
   request(
@@ -59,6 +60,7 @@ export function createRequests(options: {
   const underWay = new Set<Deadline>();
   let outCount = 0;
   let inCount = 0;
+  const noteMoved = createGarbageCount();
   const awaitTurn = createPartTurns({
     bytesPerSecond: self === undefined ? limits.fullNodePartBytesPerSecond : limits.validatorPartBytesPerSecond,
     nowMs: options.nowMs,
@@ -91,6 +93,7 @@ export function createRequests(options: {
     };
     try {
       const answer = await exchange(peer, wanted, { signal: deadline.signal, onReceived });
+      noteMoved(answer.length);
       return judgeResponse(peer, wanted, answer);
     } catch (error) {
       throw toNetworkError(error, { signal: deadline.signal, connection: peer.connection, receivedBytes });
@@ -204,9 +207,10 @@ export function createRequests(options: {
     if (!isAnswerTo(decoded.value, response)) {
       throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${decoded.value.type} request`, cause: undefined });
     }
-    const encoded = syncResponseCodec.encode(response);
+    const encoded = new Uint8ArrayList(...encodeResponseInPlace(response));
     if (response.type !== "parts") await checkSize(peer, encoded.length);
     await writeMessage(stream, encoded, { signal, onProgress: (bytes) => deadline.extend(earnedMs(bytes)) });
+    noteMoved(encoded.length);
     // Waits for what the connection still holds back, which on a slow line takes longer than the end of a stream may.
     await stream.close({ signal });
     await endStream(stream, END_MS);

@@ -81,13 +81,13 @@ const WRITE_PIECE_BYTES = 65_519 - 12;
  *  `onProgress` hears of the bytes that were handed on. */
 export async function writeMessage(
   stream: Stream,
-  message: Uint8Array,
+  message: Uint8Array | Uint8ArrayList,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress?: (bytes: number) => void },
 ): Promise<void> {
   const encoded = encode.single(message, { maxDataLength: message.length });
   for (let offset = 0; offset < encoded.byteLength; offset += WRITE_PIECE_BYTES) {
     signal.throwIfAborted();
-    const piece = encoded.subarray(offset, Math.min(offset + WRITE_PIECE_BYTES, encoded.byteLength));
+    const piece = encoded.sublist(offset, Math.min(offset + WRITE_PIECE_BYTES, encoded.byteLength));
     stream.send(piece);
     await handedOn(stream, signal);
     onProgress?.(piece.length);

@@ -1,4 +1,4 @@
-/** The answer that brings pages of a snapshot, read without copying them. Each copy of a hundred megabytes costs a newcomer more in collected garbage than
+/** The answer that brings pages of a snapshot, written and read without copying them. Each copy of a hundred megabytes costs a newcomer more in collected garbage than
  *  checking the pages does. The bytes are those of `syncResponseCodec`: an SSZ container of a type and six lists, of which only the last holds anything. */
 
 import { plainBytes } from "./bytes.ts";
@@ -10,6 +10,20 @@ const LISTS = 6;
 /** The container's type and offsets. */
 const FIXED_BYTES = 1 + LISTS * OFFSET_BYTES;
 const LIST_START = 1 + FIXED_BYTES;
+
+/** What stands before these parts in the answer. */
+export function headOfParts(parts: readonly Uint8Array[], version: number): Uint8Array {
+  const head = new Uint8Array(LIST_START + parts.length * OFFSET_BYTES);
+  const view = new DataView(head.buffer);
+  head.set([version, REQUEST_TYPES.indexOf("parts")]);
+  for (let at = 2; at < LIST_START; at += OFFSET_BYTES) view.setUint32(at, FIXED_BYTES, true);
+  let offset = parts.length * OFFSET_BYTES;
+  for (const [index, { length }] of parts.entries()) {
+    view.setUint32(LIST_START + index * OFFSET_BYTES, offset, true);
+    offset += length;
+  }
+  return head;
+}
 
 /** Views of `given`. Undefined: it is no canonical answer of this version with 1 to PARTS_ASKED_MAX parts; the codec says what it is. */
 export function partsIn(given: Uint8Array, version: number): readonly Uint8Array[] | undefined {

@@ -31,7 +31,7 @@ import {
   TRANSACTION_BYTES_MAX,
 } from "./limits.ts";
 import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "./opening_message.ts";
-import { partsIn } from "./parts_answer.ts";
+import { headOfParts, partsIn } from "./parts_answer.ts";
 import type { Opening } from "./sealing.ts";
 import { REQUEST_TYPES } from "./sync_request.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "./vote.ts";
@@ -344,6 +344,12 @@ export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
     return response.type === "finalBlocks" && response.trailingHeaders.some(({ end }) => end !== undefined);
   },
 });
+
+/** The bytes of the codec in pieces, among which are the pages themselves. */
+export function encodeResponseInPlace(response: SyncResponse): readonly Uint8Array[] {
+  if (response.type !== "parts") return [syncResponseCodec.encode(response)];
+  return [headOfParts(response.parts, syncResponseCodec.version), ...response.parts];
+}
 
 /** For a caller that never writes to `bytes` again: the same as the codec reads, but pages are views of them. */
 export function decodeResponseInPlace(bytes: Uint8Array): ReturnType<typeof syncResponseCodec.decode> {

@@ -1,9 +1,11 @@
-/** The short way to read pages, against the codec that defines their encoding. */
+/** The short way to write and read pages, against the codec that defines their encoding. */
 
 import fc from "fast-check";
 import t from "tap";
+import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { partsIn } from "../../types/parts_answer.ts";
-import { decodeResponseInPlace, syncResponseCodec } from "../../types/sync.ts";
+import { decodeResponseInPlace, encodeResponseInPlace, syncResponseCodec } from "../../types/sync.ts";
+import { holds } from "../support/property.ts";
 
 const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 5 });
 
@@ -28,4 +30,13 @@ t.test("partsIn: any byte changed or the end cut, reads nothing that the codec d
   };
   fc.assert(fc.property(parts, fc.nat(), fc.nat(40), fc.nat(3), isAlike), { numRuns: 2_000 });
   t.ok(read > 100, `${read} were read`);
+});
+
+t.test("encodeResponseInPlace: any pages or none, the bytes of the codec with the pages themselves among them", async (t) => {
+  const isAlike = (pages: Uint8Array[]): boolean => {
+    const pieces = encodeResponseInPlace({ type: "parts", parts: pages });
+    const isEqual = bytesEqual(concatBytes(pieces), syncResponseCodec.encode({ type: "parts", parts: pages }));
+    return isEqual && pages.every((page) => pieces.includes(page));
+  };
+  holds(t, fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 64 }), isAlike), 100);
 });

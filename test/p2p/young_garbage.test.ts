@@ -1,0 +1,31 @@
+/** When young objects are collected for the sake of large answers, and that this frees their buffers on this runtime. */
+
+import { getHeapStatistics } from "node:v8";
+import { runInNewContext } from "node:vm";
+import t from "tap";
+import { createGarbageCount } from "../../p2p/young_garbage.ts";
+
+const MIB = 1024 * 1024;
+
+t.test("createGarbageCount: one collection for each 8 MiB of answers, and one for a larger answer", async (t) => {
+  let collections = 0;
+  const noteMoved = createGarbageCount(() => void collections++);
+  const counts = [7, 1, 7, 0, 30, 1].map((mebibytes) => {
+    noteMoved(mebibytes * MIB);
+    return collections;
+  });
+  t.same(counts, [0, 1, 1, 1, 2, 2]);
+});
+
+t.test("createGarbageCount: buffers that nobody holds are freed, and no later context has a `gc`", async (t) => {
+  const noteMoved = createGarbageCount();
+  noteMoved(8 * MIB);
+  const before = getHeapStatistics().external_memory;
+  const held = Array.from({ length: 256 }, () => new Uint8Array(MIB / 16));
+  t.ok(getHeapStatistics().external_memory - before > 8 * MIB);
+  held.length = 0;
+  // Another thread frees them, and has done so when the next collection begins.
+  for (const bytes of [8 * MIB, 8 * MIB]) noteMoved(bytes);
+  t.ok(getHeapStatistics().external_memory - before < 4 * MIB);
+  t.equal(runInNewContext("typeof gc"), "undefined");
+});
