@@ -15,11 +15,15 @@ export interface SnapshotServerOptions {
   readonly commonHeightsApart: number;
 }
 
+/** An answer in slices: yields where the event loop may have its turn, and returns the answer. */
+export type SlicedAnswer = Generator<undefined, SyncResponse, undefined>;
+
 type Asked = Extract<SyncRequest, { readonly type: "snapshot" | "parts" | "keygen" }>;
 
 const NONE: SyncResponse = { type: "snapshot", headers: [], certificate: undefined, manifest: [] };
 
-export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SyncResponse {
+/** An answer yields after each page: the disk may have to be asked for it. */
+export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedAnswer {
   const headerAt = (height: number): BlockHeader | undefined => store.blockAt(Height.of(height))?.header;
 
   /** The first header that names as much. Executed heights never fall along the chain. */
@@ -59,7 +63,7 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
     return { type: "snapshot", headers, certificate, manifest: [fromHex(keygenName), ...piecesOf(manifest)] };
   }
 
-  return (request) => {
+  return function* (request) {
     if (request.type === "keygen") return { type: "keygen", pieces: piecesOf(store.snapshots.part(request.name) ?? new Uint8Array(0)) };
     if (request.type === "parts") {
       const parts: Uint8Array[] = [];
@@ -68,6 +72,7 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
         // E29: it was counted as a page.
         if (part === undefined || part.length > PIECE_BYTES) break;
         parts.push(part);
+        yield;
       }
       return { type: "parts", parts };
     }

@@ -17,7 +17,7 @@ import { openingBytesOf } from "../../types/opening_message.ts";
 import type { Opening } from "../../types/sealing.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/vote.ts";
-import { createSnapshotServer } from "./snapshot_server.ts";
+import { createSnapshotServer, type SlicedAnswer } from "./snapshot_server.ts";
 import { runInSlices } from "./time_slices.ts";
 
 export interface SyncServerOptions {
@@ -49,9 +49,6 @@ interface ReadRange {
   readonly openings: (readonly Opening[])[];
   readonly certificates: Certificate[];
 }
-
-/** An answer in slices: yields where the event loop may have its turn, and returns the answer. */
-export type SlicedAnswer = Generator<undefined, SyncResponse, undefined>;
 
 /** The server as a node uses it: large ranges are read in slices. */
 export function createSyncServer(options: SyncServerOptions): (request: SyncRequest) => Promise<SyncResponse> {
@@ -244,7 +241,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       case "snapshot":
       case "parts":
       case "keygen":
-        return answerOfSnapshots(request);
+        return yield* answerOfSnapshots(request);
     }
   };
 }

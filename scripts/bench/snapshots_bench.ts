@@ -7,6 +7,7 @@ import path from "node:path";
 import process from "node:process";
 import { createLedger } from "../../ledger/ledger.ts";
 import { createSnapshotServer } from "../../node/network/snapshot_server.ts";
+import { runInSlices } from "../../node/network/time_slices.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { ChunkName } from "../../types/application.ts";
@@ -50,7 +51,7 @@ async function benchLoading(accounts: number, open: (name: string) => Promise<St
   let bytes = 0;
   for (let from = 0; from < plan.names.length; from += PARTS_ASKED) {
     const names: readonly ChunkName[] = plan.names.slice(from, from + PARTS_ASKED);
-    const answer = serve({ type: "parts", names });
+    const answer = await runInSlices(serve({ type: "parts", names }));
     if (answer.type !== "parts" || answer.parts.length !== names.length) throw new Error("a part is missing");
     if (!answer.parts.every((part, index) => plan.isChunk(from + index, part))) throw new Error("a part is wrong");
     await Promise.all(answer.parts.map((part, index) => newcomer.snapshots.keepPart(names[index] as string, part)));
