@@ -33,6 +33,8 @@ export interface Files {
   readAll(path: string): Uint8Array | undefined;
   rename(from: string, to: string): void;
   remove(path: string): void;
+  /** As `remove`: the name is gone when this returns. The room is given back off the main thread, since that may wait for the device. */
+  discard(path: string): Promise<void>;
   /** Makes creations, renames and removals in a directory durable. */
   syncDirectory(path: string): void;
   /** Creates or replaces `path` with `parts`, one after the other: temporary file, sync, rename. The directory is synced by the caller.
@@ -80,6 +82,7 @@ export function hookFiles(files: Files, hook: DurableWriteHook): Files {
     readAll: (path) => files.readAll(path),
     rename: (from, to) => around("rename", to, () => files.rename(from, to)),
     remove: (path) => around("remove", path, () => files.remove(path)),
+    discard: (path) => around("remove", path, () => files.discard(path)),
     syncDirectory: (path) => around("syncDirectory", path, () => files.syncDirectory(path)),
     replace: async (path, parts) => {
       hook(ordinal++, `before replace ${nameOf(path)}`);

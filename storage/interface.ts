@@ -43,6 +43,11 @@ export interface StoredSnapshot {
   readonly keygenName: ChunkName;
 }
 
+export interface NamedPart {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
 /** Snapshots as others load them, and the parts of one that is being loaded here. */
 export interface StoredSnapshots {
   /** Ascending. */
@@ -54,6 +59,8 @@ export interface StoredSnapshots {
   hold(names: ReadonlySet<string>): void;
   /** The caller has checked that it is the part of this name. Durable once a history that it belongs to is adopted. */
   keepPart(name: string, bytes: Uint8Array): Promise<void>;
+  /** The same for encoded blocks under their hashes. No manifest can name them. */
+  keepBlocks(blocks: readonly NamedPart[]): Promise<void>;
 }
 
 /** E30: a state that others have executed, and the blocks up to it, ascending. All of it is there as parts; blocks, encoded, under their hashes. */

@@ -44,6 +44,7 @@ export function createMemoryChanges(files: Files): Files {
       changed.set(from, undefined);
     },
     remove: (path) => void changed.set(path, undefined),
+    discard: async (path) => void changed.set(path, undefined),
     syncDirectory: () => undefined,
     async replace(path, parts) {
       const temporary = `${path}${TEMPORARY_SUFFIX}`;

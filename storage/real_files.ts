@@ -2,8 +2,8 @@
  *  The lock is SQLite's: a kernel lock (fcntl) that dies with its process, so it cannot go stale, whatever pids repeat. */
 
 import fs from "node:fs";
-import { open, rename } from "node:fs/promises";
 import { DatabaseSync } from "node:sqlite";
+import { promisify } from "node:util";
 import { type FileLock, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 
 /** `isReadOnly`: files are opened for reading, so that they need not be writable. */
@@ -17,6 +17,7 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     readAll: (path) => (fs.existsSync(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
     rename: (from, to) => fs.renameSync(from, to),
     remove: (path) => fs.unlinkSync(path),
+    discard,
     syncDirectory,
     replace,
     lock,
@@ -115,19 +116,33 @@ function syncDirectory(path: string): void {
   }
 }
 
+/** By descriptors: the handles of node:fs/promises cost a fifth more, and a snapshot has thousands of files. */
+const [open, writev, writeFile] = [promisify(fs.open), promisify(fs.writev), promisify(fs.writeFile)];
+const [fdatasync, close, rename] = [promisify(fs.fdatasync), promisify(fs.close), promisify(fs.rename)];
+
 async function replace(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const temporary = `${path}${TEMPORARY_SUFFIX}`;
-  const handle = await open(temporary, "w", 0o600);
+  const descriptor = await open(temporary, "w", 0o600);
   try {
-    const { bytesWritten } = await handle.writev(parts);
+    const { bytesWritten } = await writev(descriptor, parts);
     // The kernel took only a part, as it does when the disk is almost full; the next write says why.
     if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
-      await handle.writeFile(Buffer.concat(parts).subarray(bytesWritten));
-    await handle.datasync();
+      await writeFile(descriptor, Buffer.concat(parts).subarray(bytesWritten));
+    await fdatasync(descriptor);
   } finally {
-    await handle.close();
+    fs.closeSync(descriptor);
   }
   await rename(temporary, path);
+}
+
+/** The blocks of a file are freed when it is last closed. */
+async function discard(path: string): Promise<void> {
+  const descriptor = fs.openSync(path, "r");
+  try {
+    fs.unlinkSync(path);
+  } finally {
+    await close(descriptor);
+  }
 }
 
 function lock(path: string): FileLock | undefined {

@@ -7,16 +7,17 @@ import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
-import { bytesEqual, fromHex, toHex } from "../types/bytes.ts";
+import { toHex } from "../types/bytes.ts";
 import { isCommon } from "../types/common_heights.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
 import { corruptError, invalidCall, versionError } from "./errors.ts";
 import type { Files } from "./files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES, frameHeader } from "./frame.ts";
-import type { StoredSnapshot, StoredSnapshots } from "./interface.ts";
+import type { NamedPart, StoredSnapshot, StoredSnapshots } from "./interface.ts";
 import type { StoreLimits } from "./limits.ts";
 import { type Clock, REAL_CLOCK, spreadOver } from "./snapshot_pace.ts";
+import { framedPart, PACK_SUFFIX, Packs, partIn } from "./snapshot_packs.ts";
 
 type SnapshotLimits = Pick<StoreLimits, "snapshotsKept" | "commonSnapshotsKept" | "commonHeightsApart">;
 
@@ -27,6 +28,7 @@ export class Snapshots implements StoredSnapshots {
   /** Two peers may send the same part, and two pages may be equal. */
   readonly #writing = new Map<string, Promise<void>>();
   readonly #pace: { readonly clock: Clock; readonly isHurried: () => boolean };
+  readonly #packs: Packs;
   #held: ReadonlySet<string> = new Set();
   #isHurried = false;
 
@@ -35,6 +37,7 @@ export class Snapshots implements StoredSnapshots {
     this.#directory = `${options.directory}/snapshots`;
     this.#limits = options.limits;
     this.#pace = { clock: options.clock ?? REAL_CLOCK, isHurried: () => this.#isHurried };
+    this.#packs = new Packs(files, this.#parts);
     files.makeDirectory(this.#parts);
   }
 
@@ -78,24 +81,27 @@ export class Snapshots implements StoredSnapshots {
     return this.#write(name, bytes);
   }
 
+  keepBlocks(blocks: readonly NamedPart[]): Promise<void> {
+    return this.#packs.keep(blocks);
+  }
+
   /** Undefined: it is there. */
   #write(name: string, bytes: Uint8Array): Promise<void> | undefined {
     const path = this.#pathOfPart(name);
     const begun = this.#writing.get(name);
     if (begun !== undefined || this.#files.exists(path)) return begun;
-    const written = this.#files.replace(path, framed(bytes, markOf(name))).finally(() => this.#writing.delete(name));
+    const written = this.#files.replace(path, framedPart({ name, bytes })).finally(() => this.#writing.delete(name));
     this.#writing.set(name, written);
     return written;
   }
 
   part(name: string): Uint8Array | undefined {
     const bytes = this.#files.readAll(this.#pathOfPart(name));
-    const frame = bytes === undefined ? undefined : decodeFrame(bytes);
-    if (frame === undefined) return undefined;
-    if (typeof frame !== "string" && frame.type === FRAME_TYPES.snapshot && bytesEqual(frame.previous, markOf(name))) return frame.payload;
+    if (bytes === undefined) return this.#packs.part(name);
+    const part = partIn(bytes, name);
     // Removed, so that it is written, or fetched, again.
-    this.#files.remove(this.#pathOfPart(name));
-    return undefined;
+    if (part === undefined) this.#files.remove(this.#pathOfPart(name));
+    return part ?? this.#packs.part(name);
   }
 
   /** The newest snapshot that is whole and not above `upTo`. `isAcceptable` compares its height and root with what the store knows. */
@@ -179,13 +185,18 @@ export class Snapshots implements StoredSnapshots {
       for (const name of [...(manifest?.names ?? []), manifest?.keygenName]) named.add(`${name}${end}`);
     }
     const unnamed = this.#files.list(this.#parts).filter((name) => !named.has(name));
-    await spreadOver(unnamed, { ...this.#pace, atOnce: REMOVED_AT_ONCE, withinMs }, (group) => {
-      for (const name of group) {
-        const path = `${this.#parts}/${name}`;
-        // A reader may have found it damaged meanwhile.
-        if (!this.#held.has(name.slice(0, NAME_DIGITS)) && this.#files.exists(path)) this.#files.remove(path);
-      }
-    });
+    await spreadOver(unnamed, { ...this.#pace, atOnce: REMOVED_AT_ONCE, withinMs }, (group) =>
+      allEnded(group.map((name) => this.#discardUnlessHeld(name))),
+    );
+  }
+
+  async #discardUnlessHeld(name: string): Promise<void> {
+    const path = `${this.#parts}/${name}`;
+    const isPack = name.startsWith(PACK_SUFFIX, NAME_DIGITS);
+    const isHeld = isPack ? this.#held.size > 0 : this.#held.has(name.slice(0, NAME_DIGITS));
+    // A reader may have found it damaged meanwhile.
+    if (isHeld || !this.#files.exists(path)) return;
+    await (isPack ? this.#packs : this.#files).discard(path);
   }
 
   /** What a crash left half written has no final name. */
@@ -199,10 +210,10 @@ export class Snapshots implements StoredSnapshots {
   }
 }
 
-/** Writing a file takes five turns of the event loop, and under load a turn is long: one after the other, a large state would take minutes. */
+/** Writing a file takes four turns of the event loop, and under load a turn is long: one after the other, a large state would take minutes. */
 const WRITTEN_AT_ONCE = 16;
 const LOOKED_FOR_AT_ONCE = 256;
-/** Removing holds up the event loop. */
+/** Taking their names away holds up the event loop. */
 const REMOVED_AT_ONCE = 8;
 /** Of the time that a snapshot may take. */
 const REMOVING_SHARE = 1 / 4;
@@ -220,7 +231,7 @@ export const MANIFEST_NAME = /^\d{16}\.manifest$/;
 export function snapshotHeightsAmong(names: readonly string[]): Height[] {
   return names.filter((name) => MANIFEST_NAME.test(name)).map((name) => Height.of(Number(name.slice(0, 16))));
 }
-const PART_NAME = /^[0-9a-f]{64}(\.part)?$/;
+const PART_NAME = /^[0-9a-f]{64}(\.part|\.pack)?$/;
 const MANIFEST_VERSION = 3;
 const OLD_VERSION = 2;
 
@@ -232,13 +243,6 @@ export function nameOfBytes(bytes: Uint8Array): ChunkName {
   return createHash("sha256").update(bytes).digest("hex") as ChunkName;
 }
 
-/** Where other frames name the one before them, a part names itself: under another name it is damage. */
-const markOf = (name: string): Uint8Array => fromHex(name).subarray(0, CHECKSUM_BYTES);
-
-function framed(payload: Uint8Array, previous: Uint8Array = new Uint8Array(CHECKSUM_BYTES)): readonly Uint8Array[] {
-  return [frameHeader({ type: FRAME_TYPES.snapshot, previous, parts: [payload] }), payload];
-}
-
 function encodeManifest({ height, root, manifest, names, keygenName }: StoredSnapshot): readonly Uint8Array[] {
   const writer = new ByteWriter(256 + manifest.length + names.length * 32);
   writer.u8(MANIFEST_VERSION).u64(height).hash(root);
@@ -247,7 +251,8 @@ function encodeManifest({ height, root, manifest, names, keygenName }: StoredSna
     .bytes(manifest)
     .u32(names.length + 1);
   for (const name of [keygenName, ...names]) writer.hash(name);
-  return framed(writer.finish());
+  const payload = writer.finish();
+  return [frameHeader({ type: FRAME_TYPES.snapshot, previous: new Uint8Array(CHECKSUM_BYTES), parts: [payload] }), payload];
 }
 
 /** Undefined when damaged. Throws StoreError "unknownVersion" for another release's. */

@@ -81,9 +81,8 @@ export function startJoining(options: {
     store.snapshots.hold(new Set(held.names));
   }
 
-  function keep(name: string, bytes: Uint8Array): void {
-    const kept = store.snapshots
-      .keepPart(name, bytes)
+  function keep(writing: Promise<void>): void {
+    const kept = writing
       .catch((error: unknown) => {
         hasStopped = true;
         options.onFailure(saveFailure(writeError("A part of the snapshot that is being loaded could not be written.", error)));
@@ -117,7 +116,9 @@ export function startJoining(options: {
         void runInSlices(find(effect.names)).then((names) => step({ type: "found", names }));
         return;
       case "keep":
-        return keep(effect.name, effect.bytes);
+        return keep(store.snapshots.keepPart(effect.name, effect.bytes));
+      case "keepBlocks":
+        return keep(store.snapshots.keepBlocks(effect.blocks));
       case "adopt":
         void finish(effect.history);
         return;

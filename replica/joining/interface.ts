@@ -23,10 +23,17 @@ export type JoinerEffect =
   | Extract<ReplicaEffect, { readonly type: "request" | "penalize" }>
   /** What an earlier attempt has left; answered by `found`. */
   | { readonly type: "find"; readonly names: readonly string[] }
-  /** A part that was checked, under its name; blocks, encoded, under their hashes. */
-  | { readonly type: "keep"; readonly name: string; readonly bytes: Uint8Array }
+  /** A part that was checked, under its name. */
+  | ({ readonly type: "keep" } & KeptPart)
+  /** Blocks that were checked, encoded, under their hashes. */
+  | { readonly type: "keepBlocks"; readonly blocks: readonly KeptPart[] }
   /** Everything is there. The node begins anew with it. */
   | { readonly type: "adopt"; readonly history: LoadedHistory };
+
+export interface KeptPart {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
 
 /** E25: a final block that an operator has from somebody whom he trusts. */
 export interface Checkpoint {

@@ -26,7 +26,7 @@ export interface JoinerOptions extends Omit<OfferRules, "isCertificateValid">, S
 
 const PEERS_ASKED_MAX = 8;
 /** E29: so many may wait for their turn there. */
-const REQUESTS_PER_PEER = 2;
+export const REQUESTS_PER_PEER = 2;
 /** Who had nothing is asked again after this. */
 const PAUSE_MS = 1_000;
 /** So long blocks wait for a snapshot to be found. Whoever claims heights without having any gains no more than this. */
@@ -241,7 +241,8 @@ export function createJoiner(options: JoinerOptions): Joiner {
     const isHeaders = input.response.type === "headers" && input.response.headers.length > 0;
     if (accepted === undefined || (accepted.length === 0 && !isHeaders)) return fail(asked, nowMs);
     vain = 0;
-    for (const part of accepted) effects.push({ type: "keep", ...part });
+    if (asked.request.type === "blocks") effects.push({ type: "keepBlocks", blocks: accepted });
+    else for (const part of accepted) effects.push({ type: "keep", ...part });
   }
 
   function take(input: JoinerInput, nowMs: number): void {

@@ -14,18 +14,13 @@ import { isBodyUnderRoot } from "../blocks/block_flow.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { judgePage } from "../blocks/header_flow.ts";
 import { isEpochPart } from "../epochs/snapshot_part.ts";
-import type { Checkpoint, LoadedHistory } from "./interface.ts";
+import type { Checkpoint, KeptPart, LoadedHistory } from "./interface.ts";
 import type { Offer } from "./offers.ts";
 
 /** 64 KiB each, as a rule. */
-const PORTION_PARTS = 16;
+export const PORTION_PARTS = 16;
 /** Of bodies. A full node may ask four times a second, so small blocks come in as few requests as can name them. */
 const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
-
-export interface KeptPart {
-  readonly name: string;
-  readonly bytes: Uint8Array;
-}
 
 /** wrong: its sender lies. foreign: the snapshot is of a chain that the checkpoint is not on. */
 export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
@@ -58,8 +53,10 @@ export function createLoading(
   let lowest = Number.POSITIVE_INFINITY;
   const targetHeight = Math.min(firstHeight, checkpoint?.height ?? firstHeight);
   const descending: HashedHeader[] = [];
-  /** By name: what is neither here nor asked for. */
+  /** By name: its place in the plan. */
   const parts = new Map(plan.names.map((name, index) => [name as string, index]));
+  /** Those of them that are not here, in that order. */
+  const missingParts = new Set(parts.keys());
   const blocks = new Map<string, HashedHeader>();
   const missing = new Set<string>([...parts.keys(), snapshot.keygenName]);
   const asked = new Set<string>();
@@ -72,7 +69,7 @@ export function createLoading(
 
   function takeParts(): string[] {
     const taken: string[] = [];
-    for (const name of parts.keys()) {
+    for (const name of missingParts) {
       if (taken.length === PORTION_PARTS) break;
       if (isFree(name)) taken.push(name);
     }
@@ -114,8 +111,13 @@ export function createLoading(
     return [];
   }
 
+  function noteHere(name: string): void {
+    missing.delete(name);
+    missingParts.delete(name);
+  }
+
   function keep(entries: readonly KeptPart[]): readonly KeptPart[] {
-    for (const { name } of entries) missing.delete(name);
+    for (const { name } of entries) noteHere(name);
     return entries;
   }
 
@@ -183,7 +185,7 @@ export function createLoading(
     },
     noteFound(names) {
       isSeeking = false;
-      for (const name of names) missing.delete(name);
+      for (const name of names) noteHere(name);
     },
     get history() {
       if (!isClimbed() || missing.size > 0) return undefined;

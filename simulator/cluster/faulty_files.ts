@@ -63,6 +63,7 @@ export class FaultyDisk {
       readAll: (path) => this.#names.get(path)?.current.slice(),
       rename: (from, to) => this.#rename(from, to),
       remove: (path) => this.#remove(path),
+      discard: async (path) => this.#remove(path),
       syncDirectory: (path) => this.#syncDirectory(path),
       replace: async (path, parts) => this.#replace(path, parts),
       lock: (path) => this.#lock(path),

@@ -123,6 +123,9 @@ function startSimulatedJoining(options: {
       case "keep":
         void snapshots.keepPart(effect.name, effect.bytes);
         return;
+      case "keepBlocks":
+        void snapshots.keepBlocks(effect.blocks);
+        return;
       case "adopt":
         return adopt(effect.history);
     }

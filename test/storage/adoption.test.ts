@@ -43,7 +43,10 @@ async function load(store: Store): Promise<void> {
   const { chunks, names, keygen } = snapshotOf(LAST);
   for (const [index, chunk] of chunks.entries()) await store.snapshots.keepPart(names[index] as string, chunk);
   await store.snapshots.keepPart(nameOfBytes(keygen), keygen);
-  for (const height of HEIGHTS) await store.snapshots.keepPart(blockHashOf(height), blockCodec.encode(blockOf(height)));
+  const blocks = HEIGHTS.map((height) => ({ name: blockHashOf(height), bytes: blockCodec.encode(blockOf(height)) }));
+  // An earlier release left each block in a file of its own.
+  for (const { name, bytes } of blocks.slice(0, 2)) await store.snapshots.keepPart(name, bytes);
+  await store.snapshots.keepBlocks(blocks.slice(2));
 }
 
 const describe = (store: Store): string => `${describeRecovered(store.recovered)}\n${describeStore(store, LAST + 3)}`;

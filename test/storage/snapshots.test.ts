@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import t from "tap";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import type { Files } from "../../storage/files.ts";
+import { FRAME_HEADER_BYTES } from "../../storage/frame.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
 import { snapshotOf } from "./fixtures.ts";
@@ -91,4 +92,50 @@ t.test("E30: save: snapshots of our own end while another is being loaded, what 
   snapshots.hold(new Set());
   await snapshots.save(snapshotOf(5));
   t.same(found(), [undefined, undefined, undefined]);
+});
+
+const blocks = [1, 2, 3].map((length) => new Uint8Array(100 * length).fill(length)).map((bytes) => ({ name: nameOfBytes(bytes), bytes }));
+const blocksIn = (snapshots: Snapshots) => blocks.map(({ name }) => snapshots.part(name));
+const BLOCK_BYTES = blocks.map(({ bytes }) => bytes);
+const CHUNKS = "/data/snapshots/chunks";
+
+t.test("E30: keepBlocks: those of an answer take one file, also when two peers send them, and a restart finds each", async (t) => {
+  const disk = new FaultyDisk();
+  const snapshots = snapshotsOn(disk.files());
+  await Promise.all([snapshots.keepBlocks(blocks), snapshots.keepBlocks(blocks)]);
+  await snapshots.keepBlocks(blocks.slice(1));
+  t.same([blocksIn(snapshots), disk.files().list(CHUNKS).length], [BLOCK_BYTES, 1]);
+  const again = snapshotsOn(disk.crash("kill").files());
+  again.load(() => true);
+  t.same(blocksIn(again), BLOCK_BYTES);
+});
+
+t.test("E30: keepBlocks: any byte of the file is damaged, no block comes back wrong, and what is missing can be kept again", async (t) => {
+  const wrong: number[] = [];
+  for (let at = 0; at < 3 * FRAME_HEADER_BYTES + 600; at += 3) {
+    const files = new FaultyDisk().files();
+    await snapshotsOn(files).keepBlocks(blocks);
+    const file = files.open(`${CHUNKS}/${files.list(CHUNKS)[0]}`);
+    file.writeAt(
+      file.read(at, 1).map((byte) => byte ^ 1),
+      at,
+    );
+    const snapshots = snapshotsOn(files);
+    const missing = blocks.filter(({ name }) => snapshots.part(name) === undefined);
+    await snapshots.keepBlocks(missing);
+    if (missing.length === 0 || blocksIn(snapshots).join() !== BLOCK_BYTES.join()) wrong.push(at);
+  }
+  t.same(wrong, []);
+});
+
+t.test("E30: save: loaded blocks stay while they are held, and go with the first snapshot after that", async (t) => {
+  const files = new FaultyDisk().files();
+  const snapshots = snapshotsOn(files);
+  snapshots.hold(new Set(blocks.map(({ name }) => name)));
+  await snapshots.keepBlocks(blocks);
+  await snapshots.save(snapshotOf(1));
+  t.same(blocksIn(snapshots), BLOCK_BYTES);
+  snapshots.hold(new Set());
+  await snapshots.save(snapshotOf(2));
+  t.same([blocksIn(snapshots), files.list(CHUNKS).filter((name) => !name.endsWith(".part"))], [[undefined, undefined, undefined], []]);
 });

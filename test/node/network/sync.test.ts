@@ -60,7 +60,14 @@ function serverOver(chain: {
         const ballot = { blockHash: blockHash(proven), height: proven };
         return within(height) ? ({ height, blockHash: blockHash(height), certificate: { ballot } } as FinalityEntry) : undefined;
       },
-      snapshots: { heights: [], at: () => undefined, part: () => undefined, hold: () => undefined, keepPart: async () => undefined },
+      snapshots: {
+        heights: [],
+        at: () => undefined,
+        part: () => undefined,
+        hold: () => undefined,
+        keepPart: async () => undefined,
+        keepBlocks: async () => undefined,
+      },
     },
     commonHeightsApart: 4_096,
     answerBytesMax: chain.answerBytesMax ?? RANGE_BYTES_MAX,
