@@ -100,7 +100,11 @@ export function createPacemaker(config: ConsensusConfig): Pacemaker {
       state.proposedAtMs ??= Math.min(nowMs, proposalDueMs());
     },
     noteQuorum(nowMs) {
-      if (state.proposedAtMs !== undefined) estimate = measureDelay(estimate, nowMs - state.proposedAtMs, config);
+      if (state.proposedAtMs === undefined) return;
+      const [sampleMs, viewMs] = [nowMs - state.proposedAtMs, VIEW_DELTAS * viewDeltaMs];
+      // A late QC shows that the view was too short, and not by how much: it may have waited for a validator that was away.
+      if (sampleMs > viewMs && estimate.meanMs === undefined) estimate = { meanMs: viewDeltaMs, deviationMs: 0 };
+      estimate = measureDelay(estimate, Math.min(sampleMs, viewMs), config);
     },
     noteProgress,
     setUnfinal(heights) {

@@ -198,6 +198,28 @@ t.test("back-off: Δ doubles with each lost view up to its bound, and progress r
   t.equal(backedOffDeltaMs(1, 1_000_000, CONFIG), CONFIG.deltaMsMax, "no overflow");
 });
 
+t.test("Δ: a QC comes long after the view's deadline, Δ grows by a step and not to the length of the wait", async (t) => {
+  const pacemaker = createPacemaker({ ...CONFIG, deltaMsMax: 10_000 });
+  let nowMs = 0;
+  const deltaAfter = (delayMs: number): number => {
+    pacemaker.noteProposal(nowMs);
+    nowMs += delayMs;
+    pacemaker.noteQuorum(nowMs);
+    pacemaker.noteProgress(nowMs);
+    pacemaker.enterView({ nowMs, isLost: false });
+    return pacemaker.deltaMs;
+  };
+  t.equal(deltaAfter(1_500), 650, "the first after a start, which waited for the slowest to come up");
+  for (let view = 0; view < 100; view++) deltaAfter(20);
+  t.equal(pacemaker.deltaMs, CONFIG.deltaMsMin);
+  t.equal(deltaAfter(9_000), 167, "one that waited for a quorum to come back");
+  t.same(
+    [9_000, 9_000, 9_000, 9_000].map(deltaAfter).map((deltaMs) => 3 * deltaMs >= 9_000),
+    [false, false, true, true],
+    "a network that stays slow",
+  );
+});
+
 t.test("Δ: follows the measured delay and stays within its bounds", async (t) => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -100, max: 100_000 }), { maxLength: 50 }), (samples) => {
