@@ -7,7 +7,7 @@ import type { ValidatorIndex } from "../types/ids.ts";
 import { describeError } from "./errors.ts";
 import type { UnreachablePeer } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
-import type { PeerAddresses } from "./options.ts";
+import { type NetworkOptions, nameByNumber, type PeerAddresses } from "./options.ts";
 
 export type DialResult = { readonly ok: true } | { readonly ok: false; readonly detail: string; readonly isHopeless: boolean };
 
@@ -43,6 +43,7 @@ export function createDialer(options: {
   readonly limits: NetworkLimits;
   readonly self: ValidatorIndex | undefined;
   readonly peers: readonly PeerAddresses[];
+  readonly nameOf?: NetworkOptions["nameOf"];
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
   readonly isLinked: (validator: ValidatorIndex) => boolean;
@@ -51,7 +52,7 @@ export function createDialer(options: {
   /** `peerUnreachable`: it has been so for `unreachableMs`; again every `unreachableRepeatMs`. */
   readonly report: (code: "dialFailed" | "peerUnreachable", detail: string) => void;
 }): Dialer {
-  const { limits, self } = options;
+  const { limits, self, nameOf = nameByNumber } = options;
   const targets = new Map<ValidatorIndex, Target>();
   let isStopped = true;
   setPeers(options.peers);
@@ -136,14 +137,11 @@ export function createDialer(options: {
     const peer = unreachableOf(target.peer, target.failure, nowMs);
     if (isDue(target.reportedMs, REPORT_MS)) {
       target.reportedMs = nowMs;
-      options.report("dialFailed", `validator ${peer.validator}: ${reason}`);
+      options.report("dialFailed", `${nameOf(peer.validator)}: ${reason}`);
     }
     if (peer.forMs >= limits.unreachableMs && isDue(target.complainedMs, limits.unreachableRepeatMs)) {
       target.complainedMs = nowMs;
-      options.report(
-        "peerUnreachable",
-        `no connection with validator ${peer.validator} for ${Math.round(peer.forMs / 1_000)} s: ${reason}`,
-      );
+      options.report("peerUnreachable", `no connection with ${nameOf(peer.validator)} for ${Math.round(peer.forMs / 1_000)} s: ${reason}`);
     }
   }
 

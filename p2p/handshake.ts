@@ -22,7 +22,7 @@ import { TAGS } from "../types/signing.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
 import { NetworkError } from "./errors.ts";
-import type { ValidatorNumbers } from "./options.ts";
+import { nameByNumber, type ValidatorNumbers } from "./options.ts";
 import { createMessageReader, type MessageReader, writeMessage } from "./stream_io.ts";
 import {
   addressBytes,
@@ -255,7 +255,7 @@ export const hasMoved = ({ key, validator }: ProvenIdentity, numbers: ValidatorN
   key !== undefined && numbers?.numberOf(key) !== validator;
 
 /** For the log. */
-export function describeIdentity({ validator, builder }: ProvenIdentity): string {
-  if (validator !== undefined) return `validator ${validator}`;
+export function describeIdentity({ validator, builder }: ProvenIdentity, nameOf = nameByNumber): string {
+  if (validator !== undefined) return nameOf(validator);
   return builder === undefined ? "full node" : `full node of account ${builder}`;
 }

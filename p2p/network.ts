@@ -140,7 +140,7 @@ class LibP2pNetwork implements Network {
     });
     this.#dialer = createDialer({
       ...shared,
-      peers: options.peers,
+      ...{ peers: options.peers, nameOf: options.nameOf },
       randomBytes: options.randomBytes,
       isLinked: (validator) => this.#peers.ofValidator(validator)?.connection.status === "open",
       dial: (address, validator) => this.#sessions.dial(multiaddr(address), validator),
@@ -287,7 +287,7 @@ class LibP2pNetwork implements Network {
       this.#keyOfValidator.set(validator, key);
       this.#dialer.onLinked(validator);
     }
-    this.#report("peerUp", describeIdentity(identity), key);
+    this.#report("peerUp", describeIdentity(identity, this.#options.nameOf), key);
     for (const displaced of gone) this.#removePeer(displaced, "replaced by a newer connection");
     this.#links.onPeer(peer);
     for (const { link } of gone) if (peer.link !== undefined) link?.queue.moveTo(peer.link.queue);

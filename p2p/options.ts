@@ -24,11 +24,15 @@ export interface ValidatorNumbers {
   readonly end: number;
 }
 
+export const nameByNumber = (validator: ValidatorIndex): string => `validator ${validator}`;
+
 export interface NetworkOptions {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;
   /** Left out: the validators are those of the set for good. */
   readonly numbers?: ValidatorNumbers | undefined;
+  /** What the log calls the validator of a number; left out: "validator 2". */
+  readonly nameOf?: ((validator: ValidatorIndex) => string) | undefined;
   /** Our place in the set; undefined for a full node. */
   readonly self: ValidatorIndex | undefined;
   /** The builder's account that a full node proves; undefined for validators and for full nodes that build nothing. */

@@ -16,6 +16,7 @@ import type { NodeConfig, PeerConfig } from "../operator/config.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { ownStatusOf } from "./own_status.ts";
 import { openRenewable, type RenewableNetwork } from "./renewable_network.ts";
+import { nameOfLink } from "./seats.ts";
 
 interface NetworkParts {
   readonly config: NodeConfig;
@@ -89,7 +90,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
     return await open({
       chainId,
       validators,
-      ...(epochs === undefined ? {} : { numbers: epochs.links }),
+      ...(epochs === undefined ? {} : { numbers: epochs.links, nameOf: (link) => nameOfLink(epochs, link) }),
       self,
       builder: builder as AccountId | undefined,
       // A full node's is new with each process: nobody dials it, and two processes with one key file must not displace each other.

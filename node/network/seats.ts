@@ -1,6 +1,7 @@
 /** E12: people count seats, links have numbers of their own. */
 
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
+import { seatOf } from "../../replica/epochs/choose_set.ts";
 import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Validator } from "../../types/validator_set.ts";
@@ -28,6 +29,16 @@ export function seatOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex 
   const key = epochs.links.keyOf(link);
   const seat = epochs.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
   return seat < 0 ? undefined : ValidatorIndex.of(seat);
+}
+
+/** For the log. Seats are counted anew in each epoch, so the member stands beside its seat, by the first digits that `validator approve` takes. */
+export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
+  const key = epochs.links.keyOf(link);
+  const validator = epochs.links.sets.flatMap(({ validators }) => validators).find(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  if (validator === undefined) return "a former validator";
+  const member = `member ${seatOf(validator).member.slice(0, 8)}`;
+  const seat = seatOfLink(epochs, link);
+  return seat === undefined ? `${member} (key ${validator.ed25519PublicKey.slice(0, 8)}, no seat now)` : `validator ${seat} (${member})`;
 }
 
 export interface UnreachableSeat extends Omit<UnreachablePeer, "validator"> {

@@ -67,6 +67,25 @@ t.test("dialer: the address that worked last, is the first one after a loss", as
   t.same(dialed, ["a", "b", "b"]);
 });
 
+t.test("E12: dialer: who does not answer, is reported by the name that people know", async (t) => {
+  const said: string[] = [];
+  const dialer = createDialer({
+    limits: { ...limits, unreachableMs: 0 },
+    self: ValidatorIndex.of(0),
+    peers: [{ validator: ValidatorIndex.of(7), addresses: ["a"] }],
+    nameOf: (link) => `the one behind ${link}`,
+    randomBytes: (length) => new Uint8Array(length),
+    nowMs: () => 0,
+    isLinked: () => false,
+    dial: async () => ({ ok: false, detail: "no", isHopeless: true }),
+    report: (_, detail) => void said.push(detail),
+  });
+  t.teardown(() => dialer.stop());
+  dialer.start();
+  await until("the complaint", () => said.length > 0);
+  t.same(said, ["the one behind 7: a: no", "no connection with the one behind 7 for 0 s: a: no"]);
+});
+
 t.test("dialer: addresses with and without /p2p/, each is tried for itself", async () => {
   const listener = await startNode({ validators, self: ValidatorIndex.of(1) });
   const [address = ""] = listener.network.addresses;

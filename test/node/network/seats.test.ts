@@ -1,10 +1,11 @@
 /** A node after the validators have changed: "e" sits where "a" did, first among the seats and last among the links. */
 
 import t from "tap";
+import type { NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
-import { presentSeats, unreachableSeats, weightsOfLinks } from "../../../node/network/seats.ts";
+import { nameOfLink, presentSeats, unreachableSeats, weightsOfLinks } from "../../../node/network/seats.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import type { NodeConfig } from "../../../node/operator/config.ts";
 import { type MembersCore, membersJson } from "../../../node/rpc/members.ts";
@@ -56,6 +57,19 @@ t.test("E12: unreachableSeats: by seat and key, not by the number of the link", 
     { validator: null, key: keyOf("f"), forMs: 7, reason: "refused" },
   ]);
   t.strictSame(unreachableSeats(undefined, peers), peers);
+});
+
+t.test("E12: nameOfLink: the log names seat and member, not the number of the link", async (t) => {
+  const epochs = machineOf("c", setOf(2, "ebcdf")).machine.epochs as NodeEpochs;
+  t.same(
+    [4, 5, 0, 9].map((link) => nameOfLink(epochs, ValidatorIndex.of(link))),
+    [
+      "validator 0 (member 65656565)",
+      "member 66666666 (key 66666666, no seat now)",
+      "member 61616161 (key 61616161, no seat now)",
+      "a former validator",
+    ],
+  );
 });
 
 t.test("E13: followValidators: a new address is dialed at once, though the set stays", async (t) => {
