@@ -5,13 +5,13 @@
 
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { BOUNDARY_FILE } from "./boundary_log.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
 import { IDENTITY_FILE, readIdentity } from "./identity_file.ts";
-import { noStoreError } from "./inspection.ts";
+import { inspectStore, noStoreError } from "./inspection.ts";
 import { MARKETS_FILE } from "./market_events.ts";
 import { createRealFiles } from "./real_files.ts";
 import { segmentName, segmentsAmong } from "./segment_header.ts";
@@ -24,10 +24,13 @@ const BUSY_MS = 5_000;
 /** `to` must be empty or not exist. On an error, nothing of the copy is left. */
 export async function copyStore(from: string, to: string): Promise<void> {
   if (readIdentity(createRealFiles({ isReadOnly: true }), from) === undefined) throw noStoreError(from);
-  const existing = await readdir(to).catch((error: unknown) => (isMissing(error) ? undefined : Promise.reject(error)));
-  if (existing !== undefined && existing.length > 0) {
-    const message = `${to} is not empty, and nothing is ever copied over a store. It is the operator's move: name a new directory.`;
-    throw new StoreError({ code: "invalidCall", message });
+  const existing = await stat(to).catch(unlessMissing);
+  if (existing?.isDirectory() === false) throw wrongPlace(`${to} is no directory`, "name a new directory");
+  if (`${resolve(to)}${sep}`.startsWith(`${resolve(from)}${sep}`))
+    throw wrongPlace(`${to} lies inside ${from}, and would be lost with it`, "name a directory elsewhere, best on another disk");
+  if (existing !== undefined && (await readdir(to)).length > 0) {
+    const remains = `A copy that was interrupted has no file "${IDENTITY_FILE}", and is of no use`;
+    throw wrongPlace(`${to} is not empty, and nothing is ever copied over a store`, `move it away, or name a new directory. ${remains}`);
   }
   await mkdir(to, { recursive: true, mode: 0o700 });
   try {
@@ -42,12 +45,17 @@ export async function copyStore(from: string, to: string): Promise<void> {
 
 /** Makes a store of a copy: it opens like any other, and its validator follows the chain and does not sign until an operator lets it. */
 export async function restoreStore(copy: string, directory: string): Promise<void> {
+  // A start reads only the ends of the logs: damage elsewhere would show much later, when other backups are gone.
+  inspectStore(copy, { checksAll: true });
   await copyStore(copy, directory);
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);
   const store = await openFileStore({ directory, identity, acceptOldCopy: true });
   await store.close();
 }
+
+const wrongPlace = (what: string, advice: string): StoreError =>
+  new StoreError({ code: "invalidCall", message: `${what}. It is the operator's move: ${advice}.` });
 
 async function copyAll(from: string, to: string): Promise<void> {
   // The bulk, which may take longer than the node keeps any snapshot.

@@ -16,8 +16,9 @@ export function stopSentence({ stop, resumesAbove, isResuming }: Pick<ReplicaSta
   if (isResuming)
     return `${reason}; it follows, and waits until validators that are a quorum without it have told where they stand: all that are away must come back`;
   return (
-    `${reason}; it follows and signs nothing. It is the operator's move: make sure that no other process has this key, then ` +
-    "stop this one, and either put the newest data directory back, or start it once with --resume-signing"
+    `${reason}; it follows and signs nothing. It is the operator's move: make sure that no other process has this key. ` +
+    "On a chain with members, let this one catch up and run `sealstone validator rotate`, with the owner's key. " +
+    "On others, stop this one, and either put the newest data directory back, or start it once with --resume-signing"
   );
 }
 

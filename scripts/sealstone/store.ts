@@ -9,7 +9,8 @@ import { StoreError } from "../../storage/errors.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 
 const AFTER_RESTORE =
-  "start the node with --resume-signing once no other process has its key; on a chain with members, start it as it is and run `sealstone validator rotate`";
+  "see that no other process has the key. Chain with members: start the node (with --resume-signing if it has a counterFile), and run " +
+  "`sealstone validator rotate` when it has caught up. Other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
   const store = program.command("store").description("look into a node's data directory, check it, copy it, and bring a copy back");
@@ -36,7 +37,11 @@ export function addStore(program: Command): void {
     .description("make a store of a copy; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
     .action((backup: string, to: string) =>
       tellingWhy(backup, async () => {
-        await restoreStore(backup, to);
+        await restoreStore(backup, to).catch((cause: unknown) => {
+          if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
+          const advice = "restore another backup, or start the node with an empty data directory";
+          throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
+        });
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
         printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE });
       }),

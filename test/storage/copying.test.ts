@@ -132,7 +132,24 @@ t.test("copyStore: no store there, or something where the copy should go, says s
   fs.writeFileSync(path.join(full, "mine"), "");
   await t.rejects(copyStore(directory, full), { code: "invalidCall", message: /is not empty/ });
   t.same(fs.readdirSync(full), ["mine"]);
+  await t.rejects(copyStore(directory, path.join(full, "mine")), { code: "invalidCall", message: /is no directory/ });
+  await t.rejects(copyStore(directory, path.join(directory, "copy")), { code: "invalidCall", message: /lies inside/ });
+  t.notOk(fs.existsSync(path.join(directory, "copy")));
+  await copyStore(directory, `${directory}-copy`);
   await store.close();
+});
+
+t.test("E32: restoreStore: a copy with damage that no opening reads, is refused and leaves nothing", async (t) => {
+  const root = temporary(t);
+  const [directory, copy, again] = [path.join(root, "data"), path.join(root, "copy"), path.join(root, "again")];
+  const store = await openFileStore({ directory, identity: IDENTITY, limits: LIMITS });
+  for (const save of SAVES) await store.save(save);
+  await store.close();
+  await copyStore(directory, copy);
+  const file = path.join(copy, "blocks-00000001.log");
+  fs.writeFileSync(file, fs.readFileSync(file).fill(0xaa, 500, 504));
+  await t.rejects(restoreStore(copy, again), { code: "corrupt" });
+  t.notOk(fs.existsSync(again));
 });
 
 const PRUNED_LIMITS = {

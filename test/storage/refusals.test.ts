@@ -216,7 +216,7 @@ t.test("R9: openFileStore: the counter file is missing, is refused, and accepted
     t,
     { directory: data, counterFile },
     "counterMissing",
-    /elsewhere\/counter is missing.*start once with --accept-missing-counter/,
+    /elsewhere\/counter is missing.*After `sealstone store restore`.*--resume-signing.*start once with --accept-missing-counter/,
   );
   await use({ directory: data, counterFile, acceptMissingCounter: true }, [3, 4]);
   await use({ directory: data, counterFile }, [4, 5]);

@@ -111,7 +111,11 @@ t.test("whyNotFinal: each state of a node, one plain sentence that names whose m
       view({ hasDiverged: true, waitingFor: "stopped" }),
       /it has stopped signing; compare "members" and "markets" in its configuration/,
     ],
-    ["key used elsewhere", stopped({}), /a commit vote of view 7, .*another process uses the key; .*start it once with --resume-signing$/],
+    [
+      "key used elsewhere",
+      stopped({}),
+      /a commit vote of view 7, .*another process uses the key; .*with members.*`sealstone validator rotate`.*start it once with --resume-signing$/,
+    ],
     ["old store", stopped({ stop: { kind: "store", view: View.ZERO } }), /^this validator's data directory was emptied or is an old copy/],
     ["resuming, too few heard", stopped({ isResuming: true }), /waits until validators that are a quorum without it have told/],
     ["resuming", stopped({ isResuming: true, resumesAbove: View.of(9) }), /signs again when the chain is final beyond view 9$/],
