@@ -6,6 +6,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   keys: ["keys --out alice.seed"],
   pay: [
     "pay --seed-file alice.seed --to ACCOUNT --amount 500",
+    "pay --seed-file alice.seed --to NEW_ACCOUNT --amount 500 --open",
     "pay --seed-file alice.seed --to ACCOUNT --amount 500 --sealed --chain CHAIN_ID",
   ],
   markets: ["markets --json"],

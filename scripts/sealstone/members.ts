@@ -10,7 +10,6 @@ import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
-import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/result_codes.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
@@ -28,11 +27,11 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../types/member_request.ts";
-import { ADDRESS_BYTES_MAX } from "../../types/members.ts";
 import { readAccount } from "./keys.ts";
-import { whoGoes, whyNeeded, whyNoOwner, whyRotationIsVain } from "./member_advice.ts";
+import { whoGoes, whyNeeded, whyNoAddress, whyNoOwner, whyNoSender, whyNoUnbond, whyRotationIsVain } from "./member_advice.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";
 import { answered, baseUrlOf } from "./node_option.ts";
+import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";
 
 type Members = ReturnType<typeof membersJson>;
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
@@ -69,8 +68,11 @@ const HELP = helpOf(OPTIONS, {
   ],
 });
 
+const WORDLESS: readonly MemberCommand[] = ["status", "rotate", "leave"];
 const EXPIRES_AFTER = 300;
-const DEADLINE_MS = 30_000;
+const NO_ADDRESS =
+  "without an ADDRESS the others cannot dial this member, and it may miss its turns; give one with `sealstone validator address`";
+const UNFINISHED = { not: "not done", again: "look at `validator status` before you ask again" };
 const REQUEST_DEADLINE_MS = 10_000;
 
 export async function runMemberCommand([command, ...rest]: readonly string[]): Promise<number> {
@@ -80,6 +82,9 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
     return EXIT_CODES.ok;
   }
   const { values, words } = readOptionsAndWords(rest, OPTIONS);
+  const surplus = words[WORDLESS.includes(command) ? 0 : 1];
+  if (surplus !== undefined) throw new CommandFailure("usage", `"${surplus}" is a word too many for ${command}; --help has examples`);
+  if (values.expel === true && command !== "approve") throw new CommandFailure("usage", "--expel belongs to approve");
   const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
   const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
   const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
@@ -95,20 +100,28 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
   const owner = values.owner === undefined ? ownAccount(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const rpc = createRpc({ baseUrl: node, deadlineMs: REQUEST_DEADLINE_MS });
   const { chainId, genesis } = answered(await rpc.genesis(), { node });
+  const { feeAsset } = genesis.parameters;
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
   if (operation.type === "owner") {
-    const heir = answered(await rpc.account({ account: operation.owner, asset: genesis.parameters.feeAsset }), { node });
+    const heir = answered(await rpc.account({ account: operation.owner, asset: feeAsset }), { node });
     const unfit = whyNoOwner(operation.owner, { isOpen: heir.nonces !== undefined });
     if (unfit !== undefined) throw new CommandFailure("usage", unfit);
   }
-  const member = members.members.find((each) => each.owner === owner.id)?.member ?? owner.id;
+  const { member = owner.id, bond } = members.members.find((each) => each.owner === owner.id) ?? {};
+  const bondMin = genesis.members?.bondMin;
+  if (operation.type === "unbond" && bond !== undefined && bondMin !== undefined) {
+    const unfit = whyNoUnbond({ amount: operation.amount, bond: BigInt(bond), bondMin });
+    if (unfit !== undefined) throw new CommandFailure("usage", unfit);
+  }
   const going = whoGoes(operation, member, members);
   const need = going && whyNeeded(going, members);
   if (need !== undefined) throw new CommandFailure("usage", need);
   const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;
   if (vain !== undefined) warn(vain);
-  const fee = feeFor(genesis.parameters, { gasLimit: 1 });
-  return await send({ rpc, node, owner, member, chainId, feeAsset: genesis.parameters.feeAsset, fee: BigInt(fee) }, operation);
+  if (operation.type === "register" && operation.address === "") warn(NO_ADDRESS);
+  const fee = BigInt(feeFor(genesis.parameters, { gasLimit: 1 }));
+  const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
+  return await send({ rpc, node, owner, member, members, chainId, feeAsset, isIssuer, fee }, operation);
 }
 
 const warn = (message: string): void => void process.stderr.write(`${message}\n`);
@@ -162,8 +175,11 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
       return { type: command, amount: amountNamed(required(word, "an AMOUNT")) };
     case "approve":
       return { type: "approve", member: memberNamed(required(word, "a MEMBER"), request.members), isExpulsion: request.isExpulsion };
-    case "register":
-      return { type: "register", address: addressNamed(word ?? ""), ...(await changeOf(request)) };
+    case "register": {
+      // Who only takes a `leave` back is still where it was.
+      const known = request.members.members.find(({ owner }) => owner === request.owner.id)?.address ?? "";
+      return { type: "register", address: word === undefined ? known : addressNamed(word), ...(await changeOf(request)) };
+    }
     case "rotate":
       return { type: "rotate", ...(await changeOf(request)) };
   }
@@ -183,11 +199,9 @@ function amountNamed(word: string): bigint {
 }
 
 function addressNamed(word: string): string {
-  if (word.length <= ADDRESS_BYTES_MAX && /^(\/[!-~]+)?$/.test(word)) return word;
-  throw new CommandFailure(
-    "usage",
-    `an ADDRESS is like /ip4/10.0.0.5/tcp/4001, with at most ${ADDRESS_BYTES_MAX} characters, not "${word}"`,
-  );
+  const unfit = whyNoAddress(word);
+  if (unfit !== undefined) throw new CommandFailure("usage", unfit);
+  return word;
 }
 
 /** By its whole name, or by how only it begins. */
@@ -232,34 +246,31 @@ interface Sender {
   readonly owner: Account;
   readonly chainId: ChainId;
   readonly member: AccountId;
+  readonly members: Members;
   readonly feeAsset: number;
+  readonly isIssuer: boolean;
   readonly fee: bigint;
 }
 
-async function send({ rpc, node, owner, member, chainId, feeAsset, fee }: Sender, operation: MemberOperation): Promise<number> {
+async function send(
+  { rpc, node, owner, member, members, chainId, feeAsset, isIssuer, fee }: Sender,
+  operation: MemberOperation,
+): Promise<number> {
   const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: owner.id, asset: feeAsset })]);
-  const { finalHeight } = answered(status, { node });
-  const { base, used } = answered(own, { node }).nonces ?? { base: 0, used: [] };
+  const { finalHeight, isCatchingUp } = answered(status, { node });
+  // Its height would make a request that has expired, and its members are those of the past.
+  if (isCatchingUp === true)
+    throw new CommandFailure("environment", `${node} is catching up, at height ${finalHeight}; ask again when it has caught up`);
+  const { nonces, available } = answered(own, { node });
+  const unfit = whyNoSender({ owner: owner.id, available, isIssuer, fee, isRegistration: operation.type === "register" }, members);
+  if (unfit !== undefined) throw new CommandFailure("usage", unfit);
+  const { base, used } = nonces ?? { base: 0, used: [] };
   const nonce = (used.at(-1) ?? base - 1) + 1;
   const request = { chainId, sender: owner.id, nonce, expiryHeight: Height.plus(finalHeight, EXPIRES_AFTER), feeMax: fee, operation };
   const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
-  const result = await submitAndFollow(
-    rpc,
-    { hash: hashTransaction(bytes), bytes },
-    { deadlineMs: DEADLINE_MS, pauseMsMin: 20, pauseMsMax: 500 },
-  );
-  if (result.type !== "executed") {
-    const why =
-      result.type === "dropped"
-        ? `${result.refusal.code}: ${result.refusal.advice}`
-        : result.type === "failed"
-          ? JSON.stringify(result.failure)
-          : "no answer in time";
-    throw new CommandFailure("liveness", `not executed: ${why}`);
-  }
+  const result = await submitAndFollow(rpc, { hash: hashTransaction(bytes), bytes }, FOLLOWING);
+  if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words: UNFINISHED }));
   printResult({ ...result.status, member });
-  for (const [name, { meaning, advice }] of Object.entries(OPERATION_CODE_DESCRIPTIONS)) {
-    if (name !== "ok" && result.status.operationCodeNames.includes(name)) warn(`${name}: ${meaning} ${advice}`);
-  }
+  for (const sentence of explainCodes(result.status)) warn(sentence);
   return result.status.code === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
 }

@@ -1,5 +1,6 @@
 /** `sealstone pay`: one payment, open or sealed, followed until it is executed. Exit code 128: it is not, and the answer says until when it may be. */
 
+import process from "node:process";
 import type { Command } from "commander";
 import {
   type AccountId,
@@ -9,7 +10,7 @@ import {
   type FollowResult,
   feeFor,
   Height,
-  type PreparedTransaction,
+  openAccount,
   type Rpc,
   sealTransaction,
   signOpen,
@@ -21,6 +22,7 @@ import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
 import { integerOf, printResult } from "../../command/options.ts";
 import { readAccount } from "./keys.ts";
 import { answered, describeFailure, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";
 import type { Ending } from "./program.ts";
 
 interface PayOptions extends NodeChoice {
@@ -29,12 +31,13 @@ interface PayOptions extends NodeChoice {
   readonly asset?: string;
   readonly seedFile?: string;
   readonly chain?: string;
+  readonly open?: true;
   readonly sealed?: true;
   readonly checkpoint?: string;
 }
 
 const EXPIRES_AFTER = 300;
-const DEADLINE_MS = 30_000;
+const UNFINISHED = { not: "not paid", again: "do not pay again before" };
 
 export function addPay(program: Command, ending: Ending): void {
   program
@@ -45,14 +48,18 @@ export function addPay(program: Command, ending: Ending): void {
     .requiredOption("--amount <units>", "in the smallest unit of the asset")
     .option("--asset <number>", "the chain's fee asset when left out")
     .option("--seed-file <file>", "the paying account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
+    .option("--open", "open the payee's account in this asset first, if it has none; you pay its deposit")
     .option("--chain <id>", "refuse to pay on any other chain")
     .option("--sealed", "nobody can read the payment before its place in the order is final")
     .option("--checkpoint <epoch:hash>", 'with --sealed, where validators changed long ago: a set that you trust, or "genesis"')
     .addOption(nodeOption())
     .action(async (options: PayOptions) => {
       const result = await pay(options);
-      if (result.type === "executed") printResult({ ...result.status });
-      else throw new CommandFailure("liveness", describeUnfinished(result, options));
+      if (result.type !== "executed")
+        throw new CommandFailure("liveness", describeUnfinished(result, { node: options.node, words: UNFINISHED }));
+      printResult({ ...result.status });
+      for (const sentence of explainCodes(result.status)) process.stderr.write(`${sentence}\n`);
+      if (result.status.operationCodeNames.includes("payeeNotFound")) process.stderr.write("If --to is right, --open does that.\n");
       if (result.status.code !== 0) ending.exitCode = EXIT_CODES.usage;
     });
 }
@@ -78,17 +85,21 @@ async function pay(options: PayOptions): Promise<FollowResult> {
   const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset: parameters.feeAsset })]);
   const { finalHeight } = answered(status, options);
   const { base, used } = answered(own, options).nonces ?? { base: 0, used: [] };
+  const payee = { account: to as AccountId, asset };
+  const isOpening = options.open === true && answered(await rpc.account(payee), options).available === undefined;
+  const operations = [...(isOpening ? [openAccount(payee)] : []), transfer({ to: payee.account, asset, amount: BigInt(options.amount) })];
+  const gasLimit = operations.length;
   const common = {
     ...{ account, chainId, finalHeight, nonce: (used.at(-1) ?? base - 1) + 1, expiryHeight: Height.plus(finalHeight, EXPIRES_AFTER) },
-    operations: [transfer({ to: to as AccountId, asset, amount: BigInt(options.amount) })],
+    operations,
   };
-  const fee = feeFor(parameters, { gasLimit: 1 });
+  const fee = feeFor(parameters, { gasLimit });
   const made =
     options.sealed === true
-      ? sealTransaction({ ...common, gasLimit: 1, fee, key: await sealingKey(rpc, chainId, options) })
+      ? sealTransaction({ ...common, gasLimit, fee, key: await sealingKey(rpc, chainId, options) })
       : signOpen({ ...common, feeMax: BigInt(fee) });
   if (!made.ok) throw new CommandFailure("usage", `the payment cannot be made: ${made.reason}`);
-  return follow(rpc, made.transaction);
+  return submitAndFollow(rpc, made.transaction, FOLLOWING);
 }
 
 /** E25. Who names no chain believes the node's genesis, and loses nothing by believing all sets since. */
@@ -113,19 +124,4 @@ async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
   if (proven.reason === "checkpointNeeded")
     throw new CommandFailure("usage", `the validators changed long ago; give --checkpoint ${CHECKPOINT}`);
   throw new CommandFailure("safety", `${choice.node} shows a key that the validators have not certified (${proven.reason})`);
-}
-
-const follow = (rpc: Rpc, transaction: PreparedTransaction): Promise<FollowResult> =>
-  submitAndFollow(rpc, transaction, { deadlineMs: DEADLINE_MS, pauseMsMin: 20, pauseMsMax: 500 });
-
-function describeUnfinished(result: Exclude<FollowResult, { type: "executed" }>, { node }: NodeChoice): string {
-  const why =
-    result.type === "failed"
-      ? describeFailure(result.failure, node)
-      : result.type === "dropped"
-        ? `${result.refusal.code}: ${result.refusal.advice}`
-        : `not executed after ${DEADLINE_MS / 1_000} s`;
-  const until = "mayHappenUntil" in result ? result.mayHappenUntil : undefined;
-  if (until === "never") return `not paid: ${why}`;
-  return `not paid yet: ${why}. It may still happen${until === undefined ? "" : ` until height ${until}`}: do not pay again before`;
 }

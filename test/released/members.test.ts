@@ -106,6 +106,9 @@ t.test("E13: validator owner: a mistyped or keyless account is refused, and the 
   const name = (heir: string) => runMemberCommand(["owner", heir, ...node, "--owner", join(directory, "owner.json")]);
   await t.rejects(name(`${account.id.startsWith("0") ? 1 : 0}${account.id.slice(1)}`), /has no account in the fee asset/);
   await t.rejects(name(account.id.slice(1)), /64 hex digits, or the name of its seed file/);
+  await t.rejects(runMemberCommand(["rotate", "--config", configOf("v4")]), /owns no member.*--owner/);
+  await t.rejects(runMemberCommand(["bond", "2", "000", ...node]), /"000" is a word too many/);
+  await t.rejects(runMemberCommand(["leave", "--expel", ...node]), /--expel belongs to approve/);
   await t.rejects(name(FEE_ACCOUNT), /nobody has its key/);
   t.match(await said(() => name(seedFile)), { code: 0 });
   const { address } = (await membersAt("v4")).members.find((each) => each.owner === account.id) as Members["members"][number];
