@@ -42,7 +42,7 @@ export function pruned(height: Height, { oldestHeight, peers }: Pick<NodeCore, "
     .sort((left, right) => left.oldestHeight - right.oldestHeight)
     .slice(0, HOLDERS_MAX);
   const elsewhere =
-    holders.length === 0 ? "no peer of this node has it either; ask an archive" : "ask one of `history.holders`, which have it";
+    holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
   return {
     status: 404,
     code: "pruned",

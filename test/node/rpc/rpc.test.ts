@@ -300,5 +300,5 @@ t.test("E36: requests for what was pruned, say with what the history begins and 
     });
   }
   const alone = await appOf({ oldestHeight: Height.of(700) }).request("/v1/blocks/40");
-  t.match(await alone.json(), { error: { advice: /ask an archive/ } });
+  t.match(await alone.json(), { error: { advice: /^begin with 700, or ask an archive/ } });
 });
