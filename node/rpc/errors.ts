@@ -41,8 +41,7 @@ export function pruned(height: Height, { oldestHeight, peers }: Pick<NodeCore, "
     .filter((holder) => holder.oldestHeight > 0 && holder.oldestHeight <= height)
     .sort((left, right) => left.oldestHeight - right.oldestHeight)
     .slice(0, HOLDERS_MAX);
-  const elsewhere =
-    holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
+  const elsewhere = holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
   return {
     status: 404,
     code: "pruned",

@@ -151,6 +151,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
     const unsought = current.takeUnsought();
     if (unsought.length > 0) return void effects.push({ type: "find", names: unsought });
     const { history } = current;
+    // E31: from here on the node is one that is behind.
     if (history !== undefined && !isAdopted) {
       isAdopted = true;
       effects.push({ type: "adopt", history });

@@ -70,7 +70,7 @@ const change = (file: string, into: (json: Json) => Json): void =>
 for (const hasMembers of [false, true]) {
   const chain = hasMembers ? "validators may change there, and it knows one address" : "its validators are those of genesis for good";
   t.test(
-    `E30: a full node that is far behind: begins with a snapshot of its peers, whatever it writes itself meanwhile, and follows; ${chain}`,
+    `E30, E31: a full node that is far behind: begins with a snapshot of its peers, whatever it writes itself meanwhile, and follows; ${chain}`,
     (t) => joinsBySnapshot(t, hasMembers),
   );
 }
