@@ -82,6 +82,7 @@ export function hashTransaction(bytes: Uint8Array): TransactionHash {
  *  (uint64, little-endian, in 32 bytes), as SSZ does for lists. The count fixes the depth, so no inner node can pose as a leaf.
  *  The empty body is SHA-256 of 64 zero bytes. Source: consensus-specs `ssz/simple-serialize.md`, merkleization. */
 export function bodyRootOf(hashes: readonly TransactionHash[]): BodyRoot {
+  if (hashes.length === 0) return EMPTY_BODY_ROOT;
   let root = bodyRoots.get(hashes);
   if (root === undefined) {
     root = computeBodyRoot(hashes);
@@ -89,6 +90,8 @@ export function bodyRootOf(hashes: readonly TransactionHash[]): BodyRoot {
   }
   return root;
 }
+
+const EMPTY_BODY_ROOT = toHex<BodyRoot>(digest(new Uint8Array(PAIR_BYTES)));
 
 /** The list of a proposal is never changed, and consensus and bodies both ask for its root. */
 const bodyRoots = new WeakMap<readonly TransactionHash[], BodyRoot>();

@@ -1,8 +1,9 @@
 /** What validators and users sign: tag ‖ chain id ‖ epoch ‖ validator-set hash ‖ view ‖ fields, one tag per message type.
  *  R13: epoch and set are in all signed bytes, so a record of an old epoch cannot be replayed into a new one. */
 
-import { asciiBytes, concatBytes, fromHex } from "./bytes.ts";
+import { asciiBytes, concatBytes, fromHex, writeHex } from "./bytes.ts";
 import type { BlockHash, ChainId, Epoch, ValidatorSetHash, View } from "./ids.ts";
+import { createSlabs } from "./slab.ts";
 import type { ValidatorSetContext } from "./validator_set.ts";
 import type { Ballot, VoteKind } from "./vote.ts";
 
@@ -60,9 +61,11 @@ const BALLOT_TAGS: Readonly<Record<VoteKind, Uint8Array>> = { vote: TAGS.vote, c
 
 /** Little-endian uint64 of a safe integer. */
 function putUint64(bytes: Uint8Array, offset: number, value: number): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  view.setUint32(offset, value >>> 0, true);
-  view.setUint32(offset + 4, Math.floor(value / 2 ** 32), true);
+  const high = Math.floor(value / 2 ** 32);
+  for (let index = 0; index < 4; index++) {
+    bytes[offset + index] = value >>> (8 * index);
+    bytes[offset + 4 + index] = high >>> (8 * index);
+  }
 }
 
 const PREFIX_BYTES = 16 + 32 + 8 + 32 + 8;
@@ -80,9 +83,12 @@ export function bytesOfDomain(domain: SigningDomain): Uint8Array {
   return bytes;
 }
 
+/** Y3: they are signed or verified, and forgotten. */
+const messageOfLength = createSlabs();
+
 /** A message that begins with tag, domain and view and has room for `more` bytes. */
 function prefixed(kind: Uint8Array, domain: SigningDomain, fields: { readonly view: View; readonly more: number }): Uint8Array {
-  const bytes = new Uint8Array(PREFIX_BYTES + fields.more);
+  const bytes = messageOfLength(PREFIX_BYTES + fields.more);
   bytes.set(kind, 0);
   bytes.set(bytesOfDomain(domain), 16);
   putUint64(bytes, PREFIX_BYTES - 8, fields.view);
@@ -98,14 +104,14 @@ export function signingPrefixOf(kind: Uint8Array, domain: SigningDomain, view: V
 export function ballotSigningBytes(domain: SigningDomain, ballot: Ballot): Uint8Array {
   const bytes = prefixed(BALLOT_TAGS[ballot.kind], domain, { view: ballot.view, more: 40 });
   putUint64(bytes, PREFIX_BYTES, ballot.height);
-  bytes.set(fromHex(ballot.blockHash), PREFIX_BYTES + 8);
+  writeHex(ballot.blockHash, bytes, PREFIX_BYTES + 8);
   return bytes;
 }
 
 /** Bytes under the proposer's Ed25519 signature. */
 export function proposalSigningBytes(domain: SigningDomain, view: View, blockHash: BlockHash): Uint8Array {
   const bytes = prefixed(TAGS.proposal, domain, { view, more: 32 });
-  bytes.set(fromHex(blockHash), PREFIX_BYTES);
+  writeHex(blockHash, bytes, PREFIX_BYTES);
   return bytes;
 }
 
