@@ -38,6 +38,8 @@ export class HashBatch {
   readonly #inputBytes = new Uint8Array(this.#input.buffer);
   readonly #middleBytes = new Uint8Array(this.#middle.buffer);
   readonly #outputBytes = new Uint8Array(this.#output.buffer);
+  readonly #onePair = this.#inputBytes.subarray(0, 64);
+  readonly #oneParent = this.#outputBytes.subarray(0, 32);
 
   constructor(hasher: PairHasher) {
     this.#hasher = hasher;
@@ -98,7 +100,9 @@ export class HashBatch {
   }
 
   #hash(pairs: number): void {
-    this.#hasher.hashPairs(this.#inputBytes.subarray(0, pairs * 64), this.#outputBytes.subarray(0, pairs * 32));
+    // Near the root of a tree, and all the way where one record has changed, a view costs as much as the hash.
+    if (pairs === 1) this.#hasher.hashPairs(this.#onePair, this.#oneParent);
+    else this.#hasher.hashPairs(this.#inputBytes.subarray(0, pairs * 64), this.#outputBytes.subarray(0, pairs * 32));
   }
 }
 

@@ -58,6 +58,6 @@ export function depthOf(count: number): number {
 /** SSZ mixes a list's length in as a little-endian number in 32 bytes. */
 function lengthChunk(count: number): Uint8Array {
   const chunk = new Uint8Array(32);
-  new DataView(chunk.buffer).setBigUint64(0, BigInt(count), true);
+  for (let at = 0, rest = count; rest > 0; at++, rest = Math.floor(rest / 256)) chunk[at] = rest % 256;
   return chunk;
 }
