@@ -3,10 +3,11 @@
  *  Never judges a block; who inserts keeps R10's bounds. */
 
 import { assert } from "../types/assert.ts";
-import type { EpochEnd, Proposal } from "../types/block.ts";
+import type { BlockHeader, EpochEnd, Proposal } from "../types/block.ts";
 import type { BlockHash, Height, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";
+import type { Writable } from "../types/writable.ts";
 
 /** Above this many blocks uncertified ones of past views give way. Certified ones always find room, since it takes a quorum to
  *  make one; beyond the execution lag they are empty, so this is memory for headers. */
@@ -28,6 +29,10 @@ export interface ParentFacts {
   readonly proposer: ValidatorIndex | undefined;
   /** Set above the last block of the epoch that can become final, and on it (E5). */
   readonly end?: EpochEnd | undefined;
+}
+
+export function factsOf(blockHash: BlockHash, { height, view, timeMs, executedHeight, rules, proposer, end }: BlockHeader): ParentFacts {
+  return { blockHash, height, view, timeMs, executedHeight, rules, proposer, end };
 }
 
 export interface TreeBlock {
@@ -75,23 +80,22 @@ export function createBlockTree(start: ParentFacts): BlockTree {
   /** Orphans by the parent that they wait for. */
   const waiting = new Map<BlockHash, Set<TreeBlock>>();
   const doubtful = new Set<TreeBlock>();
-  let root = start;
-  let connectedHeight = start.height;
 
   function noteConnected({ proposal }: TreeBlock): void {
-    if (proposal.header.height > connectedHeight) connectedHeight = proposal.header.height;
+    if (proposal.header.height > tree.connectedHeight) tree.connectedHeight = proposal.header.height;
   }
 
   function facts(blockHash: BlockHash): ParentFacts | undefined {
-    if (blockHash === root.blockHash) return root;
+    if (blockHash === tree.root.blockHash) return tree.root;
     const block = blocks.get(blockHash);
-    return block?.isConnected === true ? { ...block.proposal.header, blockHash } : undefined;
+    return block?.isConnected === true ? factsOf(blockHash, block.proposal.header) : undefined;
   }
 
   function remove(blockHash: BlockHash): void {
     const block = blocks.get(blockHash);
     if (block === undefined) return;
     blocks.delete(blockHash);
+    tree.count = blocks.size;
     const { view } = block.proposal.header;
     const rest = (byView.get(view) ?? []).filter((other) => other !== block);
     if (rest.length === 0) byView.delete(view);
@@ -109,10 +113,10 @@ export function createBlockTree(start: ParentFacts): BlockTree {
 
   const orphans = (): TreeBlock[] => [...waiting.values()].flatMap((siblings) => [...siblings]);
 
-  return {
-    get root() {
-      return root;
-    },
+  const tree: Writable<BlockTree> = {
+    root: start,
+    count: 0,
+    connectedHeight: start.height,
     isRootHeld: true,
     get: (blockHash) => blocks.get(blockHash),
     facts,
@@ -133,6 +137,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
     insert(block) {
       assert(!blocks.has(block.blockHash), "a block is inserted once");
       blocks.set(block.blockHash, block);
+      tree.count = blocks.size;
       const { view, parentHash } = block.proposal.header;
       byView.set(view, [...(byView.get(view) ?? []), block]);
       if (!block.isCertified) doubtful.add(block);
@@ -142,7 +147,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
     remove,
     pathTo(blockHash) {
       const path: TreeBlock[] = [];
-      for (let hash = blockHash; hash !== root.blockHash; ) {
+      for (let hash = blockHash; hash !== tree.root.blockHash; ) {
         const block = blocks.get(hash);
         assert(block?.isConnected === true, "a path leads from the root to a connected block");
         path.push(block);
@@ -151,15 +156,15 @@ export function createBlockTree(start: ParentFacts): BlockTree {
       return path.reverse();
     },
     moveRoot(next, final) {
-      root = next;
-      connectedHeight = next.height;
-      const kept = new Set<BlockHash>([root.blockHash]);
+      tree.root = next;
+      tree.connectedHeight = next.height;
+      const kept = new Set<BlockHash>([tree.root.blockHash]);
       const dropped: BlockHash[] = [];
       // A parent's view is below its child's, so by ascending view every parent is decided first.
       const ascending = [...blocks.values()].sort((left, right) => left.proposal.header.view - right.proposal.header.view);
       for (const block of ascending) {
         const { header } = block.proposal;
-        const isAbove = header.view > root.view && header.height > root.height;
+        const isAbove = header.view > tree.root.view && header.height > tree.root.height;
         if (isAbove && (!block.isConnected || kept.has(header.parentHash))) {
           kept.add(block.blockHash);
           if (block.isConnected) noteConnected(block);
@@ -171,11 +176,6 @@ export function createBlockTree(start: ParentFacts): BlockTree {
       return dropped;
     },
     all: () => [...blocks.values()],
-    get count() {
-      return blocks.size;
-    },
-    get connectedHeight() {
-      return connectedHeight;
-    },
   };
+  return tree;
 }

@@ -5,6 +5,7 @@
 import { type ValidatorIndex, View } from "../types/ids.ts";
 import { Signers } from "../types/validator_set.ts";
 import type { Certificate, VoteKind } from "../types/vote.ts";
+import type { Writable } from "../types/writable.ts";
 
 export interface Certificates {
   of(kind: VoteKind, view: View): Certificate | undefined;
@@ -25,20 +26,17 @@ export interface Certificates {
 
 export function createCertificates(): Certificates {
   const byKind: Readonly<Record<VoteKind, Map<View, Certificate>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
-  let highestQuorum: Certificate | undefined;
 
-  return {
+  const certificates: Writable<Certificates> = {
+    highestQuorum: undefined,
     of: (kind, view) => byKind[kind].get(view),
     add(certificate) {
       const { kind, view } = certificate.ballot;
       byKind[kind].set(view, certificate);
-      if (kind === "vote" && (highestQuorum === undefined || view > highestQuorum.ballot.view)) highestQuorum = certificate;
+      if (kind === "vote" && view > (certificates.highestQuorum?.ballot.view ?? -1)) certificates.highestQuorum = certificate;
     },
     quorums: () => descending(byKind.vote),
     commits: () => descending(byKind.commit),
-    get highestQuorum() {
-      return highestQuorum;
-    },
     firstMissingTimeout({ parentView, view }) {
       for (let skipped = View.next(parentView); skipped < view; skipped = View.next(skipped)) {
         if (!byKind.timeout.has(skipped)) return skipped;
@@ -57,12 +55,16 @@ export function createCertificates(): Certificates {
       for (const view of byKind.vote.keys()) if (view < finalView) byKind.vote.delete(view);
       for (const view of byKind.timeout.keys()) if (view <= finalView) byKind.timeout.delete(view);
       for (const view of byKind.commit.keys()) if (view <= finalView) byKind.commit.delete(view);
-      if (highestQuorum !== undefined && highestQuorum.ballot.view < finalView) highestQuorum = undefined;
+      if ((certificates.highestQuorum?.ballot.view ?? 0) < finalView) certificates.highestQuorum = undefined;
     },
   };
+  return certificates;
 }
 
+const NONE: readonly Certificate[] = [];
+
 function descending(certificates: ReadonlyMap<View, Certificate>): readonly Certificate[] {
+  if (certificates.size === 0) return NONE;
   const all = [...certificates.values()];
   return all.length < 2 ? all : all.sort((left, right) => right.ballot.view - left.ballot.view);
 }

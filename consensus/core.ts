@@ -3,11 +3,11 @@
  *  Each step takes one input in, then decides what may be signed now. No clock, network, key, storage or randomness. */
 
 import { unreachable } from "../types/assert.ts";
-import { Height } from "../types/ids.ts";
+import { Height, type Moment, type View } from "../types/ids.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
 import { askForSignatures, endHearing, hearWhenDue, heldSignaturesOf, onHeldSignatures } from "./hearing.ts";
-import type { Consensus, ConsensusInput, ConsensusOptions, ConsensusTimer } from "./interface.ts";
+import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
@@ -19,30 +19,42 @@ import { statusOf } from "./status.ts";
 import { onVote } from "./vote_flow.ts";
 
 export function createConsensus(options: ConsensusOptions): Consensus {
-  const machine = createMachine(options);
-  return {
-    step(input, { nowMs, wallMs }) {
-      machine.effects = [];
-      machine.nowMs = nowMs;
-      machine.wallMs = wallMs;
-      // What arrives before the start is as good as lost: peers repeat what matters.
-      if (machine.hasEnded || (!machine.hasStarted && input.type !== "start")) return machine.effects;
-      accept(machine, input);
-      decide(machine);
-      return machine.effects;
-    },
-    get status() {
-      return statusOf(machine);
-    },
-    get view() {
-      return machine.view;
-    },
-    get deltaMs() {
-      return machine.pacemaker.deltaMs;
-    },
-    leaderOf: (view) => leaderUnder(machine, bestParentOf(machine).facts, view),
-    timeoutCertificates: (range) => machine.certificates.timeouts(range),
-  };
+  return new Core(createMachine(options));
+}
+
+class Core implements Consensus {
+  readonly #machine: Machine;
+
+  constructor(machine: Machine) {
+    this.#machine = machine;
+  }
+
+  step(input: ConsensusInput, { nowMs, wallMs }: Moment): readonly ConsensusEffect[] {
+    const machine = this.#machine;
+    machine.effects = [];
+    machine.nowMs = nowMs;
+    machine.wallMs = wallMs;
+    // What arrives before the start is as good as lost: peers repeat what matters.
+    if (machine.hasEnded || (!machine.hasStarted && input.type !== "start")) return machine.effects;
+    accept(machine, input);
+    decide(machine);
+    return machine.effects;
+  }
+
+  get status(): ConsensusStatus {
+    return statusOf(this.#machine);
+  }
+
+  get view(): View {
+    return this.#machine.view;
+  }
+
+  get deltaMs(): number {
+    return this.#machine.pacemaker.deltaMs;
+  }
+
+  readonly leaderOf: Consensus["leaderOf"] = (view) => leaderUnder(this.#machine, bestParentOf(this.#machine).facts, view);
+  readonly timeoutCertificates: Consensus["timeoutCertificates"] = (range) => this.#machine.certificates.timeouts(range);
 }
 
 function accept(machine: Machine, input: ConsensusInput): void {

@@ -6,7 +6,7 @@ import { type BlockHeader, isClosing } from "../types/block.ts";
 import { type BlockHash, View } from "../types/ids.ts";
 import { Signers } from "../types/validator_set.ts";
 import type { Certificate } from "../types/vote.ts";
-import type { ParentFacts, TreeBlock } from "./block_tree.ts";
+import { factsOf, type ParentFacts, type TreeBlock } from "./block_tree.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "./leader_schedule.ts";
 import { emit, enterView, type Machine, wantBlock } from "./machine.ts";
 import { noteOwnSignature, noteSigners } from "./own_signatures.ts";
@@ -91,7 +91,7 @@ function moveRoot(
   if (last === undefined) return;
   machine.finalBlocks.push(...blocks.map(({ header }) => header));
   machine.finalBlocks.splice(0, machine.finalBlocks.length - SCHEDULE_WINDOW_BLOCKS - 1);
-  const root: ParentFacts = { ...last.header, blockHash: last.blockHash };
+  const root = factsOf(last.blockHash, last.header);
   const dropped = machine.tree.moveRoot(root, new Set(blocks.map(({ blockHash }) => blockHash)));
   machine.tree.isRootHeld = proof.isRootHeld;
   if (dropped.length > 0) emit(machine, { type: "abandon", blockHashes: dropped });

@@ -50,14 +50,20 @@ export function foldPauses(blocks: readonly ScheduleBlock[], validators: Validat
   const [first] = window;
   if (first === undefined) return NO_PAUSES;
   const before = first.height === start.height ? pausesAtStart(start, validators) : NO_PAUSES;
-  const after: Pauses[] = [before];
+  const after = new Array<Pauses>(window.length).fill(before);
+  let pauses = before;
   for (let index = 1; index < window.length; index++) {
-    const [previous, block] = [window[index - 1] as ScheduleBlock, window[index] as ScheduleBlock];
+    const previous = window[index - 1] as ScheduleBlock;
+    const block = window[index] as ScheduleBlock;
     assert(block.height === previous.height + 1, "the schedule reads consecutive blocks");
-    const known = after[scheduleHeight(previous) - first.height] ?? before;
-    after.push(advance({ pauses: after[index - 1] as Pauses, known, previous, block }, validators));
+    const isClearing = pauses.size > 0 && block.proposer !== undefined && pauses.has(block.proposer);
+    if (isClearing || block.view !== previous.view + 1) {
+      const known = after[scheduleHeight(previous) - first.height] ?? before;
+      pauses = advance({ pauses, known, previous, block }, validators);
+    }
+    after[index] = pauses;
   }
-  return after.at(-1) ?? NO_PAUSES;
+  return pauses;
 }
 
 /** E8: their links are new, and whoever is slow to come up must not cost views. */
@@ -70,7 +76,7 @@ function pausesAtStart({ view, newcomers }: EpochStart, { set }: ValidatorSetCon
 export function leaderOf(view: View, pauses: Pauses, validators: ValidatorSetContext): ValidatorIndex {
   const count = validators.set.validators.length;
   const owner = ValidatorIndex.of(view % count);
-  if (pauses.size === 0) return owner;
+  if ((pauses.get(owner)?.pausedUntil ?? -1) < view) return owner;
   const paused = pausedAt(view, pauses, validators);
   if (!paused.has(owner)) return owner;
   const actives: ValidatorIndex[] = [];
@@ -92,9 +98,6 @@ interface Transition {
 }
 
 function advance({ pauses, known, previous, block }: Transition, validators: ValidatorSetContext): Pauses {
-  const skippedCount = block.view - previous.view - 1;
-  const isClearing = block.proposer !== undefined && pauses.has(block.proposer);
-  if (skippedCount === 0 && !isClearing) return pauses;
   const next = new Map(pauses);
   const firstCounted = Math.max(previous.view + 1, block.view - SKIPPED_VIEWS_COUNTED_MAX);
   for (let skipped = firstCounted; skipped < block.view; skipped++) {

@@ -202,7 +202,7 @@ function pausesUnder(machine: Machine, parent: ParentFacts): Pauses {
   const known = machine.pausesByParent.get(parent.blockHash);
   if (known !== undefined) return known;
   const upTo = Math.max(scheduleHeight(parent), machine.start.height);
-  const blocks = machine.finalBlocks.filter(({ height }) => height <= upTo);
+  const blocks = machine.finalBlocks.slice(0, 1 + machine.finalBlocks.findLastIndex(({ height }) => height <= upTo));
   if (upTo > machine.tree.root.height) {
     for (const { proposal } of machine.tree.pathTo(parent.blockHash)) {
       if (proposal.header.height <= upTo) blocks.push(proposal.header);

@@ -47,111 +47,108 @@ export interface Pacemaker {
   readonly consecutiveTimeouts: number;
 }
 
-interface Clockwork {
-  enteredAtMs: number;
-  /** Of the view. */
-  proposeDelayMs: number;
-  progressAtMs: number;
-  /** The last signature or request, first or repeated. */
-  sentAtMs: number;
-  workSinceMs: number | undefined;
-  unfinalHeights: number;
-  /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
-  proposedAtMs: number | undefined;
+export function createPacemaker(config: ConsensusConfig): Pacemaker {
+  return new Clockwork(config);
 }
 
-export function createPacemaker(config: ConsensusConfig): Pacemaker {
-  const state: Clockwork = {
-    enteredAtMs: 0,
-    proposeDelayMs: config.proposeDelayMs,
-    progressAtMs: 0,
-    sentAtMs: 0,
-    workSinceMs: undefined,
-    unfinalHeights: 0,
-    proposedAtMs: undefined,
-  };
-  const armed = new Map<ConsensusTimer, number>();
-  let estimate: DelayEstimate = NO_ESTIMATE;
-  let consecutiveTimeouts = 0;
-  let resendRounds = 0;
-  let viewDeltaMs = deltaMsOf(estimate, config);
+class Clockwork implements Pacemaker {
+  enteredAtMs = 0;
+  /** Of the view. */
+  deltaMs: number;
+  consecutiveTimeouts = 0;
+  readonly #config: ConsensusConfig;
+  readonly #armed = new Map<ConsensusTimer, number>();
+  #estimate: DelayEstimate = NO_ESTIMATE;
+  #resendRounds = 0;
+  /** Of the view. */
+  #proposeDelayMs: number;
+  #progressAtMs = 0;
+  /** The last signature or request, first or repeated. */
+  #sentAtMs = 0;
+  #workSinceMs: number | undefined;
+  #unfinalHeights = 0;
+  /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
+  #proposedAtMs: number | undefined;
 
-  const proposalDueMs = (): number => state.proposedAtMs ?? dueMs(state, config);
-
-  function noteProgress(nowMs: number): void {
-    state.progressAtMs = nowMs;
-    resendRounds = 0;
+  constructor(config: ConsensusConfig) {
+    this.#config = config;
+    this.#proposeDelayMs = config.proposeDelayMs;
+    this.deltaMs = deltaMsOf(NO_ESTIMATE, config);
   }
 
-  return {
-    enterView({ nowMs, isLost }) {
-      consecutiveTimeouts = isLost ? consecutiveTimeouts + 1 : 0;
-      viewDeltaMs = backedOffDeltaMs(deltaMsOf(estimate, config), consecutiveTimeouts, config);
-      state.enteredAtMs = nowMs;
-      state.proposeDelayMs = config.proposeDelayMs;
-      state.proposedAtMs = undefined;
-      resendRounds = 0;
-    },
-    setWork(isAvailable, nowMs) {
-      if (!isAvailable) state.workSinceMs = undefined;
-      else state.workSinceMs ??= nowMs;
-    },
-    noteProposal(nowMs) {
-      state.proposedAtMs ??= Math.min(nowMs, proposalDueMs());
-    },
-    noteQuorum(nowMs) {
-      if (state.proposedAtMs === undefined) return;
-      const [sampleMs, viewMs] = [nowMs - state.proposedAtMs, VIEW_DELTAS * viewDeltaMs];
-      // A late QC shows that the view was too short, and not by how much: it may have waited for a validator that was away.
-      if (sampleMs > viewMs && estimate.meanMs === undefined) estimate = { meanMs: viewDeltaMs, deviationMs: 0 };
-      estimate = measureDelay(estimate, Math.min(sampleMs, viewMs), config);
-    },
-    noteProgress,
-    setUnfinal(heights) {
-      state.unfinalHeights = heights;
-    },
-    noteSent(nowMs) {
-      state.sentAtMs = nowMs;
-    },
-    noteResend(nowMs) {
-      state.sentAtMs = nowMs;
-      resendRounds++;
-    },
-    get proposalDueMs() {
-      return proposalDueMs();
-    },
-    get deadlineMs() {
-      return proposalDueMs() + viewDeltaMs * (state.proposedAtMs === undefined ? PROPOSAL_DELTAS : VIEW_DELTAS);
-    },
-    get resendDueMs() {
-      const sinceMs = Math.max(state.enteredAtMs, state.progressAtMs, state.sentAtMs);
-      return sinceMs + config.resendMs * Math.min(RESEND_BACK_OFF_MAX, 2 ** resendRounds);
-    },
-    get enteredAtMs() {
-      return state.enteredAtMs;
-    },
-    arm(timer, atMs, nowMs) {
-      const armedMs = armed.get(timer);
-      if (armedMs !== undefined && armedMs <= atMs) return undefined;
-      armed.set(timer, atMs);
-      return Math.max(0, Math.ceil(atMs - nowMs));
-    },
-    fired: (timer) => void armed.delete(timer),
-    get deltaMs() {
-      return viewDeltaMs;
-    },
-    get consecutiveTimeouts() {
-      return consecutiveTimeouts;
-    },
-  };
-}
+  enterView({ nowMs, isLost }: Parameters<Pacemaker["enterView"]>[0]): void {
+    const config = this.#config;
+    this.consecutiveTimeouts = isLost ? this.consecutiveTimeouts + 1 : 0;
+    this.deltaMs = backedOffDeltaMs(deltaMsOf(this.#estimate, config), this.consecutiveTimeouts, config);
+    this.enteredAtMs = nowMs;
+    this.#proposeDelayMs = config.proposeDelayMs;
+    this.#proposedAtMs = undefined;
+    this.#resendRounds = 0;
+  }
 
-/** Work makes a proposal due at once, but for the spacing of views under load (proposeDelayMs); an idle chain waits for the
- *  heartbeat. A view that follows a lost one finds the heartbeat overdue and waits for nothing. */
-function dueMs(state: Clockwork, config: ConsensusConfig): number {
-  const heartbeatAtMs = Math.max(state.enteredAtMs, state.progressAtMs + pacedHeartbeatMs(state.unfinalHeights, config));
-  if (state.workSinceMs === undefined) return heartbeatAtMs;
-  return Math.min(heartbeatAtMs, Math.max(state.enteredAtMs + state.proposeDelayMs, state.workSinceMs));
+  setWork(isAvailable: boolean, nowMs: number): void {
+    if (!isAvailable) this.#workSinceMs = undefined;
+    else this.#workSinceMs ??= nowMs;
+  }
+
+  noteProposal(nowMs: number): void {
+    this.#proposedAtMs ??= Math.min(nowMs, this.proposalDueMs);
+  }
+
+  noteQuorum(nowMs: number): void {
+    if (this.#proposedAtMs === undefined) return;
+    const [sampleMs, viewMs] = [nowMs - this.#proposedAtMs, VIEW_DELTAS * this.deltaMs];
+    // A late QC shows that the view was too short, and not by how much: it may have waited for a validator that was away.
+    if (sampleMs > viewMs && this.#estimate.meanMs === undefined) this.#estimate = { meanMs: this.deltaMs, deviationMs: 0 };
+    this.#estimate = measureDelay(this.#estimate, Math.min(sampleMs, viewMs), this.#config);
+  }
+
+  noteProgress(nowMs: number): void {
+    this.#progressAtMs = nowMs;
+    this.#resendRounds = 0;
+  }
+
+  setUnfinal(heights: number): void {
+    this.#unfinalHeights = heights;
+  }
+
+  noteSent(nowMs: number): void {
+    this.#sentAtMs = nowMs;
+  }
+
+  noteResend(nowMs: number): void {
+    this.#sentAtMs = nowMs;
+    this.#resendRounds++;
+  }
+
+  /** Work makes a proposal due at once, but for the spacing of views under load (proposeDelayMs); an idle chain waits for the
+   *  heartbeat. A view that follows a lost one finds the heartbeat overdue and waits for nothing. */
+  get proposalDueMs(): number {
+    if (this.#proposedAtMs !== undefined) return this.#proposedAtMs;
+    const heartbeatAtMs = Math.max(this.enteredAtMs, this.#progressAtMs + pacedHeartbeatMs(this.#unfinalHeights, this.#config));
+    if (this.#workSinceMs === undefined) return heartbeatAtMs;
+    return Math.min(heartbeatAtMs, Math.max(this.enteredAtMs + this.#proposeDelayMs, this.#workSinceMs));
+  }
+
+  get deadlineMs(): number {
+    return this.proposalDueMs + this.deltaMs * (this.#proposedAtMs === undefined ? PROPOSAL_DELTAS : VIEW_DELTAS);
+  }
+
+  get resendDueMs(): number {
+    const sinceMs = Math.max(this.enteredAtMs, this.#progressAtMs, this.#sentAtMs);
+    return sinceMs + this.#config.resendMs * Math.min(RESEND_BACK_OFF_MAX, 2 ** this.#resendRounds);
+  }
+
+  arm(timer: ConsensusTimer, atMs: number, nowMs: number): number | undefined {
+    const armedMs = this.#armed.get(timer);
+    if (armedMs !== undefined && armedMs <= atMs) return undefined;
+    this.#armed.set(timer, atMs);
+    return Math.max(0, Math.ceil(atMs - nowMs));
+  }
+
+  fired(timer: ConsensusTimer): void {
+    this.#armed.delete(timer);
+  }
 }
 
 function pacedHeartbeatMs(unfinalHeights: number, { heartbeatMs }: ConsensusConfig): number {

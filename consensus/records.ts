@@ -66,12 +66,12 @@ export function createRecords(options: {
 
 /** Fields go from absent to present and never change afterwards; a contradiction is a corrupt store or our own bug. */
 function merge(left: SafetyRecord, right: SafetyRecord): SafetyRecord {
-  const votedHash = mergeHash(left.votedHash, right.votedHash, "one vote per view");
-  const committedHash = mergeHash(left.committedHash, right.committedHash, "one commit vote per view");
+  const votedHash = mergeHash(left.votedHash, right.votedHash, "R9: a record never changes: one vote per view");
+  const committedHash = mergeHash(left.committedHash, right.committedHash, "R9: a record never changes: one commit vote per view");
   const merged: SafetyRecord = {
     epoch: left.epoch,
     view: left.view,
-    proposedHash: mergeHash(left.proposedHash, right.proposedHash, "one proposal per view"),
+    proposedHash: mergeHash(left.proposedHash, right.proposedHash, "R9: a record never changes: one proposal per view"),
     votedHash,
     votedHeight: left.votedHash === ZERO_HASH ? right.votedHeight : left.votedHeight,
     committedHash,
@@ -85,6 +85,6 @@ function merge(left: SafetyRecord, right: SafetyRecord): SafetyRecord {
 }
 
 function mergeHash(left: BlockHash, right: BlockHash, rule: string): BlockHash {
-  assert(left === ZERO_HASH || right === ZERO_HASH || left === right, `R9: a record never changes: ${rule}`);
+  assert(left === ZERO_HASH || right === ZERO_HASH || left === right, rule);
   return left === ZERO_HASH ? right : left;
 }

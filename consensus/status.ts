@@ -9,6 +9,7 @@ import { candidateOf, earlyTimeOf } from "./signing.ts";
 export function statusOf(machine: Machine): ConsensusStatus {
   const { tree, certificates, pacemaker } = machine;
   const oldest = machine.view - FUTURE_VIEWS_MAX;
+  const first = waitingFor(machine);
   return {
     epoch: machine.epoch,
     view: machine.view,
@@ -27,14 +28,13 @@ export function statusOf(machine: Machine): ConsensusStatus {
     stop: machine.stop,
     resumesAbove: machine.resumption?.aboveView,
     isResuming: machine.resumption !== undefined,
-    ...waiting(machine),
-    awaitedVotes: awaitedVotes(machine),
+    awaitedVotes: awaitedVotes(machine, first),
+    ...waiting(machine, first),
   };
 }
 
 /** In the current view a vote or, once we gave it up, a timeout; between views the commit votes of the last certified one. */
-function awaitedVotes(machine: Machine): AwaitedVotes | undefined {
-  const first = waitingFor(machine);
+function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): AwaitedVotes | undefined {
   if (first !== "votes" && first !== "timeouts") return undefined;
   const certifiedView = machine.certificates.highestQuorum?.ballot.view;
   const isBetween = first === "votes" && machine.tree.ofView(machine.view).length === 0 && certifiedView !== undefined;
@@ -44,8 +44,7 @@ function awaitedVotes(machine: Machine): AwaitedVotes | undefined {
   return { kind, view, from: all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined) };
 }
 
-function waiting(machine: Machine): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {
-  const first = waitingFor(machine);
+function waiting(machine: Machine, first: ConsensusStatus["waitingFor"]): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {
   if (machine.isAwaitingGenesis && first !== "stopped") return { waitingFor: "genesisTime", awaitedTimeMs: machine.tree.root.timeMs };
   const hasVoted = machine.records.get(machine.view).votedHash !== ZERO_HASH;
   const awaitedTimeMs = first === "votes" && !hasVoted ? earlyTimeOf(machine) : undefined;

@@ -9,6 +9,7 @@ import type { Sender } from "../types/sender.ts";
 import { ballotSigningBytes } from "../types/signing.ts";
 import { isQuorum, Signers } from "../types/validator_set.ts";
 import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/vote.ts";
+import type { Writable } from "../types/writable.ts";
 import type { CertificateContext } from "./certificate_check.ts";
 
 /** A vote in its slot, and who handed it to us. */
@@ -45,14 +46,17 @@ export interface VoteCollector {
   readonly count: number;
 }
 
+/** The votes for one block. */
 interface Tally {
+  readonly ballot: Ballot;
   readonly slots: Map<ValidatorIndex, Slot>;
   weight: number;
 }
 
 interface KindSlots {
   readonly slots: Map<ValidatorIndex, Slot>;
-  readonly tallies: Map<string, Tally>;
+  /** One, unless somebody votes for another block than the rest. */
+  readonly tallies: Tally[];
 }
 
 type ViewSlots = Readonly<Record<VoteKind, KindSlots>>;
@@ -60,7 +64,6 @@ type ViewSlots = Readonly<Record<VoteKind, KindSlots>>;
 export function createVoteCollector(context: CertificateContext): VoteCollector {
   const { domain, validators, bls } = context;
   const views = new Map<View, ViewSlots>();
-  let count = 0;
 
   const weightOf = (validator: ValidatorIndex): number => validators.set.validators[validator]?.weight ?? 0;
   const publicKeyOf = (validator: ValidatorIndex): Uint8Array => {
@@ -68,21 +71,35 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     assert(known !== undefined, "a vote in a slot is by a member of the set");
     return known.blsPublicKey;
   };
-  const tallyOf = (ballot: Ballot): Tally | undefined => views.get(ballot.view)?.[ballot.kind].tallies.get(ballotKey(ballot));
+  const tallyOf = (ballot: Ballot): Tally | undefined =>
+    views.get(ballot.view)?.[ballot.kind].tallies.find((tally) => isOfSameBlock(tally.ballot, ballot));
+
+  function openView(view: View): ViewSlots {
+    const empty = (): KindSlots => ({ slots: new Map(), tallies: [] });
+    const kinds = { vote: empty(), commit: empty(), timeout: empty() };
+    views.set(view, kinds);
+    return kinds;
+  }
+
+  function openTally(ballot: Ballot): Tally {
+    const tally = { ballot, slots: new Map(), weight: 0 };
+    views.get(ballot.view)?.[ballot.kind].tallies.push(tally);
+    return tally;
+  }
 
   function drop(slot: Slot): void {
     const { ballot, validator } = slot.vote;
     const tally = tallyOf(ballot);
     if (tally?.slots.get(validator) !== slot) return;
     tally.slots.delete(validator);
-    count--;
+    collector.count--;
     tally.weight -= weightOf(validator);
     views.get(ballot.view)?.[ballot.kind].slots.delete(validator);
   }
 
   function forget(view: View): void {
     const kinds = views.get(view);
-    if (kinds !== undefined) count -= kinds.vote.slots.size + kinds.commit.slots.size + kinds.timeout.slots.size;
+    if (kinds !== undefined) collector.count -= kinds.vote.slots.size + kinds.commit.slots.size + kinds.timeout.slots.size;
     views.delete(view);
   }
 
@@ -135,7 +152,8 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return isQuorum(tallyOf(ballot)?.weight ?? 0, validators.totalWeight);
   }
 
-  return {
+  const collector: Writable<VoteCollector> = {
+    count: 0,
     slot: (kind, view, validator) => views.get(view)?.[kind].slots.get(validator),
     of(validator, countMax) {
       const newestFirst = [...views.keys()].sort((left, right) => right - left);
@@ -146,15 +164,11 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     },
     put(slot) {
       const { ballot, validator } = slot.vote;
-      const viewSlots = views.get(ballot.view) ?? emptyView();
-      views.set(ballot.view, viewSlots);
-      const { slots, tallies } = viewSlots[ballot.kind];
+      const { slots } = (views.get(ballot.view) ?? openView(ballot.view))[ballot.kind];
       assert(!slots.has(validator), "R10: a slot is filled once");
       slots.set(validator, slot);
-      count++;
-      const key = ballotKey(ballot);
-      const tally = tallies.get(key) ?? { slots: new Map(), weight: 0 };
-      tallies.set(key, tally);
+      collector.count++;
+      const tally = tallyOf(ballot) ?? openTally(ballot);
       tally.slots.set(validator, slot);
       tally.weight += weightOf(validator);
     },
@@ -168,20 +182,13 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     prune(finalView) {
       for (const view of views.keys()) if (view < finalView) forget(view);
     },
-    get count() {
-      return count;
-    },
   };
+  return collector;
 }
 
 const VOTE_KINDS: readonly VoteKind[] = ["vote", "commit", "timeout"];
 
 /** Two ballots of one kind and view are the same iff they name the same block. */
-function ballotKey(ballot: Ballot): string {
-  return ballot.kind === "timeout" ? "" : `${ballot.height}:${ballot.blockHash}`;
-}
-
-function emptyView(): ViewSlots {
-  const empty = (): KindSlots => ({ slots: new Map(), tallies: new Map() });
-  return { vote: empty(), commit: empty(), timeout: empty() };
+function isOfSameBlock(left: Ballot, right: Ballot): boolean {
+  return left.kind === "timeout" || (left.height === right.height && left.blockHash === right.blockHash);
 }
