@@ -10,6 +10,7 @@ import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../types/ids.t
 import type { PeerKey, PenaltyReason } from "../types/sender.ts";
 import type { SyncRequest } from "../types/sync.ts";
 import type { Certificate } from "../types/vote.ts";
+import type { Writable } from "../types/writable.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { FinalPosition } from "./blocks/execution.ts";
 import type { ParseTransaction } from "./blocks/parse.ts";
@@ -51,8 +52,8 @@ export interface ReplicaConfig {
 export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
 
 export interface Context {
-  /** Of the present epoch. `config`, `authors`, `consensus` and what judges certificates are its. */
-  place: Place;
+  /** Of the present epoch. `config`, `authors`, `consensus` and what judges certificates are its: see `moveTo`. */
+  readonly place: Place;
   /** Undefined on a chain with one validator set for good. */
   readonly epochs: Epochs | undefined;
   readonly config: ReplicaConfig;
@@ -82,6 +83,15 @@ export interface Context {
   readonly feed: (input: ConsensusInput) => void;
 }
 
+/** E8: the next epoch begins. */
+export function moveTo(context: Writable<Context>, place: Place): void {
+  context.place = place;
+  context.config = place.config;
+  context.isObserver = place.self === undefined;
+  context.authors = place.authors;
+  context.consensus = place.consensus;
+}
+
 /** Counts again what the blocks under way carry. */
 export function recountWork(context: Context): void {
   context.blocks.work.recount({ executedHeight: context.blocks.execution.final.height, finalHeight: finalHeadOf(context).height });
@@ -90,7 +100,7 @@ export function recountWork(context: Context): void {
 /** The last block that a CC proves, executed or not. */
 export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): FinalPosition {
   const last = finalQueue.at(-1);
-  return last === undefined ? execution.final : { ...last.header, blockHash: last.blockHash };
+  return last === undefined ? execution.final : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
 }
 
 /** E25: there a certificate proves nothing by itself. */

@@ -75,19 +75,11 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const blocks = createBlocks(options, { place, epochs, parse, bodies, pool, sealing });
   const context: Context = {
     place,
+    config,
+    isObserver: place.self === undefined,
+    authors: place.authors,
+    consensus: place.consensus,
     epochs,
-    get config() {
-      return this.place.config;
-    },
-    get isObserver() {
-      return this.place.self === undefined;
-    },
-    get authors() {
-      return this.place.authors;
-    },
-    get consensus() {
-      return this.place.consensus;
-    },
     isCertificateValid: (certificate) => context.place.isCertificateValid(certificate),
     isJustified: (block) => context.place.isJustified(block),
     application,

@@ -15,8 +15,11 @@ export function createOutbox(): Outbox {
   return { durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] }, effects: [] };
 }
 
-export function toStep(outbox: Outbox): Step {
-  const { durable, effects } = outbox;
-  const isEmpty = Object.values(durable).every((part) => part === undefined || (Array.isArray(part) && part.length === 0));
-  return { durable: isEmpty ? undefined : durable, effects };
+export function toStep({ durable, effects }: Outbox): Step {
+  return { durable: isEmpty(durable) ? undefined : durable, effects };
+}
+
+function isEmpty({ records, blocks, finality, operations, evidence, shares, stop, boundaries }: Durable): boolean {
+  const count = records.length + blocks.length + finality.length + operations.length + evidence.length + shares.length;
+  return count + (boundaries?.length ?? 0) === 0 && stop === undefined;
 }

@@ -4,14 +4,14 @@
 
 import type { ConsensusEffect, ConsensusInput } from "../consensus/interface.ts";
 import { assert, unreachable } from "../types/assert.ts";
-import { Height, View } from "../types/ids.ts";
+import { Height, type Moment, View } from "../types/ids.ts";
 import { acceptTransactions, refusalOf, republish } from "./admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { acceptBid, isBundleWaiting, materialFor, tellBuildable } from "./builders/bid_flow.ts";
-import { type Author, buildBlock, resumeBuild } from "./builders/build_flow.ts";
+import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import type { Context } from "./context.ts";
 import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
@@ -29,16 +29,70 @@ import { answer, heldBlock, statusOf } from "./status.ts";
 export type { ReplicaOptions } from "./create_context.ts";
 
 export function createReplica(options: ReplicaOptions): Replica {
-  const inputs: ConsensusInput[] = [];
-  const context = createContext(options, (input) => inputs.push(input));
-  const author = (): Author | undefined => {
-    const { domain, self } = context.place;
-    return self === undefined ? undefined : { domain, self };
-  };
-  let isWorkTold = false;
-  let isStarted = false;
+  return new Machine(options);
+}
 
-  function drain(): void {
+class Machine implements Replica {
+  /** What waits for consensus within a step. */
+  readonly #inputs: ConsensusInput[] = [];
+  readonly #context: Context;
+  #isWorkTold = false;
+  #isStarted = false;
+
+  constructor(options: ReplicaOptions) {
+    this.#context = createContext(options, (input) => this.#inputs.push(input));
+  }
+
+  step(input: ReplicaInput, { nowMs, wallMs }: Moment): Step {
+    const context = this.#context;
+    context.outbox = createOutbox();
+    context.nowMs = nowMs;
+    context.wallMs = wallMs;
+    this.#isStarted ||= input.type === "start";
+    takeIn(context, input);
+    this.#drain();
+    this.#tendSealing();
+    this.#tellWork();
+    context.blocks.atHand.endStep();
+    return goOut(context);
+  }
+
+  get status(): Replica["status"] {
+    return statusOf(this.#context);
+  }
+
+  get deltaMs(): number {
+    return this.#context.consensus.deltaMs;
+  }
+
+  get waiting(): Replica["waiting"] {
+    return this.#context.pool;
+  }
+
+  get waitingSealed(): Replica["waitingSealed"] {
+    return this.#context.sealing?.pool ?? { count: 0, bytes: 0 };
+  }
+
+  get sealingKey(): Replica["sealingKey"] {
+    return this.#context.sealing?.keygen.live;
+  }
+
+  readonly answer: Replica["answer"] = (request) => answer(this.#context, request);
+  readonly heldBlock: Replica["heldBlock"] = (blockHash) => heldBlock(this.#context, blockHash);
+  readonly isJustified: Replica["isJustified"] = (block) => this.#context.isJustified(block);
+  readonly isPending: Replica["isPending"] = (hash) => this.#context.pool.has(hash) || this.#context.sealing?.pool.has(hash) === true;
+  readonly expiryOf: Replica["expiryOf"] = (hash) => (this.#context.pool.get(hash) ?? this.#context.sealing?.pool.get(hash))?.expiryHeight;
+  readonly waitingNoncesOf: Replica["waitingNoncesOf"] = (sender) => {
+    const { pool, sealing } = this.#context;
+    return [...pool.noncesOf(sender), ...(sealing?.pool.noncesOf(sender) ?? [])].sort((left, right) => left - right);
+  };
+  readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
+  readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
+  readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
+
+  #drain(): void {
+    const context = this.#context;
+    const inputs = this.#inputs;
     for (let input = inputs.shift(); input !== undefined; input = inputs.shift()) {
       for (const effect of context.consensus.step(input, context)) perform(context, effect);
     }
@@ -46,85 +100,46 @@ export function createReplica(options: ReplicaOptions): Replica {
     if (context.epochs === undefined || ended === undefined) return;
     // E8: what waits was for the core that has ended.
     inputs.length = 0;
-    isWorkTold = false;
+    this.#isWorkTold = false;
     beginNextEpoch(context, context.epochs, ended);
-    drain();
+    this.#drain();
   }
 
   /** What sealed transactions ask for at the end of a step: a block may be executable, a build may go on, a list may be due. */
-  function tendSealing(): void {
+  #tendSealing(): void {
+    const context = this.#context;
     const { sealing } = context;
     if (sealing === undefined) return;
     while (sealing.isOpeningNews) {
       sealing.isOpeningNews = false;
       drainFinalQueue(context);
-      drain();
+      this.#drain();
     }
     if (sealing.isEntryNews) {
       sealing.isEntryNews = false;
       sendListOnEntry(context, context.consensus.view);
     }
     refreshList(context);
-    resumeBuild(context, author());
-    drain();
+    const { domain, self } = context.place;
+    resumeBuild(context, self === undefined ? undefined : { domain, self });
+    this.#drain();
     tendOpenings(context);
   }
 
-  function tellWork(): void {
+  #tellWork(): void {
+    const context = this.#context;
+    const { execution, tipView, work } = context.blocks;
     // A young chain has its first block to order: with it users see that the network lives, and consensus need not idle until then.
-    const isYoung = isStarted && context.blocks.execution.final.height === Height.ZERO && context.blocks.tipView === View.ZERO;
-    const {
-      blocks: { work },
-    } = context;
+    const isYoung = this.#isStarted && execution.final.height === Height.ZERO && tipView === View.ZERO;
     const waiting = { open: context.pool.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
     // E3: only blocks bring the sealed lane back.
-    const isPaused = isLanePaused(context.sealing, context.blocks.execution.final.height);
+    const isPaused = isLanePaused(context.sealing, execution.final.height);
     const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
-    if (isAvailable === isWorkTold) return;
-    isWorkTold = isAvailable;
+    if (isAvailable === this.#isWorkTold) return;
+    this.#isWorkTold = isAvailable;
     context.feed({ type: "work", isAvailable });
-    drain();
+    this.#drain();
   }
-
-  return {
-    step(input, { nowMs, wallMs }): Step {
-      context.outbox = createOutbox();
-      context.nowMs = nowMs;
-      context.wallMs = wallMs;
-      isStarted ||= input.type === "start";
-      takeIn(context, input);
-      drain();
-      tendSealing();
-      tellWork();
-      context.blocks.atHand.endStep();
-      return goOut(context);
-    },
-    get status() {
-      return statusOf(context);
-    },
-    get deltaMs() {
-      return context.consensus.deltaMs;
-    },
-    get waiting() {
-      return context.pool;
-    },
-    get waitingSealed() {
-      return context.sealing?.pool ?? { count: 0, bytes: 0 };
-    },
-    answer: (request) => answer(context, request),
-    heldBlock: (blockHash) => heldBlock(context, blockHash),
-    isJustified: (block) => context.isJustified(block),
-    isPending: (hash) => context.pool.has(hash) || context.sealing?.pool.has(hash) === true,
-    expiryOf: (hash) => (context.pool.get(hash) ?? context.sealing?.pool.get(hash))?.expiryHeight,
-    waitingNoncesOf: (sender) =>
-      [...context.pool.noncesOf(sender), ...(context.sealing?.pool.noncesOf(sender) ?? [])].sort((left, right) => left - right),
-    parse: (bytes) => context.parse(bytes),
-    refusalOf: (transaction) => refusalOf(context, transaction),
-    materialFor: (builder, opportunity) => materialFor(context, builder, opportunity),
-    get sealingKey() {
-      return context.sealing?.keygen.live;
-    },
-  };
 }
 
 /** From links to seats, where these are not the same for good. */

@@ -1,5 +1,6 @@
 /** What the machine tells of itself: status for people, and answers to peers from what it holds in memory. Changes nothing. */
 
+import type { ConsensusStatus } from "../consensus/interface.ts";
 import { unreachable } from "../types/assert.ts";
 import type { Block } from "../types/block.ts";
 import type { BlockHash, TransactionHash } from "../types/ids.ts";
@@ -34,7 +35,6 @@ export function statusOf(context: Context): ReplicaStatus {
     poolBytes: context.pool.bytes,
     votesHeld: status.votesHeld,
     isCatchingUp,
-    ...(obstacle === undefined ? {} : { obstacle }),
     hasDiverged: context.blocks.hasDiverged,
     hasStoppedSigning: status.hasStoppedSigning,
     stop: status.stop,
@@ -46,7 +46,8 @@ export function statusOf(context: Context): ReplicaStatus {
     heardFrom: status.heardFrom,
     awaitedVotes: status.awaitedVotes,
     awaitedTimeMs: status.awaitedTimeMs,
-    waitingFor: waitingForOf(context, status.waitingFor, isCatchingUp),
+    waitingFor: waitingForOf(context, status, isCatchingUp),
+    ...(obstacle === undefined ? {} : { obstacle }),
   };
 }
 
@@ -58,8 +59,12 @@ function isSeekingHeaders({ requests, blocks: { syncPeers, execution } }: Contex
   return false;
 }
 
-function waitingForOf(context: Context, waitingFor: ReplicaStatus["waitingFor"], isCatchingUp: boolean): ReplicaStatus["waitingFor"] {
-  if (context.blocks.hasDiverged || context.consensus.status.hasStoppedSigning) return "stopped";
+function waitingForOf(
+  context: Context,
+  { waitingFor, hasStoppedSigning }: ConsensusStatus,
+  isCatchingUp: boolean,
+): ReplicaStatus["waitingFor"] {
+  if (context.blocks.hasDiverged || hasStoppedSigning) return "stopped";
   if (isCatchingUp) return "catchUp";
   if (waitingFor === "proposal" && context.sealing?.waitingBuild !== undefined) return "lists";
   if (waitingFor !== "idle") return waitingFor;

@@ -139,7 +139,7 @@ function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists
     assert(sealed !== undefined, "a sealed lane holds sealed transactions");
     return entryOf(hash, sealed);
   });
-  if (rules === 1) return lane.map((_, position) => position);
+  if (rules === 1 || lane.length === 0) return lane.map((_, position) => position);
   const threshold = validators.length - listQuorumOf(validators.length) + 1;
   return orderOfExecution({ lane, lists, openings: openings.slice(0, sealedCount), threshold });
 }

@@ -11,6 +11,7 @@ import type { InclusionList } from "../../types/inclusion_list.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import type { Opening, OpenResult } from "../../types/sealing.ts";
 import type { Certificate } from "../../types/vote.ts";
+import type { Writable } from "../../types/writable.ts";
 import { encodeEpochPart } from "../epochs/snapshot_part.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import type { Outbox } from "../outbox.ts";
@@ -75,7 +76,6 @@ export function createExecution(options: {
   const { parts, snapshotBlocks, commonHeightsApart } = options;
   const { application } = parts;
   assert(application.height === options.final.height, "the application stands at the final head");
-  let final = options.final;
   const roots = new Map<Height, StateRoot>(options.roots.map(({ height, root }) => [height, root]));
   roots.set(application.height, application.root);
 
@@ -86,12 +86,12 @@ export function createExecution(options: {
 
   function execute(next: ExecutableFinalBlock, outbox: Outbox): ReturnType<Execution["execute"]> {
     const { blockHash, header, certificate } = next;
-    assert(header.height === final.height + 1, "final blocks are executed in order of height");
-    assert(header.parentHash === final.blockHash, "a final block extends the final head");
+    assert(header.height === execution.final.height + 1, "final blocks are executed in order of height");
+    assert(header.parentHash === execution.final.blockHash, "a final block extends the final head");
     const { height, view } = header;
     const applied = applyBlock(parts, next);
     const { stateRoot, receipts, bundleReceipts, built, bundle } = applied;
-    final = { height, blockHash, view };
+    execution.final = { height, blockHash, view };
     roots.set(height, stateRoot);
     forgetRoot(Height.of(Math.max(0, height - ROOTS_KEPT)));
     outbox.durable.finality.push({ height, blockHash, view, certificate });
@@ -103,11 +103,10 @@ export function createExecution(options: {
     return { finalized: { blockHash, header, certificate, stateRoot, receipts, built, bundle }, applied };
   }
 
-  return {
-    get final() {
-      return final;
-    },
+  const execution: Writable<Execution> = {
+    final: options.final,
     rootAt: (height) => roots.get(height),
     execute,
   };
+  return execution;
 }

@@ -12,7 +12,7 @@ import type { PeerKey } from "../../types/sender.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { createCatchUp } from "../blocks/catch_up_state.ts";
 import { adoptClimb } from "../blocks/header_flow.ts";
-import { type Context, finalHeadOf, isBelowCheckpoint, penalizePeer, sendRequest } from "../context.ts";
+import { type Context, finalHeadOf, isBelowCheckpoint, moveTo, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
 import { reseatSealing } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
@@ -23,7 +23,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
   const hadStopped = context.consensus.status.hasStoppedSigning;
-  context.place = epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place);
+  moveTo(context, epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place));
   if (hadStopped && !context.consensus.status.hasStoppedSigning) {
     outbox.durable.stop = { type: "resumed" };
     outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
