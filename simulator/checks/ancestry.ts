@@ -2,8 +2,8 @@
  *  between parent and child has a genuine TC that an honest validator held. R1, R2, R8: this is what makes locks needless. */
 
 import type { BlockHeader } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
@@ -18,10 +18,10 @@ export function createAncestryChecker(
   sources: { readonly shown: ShownCertificates; readonly chain: FinalChain },
 ): Checker {
   const { shown, chain } = sources;
-  const timeouts = createBoundedMap<number, true>(VIEWS_MAX);
+  const timeouts = new RecentMap<number, true>(VIEWS_MAX);
   /** Block of the QC, by view. */
-  const certified = createBoundedMap<number, string>(VIEWS_MAX);
-  const checkedBlocks = createBoundedMap<string, true>(VIEWS_MAX);
+  const certified = new RecentMap<number, string>(VIEWS_MAX);
+  const checkedBlocks = new RecentMap<string, true>(VIEWS_MAX);
 
   function missingTimeout(header: BlockHeader): number | undefined {
     for (let view = header.parentView + 1; view < header.view; view++) if (timeouts.get(view) === undefined) return view;

@@ -2,9 +2,9 @@
  *  honest. Two quorums share more than a third, so whatever was broken, its two certificates name them:
  *  CC against CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. R8, R12. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Ballot } from "../../types/vote.ts";
 import type { Fact } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { describeConflict } from "./agreement.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
@@ -39,7 +39,7 @@ export function createAttributionChecker(
 ): AttributionChecker {
   const { shown, claims } = sources;
   const quorum = createQuorum(weights, seating?.seats);
-  const views = createBoundedMap<number, Signatures>(VIEWS_MAX);
+  const views = new RecentMap<number, Signatures>(VIEWS_MAX);
   const convicted = new Map<number, Offence>();
   let isBroken = false;
 

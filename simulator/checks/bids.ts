@@ -5,9 +5,9 @@
 import { bidHashOf } from "../../crypto/hashes.ts";
 import { type Bid, bidSigningBytes, bundleLabelOf, NO_BID } from "../../types/bid.ts";
 import type { Block } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { readTransaction } from "../workload/transaction_bytes.ts";
 import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -25,7 +25,7 @@ export function createBidsChecker(
   { takesBuilders }: { readonly takesBuilders: boolean },
 ): Checker {
   const { honest, domain, chainId, verifyEd25519, sealingSuite } = cluster;
-  const judged = createBoundedMap<string, true>(BLOCKS_MAX);
+  const judged = new RecentMap<string, true>(BLOCKS_MAX);
   const publicKeys = new Map<string, Uint8Array>();
 
   function judge(block: Block): string | undefined {

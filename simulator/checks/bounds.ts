@@ -110,7 +110,7 @@ export function createBoundsChecker(
 
   /** One vote per (validator, view, kind) from the last final view on. Ahead of its own view a validator keeps those of the views that others
    *  have entered, and what Byzantine validators sign for views to come; in all for 16 views. */
-  function votesMax({ view, finalView }: Held): number {
+  function votesMax({ view, finalView }: Pick<Held, "view" | "finalView">): number {
     const byzantineValidators = weights.length - honest.size;
     // The machine may have entered one more view, whose record is being written.
     const open = Math.max(0, view - finalView) + 2;
@@ -130,7 +130,7 @@ export function createBoundsChecker(
       ["pending blocks", sizes.pendingBlocks, LIMITS.pendingBlocks + open],
       ["pooled transactions", sizes.poolTransactions, poolTransactionsMax],
       ["bytes of pooled transactions", sizes.poolBytes, LIMITS.poolBytes],
-      ["votes", sizes.votesHeld, votesMax({ ...own, finalView })],
+      ["votes", sizes.votesHeld, votesMax({ view: own.view, finalView })],
       ["sealed transactions", sizes.sealed?.transactions ?? 0, sealing?.poolTransactionsMax ?? 0],
       ["bytes of sealed transactions", sizes.sealed?.bytes ?? 0, LIMITS.poolBytes],
       ["inclusion lists", sizes.sealed?.lists ?? 0, LIMITS.listViews * weights.length],
@@ -152,7 +152,8 @@ export function createBoundsChecker(
     invariant: "bounds",
     interests: ["saved", "sizes", "enteredView", "certificate", "started", "stopped", "fault", "inputDropped"],
     observe(fact) {
-      const wiped = held[wipedBy(fact) ?? -1];
+      const lost = wipedBy(fact);
+      const wiped = lost === undefined ? undefined : held[lost];
       if (wiped !== undefined) wiped.finalView = wiped.passedView = wiped.admittedView = wiped.view = 0;
       if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
       const own = held[fact.validator] as Held;

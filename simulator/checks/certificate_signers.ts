@@ -1,16 +1,16 @@
 /** True signers: every honest validator that a genuine certificate names has signed that very ballot before. Whatever signing bytes, sets and
  *  aggregates have in common, nobody makes a signature of an honest validator out of another one. R3, R13. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Ballot } from "../../types/vote.ts";
-import type { Fact, FactType } from "../trace/facts.ts";
-import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import type { Fact } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
+import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
 import { accuserOf, brief } from "./violations.ts";
 
-const FACTS: readonly FactType[] = [...CERTIFICATE_FACTS, "signedVote"];
+const FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "signedVote"];
 
 const accuse = accuserOf("oneCertificate", "safety");
 
@@ -20,7 +20,7 @@ export function createCertificateSignersChecker(
 ): Checker {
   const quorum = createQuorum(weights, seating?.seats);
   /** Who signed what, by view and then by ballot. */
-  const views = createBoundedMap<number, Map<string, Set<number>>>(VIEWS_MAX);
+  const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX);
 
   function note(validator: number, ballot: Ballot): void {
     let ofView = views.get(ballot.view);

@@ -6,7 +6,7 @@ import type { ChainId } from "../../types/ids.ts";
 import type { SealingSuite } from "../../types/sealing.ts";
 import type { SigningDomain } from "../../types/signing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
-import type { Fact, FactType } from "../trace/facts.ts";
+import type { Fact, FactType, WireMessage } from "../trace/facts.ts";
 
 export const INVARIANTS = [
   "agreement",
@@ -80,10 +80,13 @@ export interface Seating {
   readonly root: BlockHeader | undefined;
 }
 
+/** All facts of a type, or of those that carry a message, the ones with a message of one type. */
+export type Interest = FactType | `${"sent" | "delivered"} ${WireMessage["type"]}`;
+
 export interface Checker {
   readonly invariant: Invariant;
   /** The facts that `observe` cares for; it says nothing on others. Absent: all. */
-  readonly interests?: readonly FactType[];
+  readonly interests?: readonly Interest[];
   /** Hears as well what builders' nodes do, and what passes over their links. */
   readonly hearsBuilders?: true;
   /** The first violation that this fact shows. */

@@ -1,6 +1,6 @@
 /** Never a CC and a TC of one view. R8: on this rests that a later proposal descends from whatever may be final. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
@@ -9,7 +9,7 @@ import { accuserOf } from "./violations.ts";
 const accuse = accuserOf("commitExcludesTimeout", "safety");
 
 export function createCommitExcludesTimeoutChecker(shown: ShownCertificates): Checker {
-  const first = createBoundedMap<number, ShownCertificate>(VIEWS_MAX);
+  const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX);
   return {
     invariant: "commitExcludesTimeout",
     interests: CERTIFICATE_FACTS,

@@ -3,10 +3,10 @@
  *  key asks for or fewer, and seals again with it. Secrecy (secrecy.ts) counts shares; this finds also what no count shows, such as a key that fewer open. */
 
 import { bundleLabelOf } from "../../types/bid.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SealingKey, SealingSuite, Share } from "../../types/sealing.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { type ReadEnvelope, readEnvelope } from "../workload/envelope_bytes.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
@@ -35,7 +35,7 @@ export function createEavesdropper(
   },
 ): Checker {
   const { honest, chainId } = cluster;
-  const envelopes = createBoundedMap<string, ReadEnvelope>(TRANSACTIONS_MAX);
+  const envelopes = new RecentMap<string, ReadEnvelope>(TRANSACTIONS_MAX);
   /** By key id: the key, and the shares of it that are known to Byzantine validators, their own and those that dealers had to show. */
   const keys = new Map<string, { readonly key: SealingKey; readonly known: Map<number, Uint8Array> }>();
 

@@ -2,10 +2,10 @@
  *  against it on disk soon after. R12. Asked only where the machine had to keep both votes: within the views it keeps, over a direct link, both
  *  signatures good, nothing of that signer undecodable before. One proof per offender is enough. */
 
-import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import { ballotSigningBytes } from "../../types/signing.ts";
 import type { SignedVote, VoteKind } from "../../types/vote.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
 import { holderOf } from "./sets.ts";
@@ -30,14 +30,14 @@ interface Expected {
 /** What one life of one validator was handed. */
 interface Memory {
   /** The first vote of each signer, view and kind. */
-  readonly first: BoundedMap<string, SignedVote>;
+  readonly first: RecentMap<string, SignedVote>;
   readonly proven: Set<number>;
   /** Signers of whose votes it is not known what became of them. */
   readonly doubtful: Set<number>;
   expected: Expected[];
 }
 
-const emptyMemory = (): Memory => ({ first: createBoundedMap(VIEWS_MAX), proven: new Set(), doubtful: new Set(), expected: [] });
+const emptyMemory = (): Memory => ({ first: new RecentMap(VIEWS_MAX), proven: new Set(), doubtful: new Set(), expected: [] });
 
 export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
   const { honest, weights, domain, bls, blsPublicKeys } = cluster;

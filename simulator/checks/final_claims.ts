@@ -1,8 +1,8 @@
 /** Who says that which block is final: honest validators by what they save and report, and CCs by themselves. Finds the first two that
  *  differ about a height. R7. */
 
-import type { Fact, FactType } from "../trace/facts.ts";
-import type { CheckedCluster } from "./checker.ts";
+import type { Fact } from "../trace/facts.ts";
+import type { CheckedCluster, Interest } from "./checker.ts";
 import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
 
 export interface FinalClaim {
@@ -24,7 +24,7 @@ export interface FinalClaims {
 }
 
 /** Facts that say what is final. */
-export const CLAIM_FACTS: readonly FactType[] = [...CERTIFICATE_FACTS, "finalized"];
+export const CLAIM_FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "finalized"];
 
 export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, shown: ShownCertificates): FinalClaims {
   const claims: (FinalClaim | undefined)[] = [];

@@ -2,9 +2,9 @@
  *  once, so its honest leader waits for the heartbeat, which doubles with every 64 certified blocks that are not final, up to a minute. After a lost view
  *  it is overdue. R5; consensus/SPEC.md, "Timers". */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { accuserOf, milliseconds } from "./violations.ts";
 
@@ -23,7 +23,7 @@ export function createGrowthChecker(
   { protocol }: Pick<Scenario, "protocol">,
 ): Checker {
   /** When a block of the view was first proposed, by view. */
-  const proposedAtUs = createBoundedMap<number, number>(VIEWS_KEPT);
+  const proposedAtUs = new RecentMap<number, number>(VIEWS_KEPT);
   let finalHeight: number = seating?.root?.height ?? 0;
 
   function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {

@@ -1,11 +1,11 @@
 /** Heard before signed: in each life of a validator, the first signature of an honest one follows answers of others that are a quorum together
  *  with it, and once it has stopped for good it signs nothing until it may again, in whichever life. R16, R17. */
 
-import type { FactOf, FactType } from "../trace/facts.ts";
-import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import type { FactOf } from "../trace/facts.ts";
+import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
 import { accuserOf } from "./violations.ts";
 
-const FACTS: readonly FactType[] = ["started", "delivered", "saved", "signedVote", "signedProposal", "fault"];
+const FACTS: readonly Interest[] = ["started", "delivered signatures", "saved", "signedVote", "signedProposal", "fault"];
 
 const accuse = accuserOf("heardFirst", "safety");
 

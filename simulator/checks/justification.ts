@@ -43,7 +43,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
       if (fact.type === "saved" && honest.has(fact.validator)) return onSaved(fact);
       if (fact.type !== "signedVote" || fact.vote.ballot.kind !== "vote" || !honest.has(fact.validator)) return undefined;
       const { blockHash, view } = fact.vote.ballot;
-      if (!bare.has(`${fact.validator} ${blockHash}`)) return undefined;
+      if (bare.size === 0 || !bare.has(`${fact.validator} ${blockHash}`)) return undefined;
       const detail = `Validator ${fact.validator} voted in view ${view} for block ${brief(blockHash)}, which it holds without any justification.`;
       return accuse(fact.atUs, [fact.validator], detail);
     },

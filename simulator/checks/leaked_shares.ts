@@ -1,8 +1,8 @@
 /** Shares of sealed transactions and bundles that honest validators sent to anybody, by transaction, whatever block orders it. Judges nothing. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { PositionedShare } from "../../types/opening_message.ts";
 import type { Fact, WireMessage } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster } from "./checker.ts";
 import type { SealedBlocks } from "./sealed_blocks.ts";
 
@@ -23,7 +23,7 @@ export interface Leaks {
 const TRANSACTIONS_MAX = 16_384;
 
 export function createLeaks({ honest }: Pick<CheckedCluster, "honest">, blocks: SealedBlocks): Leaks {
-  const leaked = createBoundedMap<string, { readonly id: string; readonly shares: Map<number, Uint8Array>; readonly blocks: Set<string> }>(
+  const leaked = new RecentMap<string, { readonly id: string; readonly shares: Map<number, Uint8Array>; readonly blocks: Set<string> }>(
     TRANSACTIONS_MAX,
   );
   let last: Fact | undefined;

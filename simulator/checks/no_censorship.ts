@@ -3,9 +3,9 @@
  *  send, not from what the leader says that they sent. */
 
 import type { BlockHeader } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { InclusionList } from "../../types/inclusion_list.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
 import { EXPIRY_HEIGHTS_MAX, orderedBelow } from "./lane_again.ts";
@@ -27,7 +27,7 @@ export function createNoCensorshipChecker(
   { blocks, chain }: { readonly blocks: SealedBlocks; readonly chain: FinalChain },
 ): Checker {
   const { honest } = cluster;
-  const views = createBoundedMap<number, Map<number, Named>>(VIEWS_MAX);
+  const views = new RecentMap<number, Map<number, Named>>(VIEWS_MAX);
   const seen = new WeakSet<InclusionList>();
 
   function note(from: number, list: InclusionList): void {
@@ -60,7 +60,7 @@ export function createNoCensorshipChecker(
 
   return {
     invariant: "noCensorship",
-    interests: [...new Set([...SEALED_BLOCK_FACTS, ...CHAIN_FACTS, "sent" as const])],
+    interests: [...new Set([...SEALED_BLOCK_FACTS, ...CHAIN_FACTS, "sent list" as const])],
     observe(fact) {
       blocks.read(fact);
       if (fact.type === "sent") {

@@ -1,9 +1,9 @@
 /** No progress when cut off: a validator makes a block final only with commit votes that can have reached it. A group that hears less
  *  than a quorum, while it is cut off, gets no further than certificates made of what was signed before. R3, R7. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Certificate } from "../../types/vote.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
@@ -16,7 +16,7 @@ export function createNoProgressWhenCutChecker(cluster: CheckedCluster): Checker
   const quorum = createQuorum(cluster.weights, cluster.seating?.seats);
   const reach = createReach(cluster);
   /** When each validator first commit-voted in a view, whatever for: an earlier moment only makes us more lenient. */
-  const commits = createBoundedMap<number, (number | undefined)[]>(VIEWS_MAX);
+  const commits = new RecentMap<number, (number | undefined)[]>(VIEWS_MAX);
 
   function noteCommit({ atUs, validator, vote }: FactOf<"signedVote">): void {
     const { view } = vote.ballot;

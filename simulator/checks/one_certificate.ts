@@ -1,7 +1,7 @@
 /** One certificate: all QCs and CCs of one view are of one block, and whatever certificate an honest validator forwards, proposes
  *  with, or keeps to act upon is genuine. R2 and R3; R10: verified before stored. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type Place, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
@@ -18,7 +18,7 @@ const ACTS: Readonly<Record<Exclude<Place, "passedOn">, string>> = {
 };
 
 export function createOneCertificateChecker(shown: ShownCertificates): Checker {
-  const first = createBoundedMap<number, ShownCertificate>(VIEWS_MAX);
+  const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX);
 
   function judge(seen: ShownCertificate, atUs: number): Violation | undefined {
     const { certificate, fault, place, validator, isHonest } = seen;

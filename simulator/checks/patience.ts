@@ -23,7 +23,7 @@ export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faul
   const askers = new Map<number, { readonly second: number; count: number; readonly before: number }>();
   return {
     invariant: "bounds",
-    interests: ["sent"],
+    interests: ["sent request"],
     hearsBuilders: true,
     observe(fact) {
       if (fact.type !== "sent" || fact.kind !== "request" || fact.from < scenario.weights.length || excused.has(fact.from))

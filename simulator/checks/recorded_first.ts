@@ -1,11 +1,11 @@
 /** Record before signature: at the moment an honest validator signs, a synced write of its holds that very thing; no later record
  *  takes anything back; every view it enters by a certificate is on record. An observer, whose store was wiped, signs nothing. R9. */
 
-import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/safety_record.ts";
 import type { Ballot } from "../../types/vote.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
@@ -14,7 +14,7 @@ import { wipedBy } from "./wiped.ts";
 
 interface Disk {
   /** The last record saved of each view: by the rule it holds everything that earlier ones held. */
-  readonly records: BoundedMap<number, SafetyRecord>;
+  readonly records: RecentMap<number, SafetyRecord>;
   /** The highest view on record. */
   highestView: number;
   /** The same when this life began. A core that starts at a boundary may get further before its first write is done. */
@@ -27,7 +27,7 @@ const FACTS: readonly FactType[] = ["saved", "signedVote", "signedProposal", "en
 const accuse = accuserOf("recordBeforeSignature", "safety");
 
 export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
-  const disks = weights.map((): Disk => ({ records: createBoundedMap(VIEWS_MAX), highestView: 0, startView: 0, isSigning: true }));
+  const disks = weights.map((): Disk => ({ records: new RecentMap(VIEWS_MAX), highestView: 0, startView: 0, isSigning: true }));
   const hashOf = createHeaderHasher();
   const diskOf = (validator: number): Disk => disks[validator] as Disk;
 

@@ -1,10 +1,10 @@
 /** The same opening everywhere: whatever a sealed transaction turned out to be for one honest validator it is for all, seed by seed; and nobody
  *  honest is ever blamed by an honest validator for an opening or a list. Failures may be shown by different sets of proven shares. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Opening } from "../../types/sealing.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { accuserOf, brief } from "./violations.ts";
 
@@ -12,7 +12,7 @@ const accuse = accuserOf("sameOpenings", "safety");
 const BLAMES: ReadonlySet<string> = new Set(["invalidOpening", "invalidList"]);
 
 export function createSameOpeningsChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
-  const first = createBoundedMap<string, { readonly validator: number; readonly openings: readonly Opening[] }>(16_384);
+  const first = new RecentMap<string, { readonly validator: number; readonly openings: readonly Opening[] }>(16_384);
 
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, openings } of durable.operations) {

@@ -2,10 +2,11 @@
 
 import type { Bid } from "../../types/bid.ts";
 import type { Block } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { Fact, FactType } from "../trace/facts.ts";
+import type { Fact } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
+import type { Interest } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
 
 export interface SealedBlock {
@@ -30,13 +31,13 @@ export interface SealedBlocks {
   chainOf(blockHash: string, count: number): readonly SealedBlock[];
 }
 
-export const SEALED_BLOCK_FACTS: readonly FactType[] = ["signedProposal", "delivered", "saved"];
+export const SEALED_BLOCK_FACTS: readonly Interest[] = ["signedProposal", "delivered proposal", "saved"];
 const BLOCKS_MAX = 16_384;
 
 export function createSealedBlocks(): SealedBlocks {
-  const blocks = createBoundedMap<string, SealedBlock>(BLOCKS_MAX);
+  const blocks = new RecentMap<string, SealedBlock>(BLOCKS_MAX);
   const hashOf = createHeaderHasher();
-  const bundles = createBoundedMap<string, Bid>(BLOCKS_MAX);
+  const bundles = new RecentMap<string, Bid>(BLOCKS_MAX);
   let last: Fact | undefined;
 
   function learn({ header, lists, bid }: Pick<Block, "header" | "lists" | "bid">, hashes: readonly string[]): void {

@@ -3,12 +3,12 @@
  *  validators have the same key, with a threshold of n − f, and each holds its share, wherever it was while the key was made. */
 
 import type { Block } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { compareBytes } from "../../types/bytes.ts";
 import { hashToBytes } from "../../types/codec.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { type InclusionList, listSigningBytes } from "../../types/inclusion_list.ts";
 import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { EXPIRY_HEIGHTS_MAX, laneAgain } from "./lane_again.ts";
@@ -31,7 +31,7 @@ export function createSealedLaneChecker(
   const { honest, seating, sealingSuite } = cluster;
   const count = holdersOf(cluster).length;
   const quorum = count - faultyMax(count);
-  const judged = createBoundedMap<string, true>(16_384);
+  const judged = new RecentMap<string, true>(16_384);
   /** Come back as observers, with no part in the key. */
   const wiped = new Set<number>();
   /** By activation height, ascending. */

@@ -7,8 +7,8 @@ import { ZERO_HASH } from "../../types/ids.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
 import { ballotSigningBytes } from "../../types/signing.ts";
 import type { Certificate, VoteKind } from "../../types/vote.ts";
-import type { Fact, FactOf, FactType } from "../trace/facts.ts";
-import type { CheckedCluster } from "./checker.ts";
+import type { Fact, FactOf } from "../trace/facts.ts";
+import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 
 /** forwarded: broadcast. record: what admitted to a view. finality: the CC of final blocks. parent: the QC in a block that was stored
@@ -30,7 +30,7 @@ export interface ShownCertificates {
 }
 
 /** Facts that show certificates. */
-export const CERTIFICATE_FACTS: readonly FactType[] = ["certificate", "signedProposal", "saved", "delivered"];
+export const CERTIFICATE_FACTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
 
 interface Judged {
   readonly certificate: Certificate;

@@ -2,8 +2,8 @@
  *  timeout; R2 one vote per view, in the current view, none after a timeout; R4 one commit vote, only for the block voted for, never
  *  after a timeout; R5 a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. */
 
-import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
@@ -19,7 +19,7 @@ interface SignedInView {
 }
 
 interface Signer {
-  readonly views: BoundedMap<number, SignedInView>;
+  readonly views: RecentMap<number, SignedInView>;
   /** The view entered last, in this life. */
   view: number;
   /** The machine knows a final block of this view, so it signs nothing there or below. */
@@ -41,7 +41,7 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
   const { honest, weights } = cluster;
   const signers = weights.map(
     (): Signer => ({
-      views: createBoundedMap(VIEWS_MAX),
+      views: new RecentMap(VIEWS_MAX),
       view: 0,
       finalView: rootViewOf(cluster),
       nextFinalView: 0,

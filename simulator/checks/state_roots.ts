@@ -2,8 +2,8 @@
  *  final blocks name are those. A validator that finds itself diverged is a violation by itself. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
 import { accuserOf, brief } from "./violations.ts";
@@ -23,7 +23,7 @@ const accuse = accuserOf("stateRoots", "safety");
 
 export function createStateRootsChecker({ honest }: Pick<CheckedCluster, "honest">, chain: FinalChain): Checker {
   const claims: (Claim | undefined)[] = [];
-  const receipts = createBoundedMap<number, readonly TransactionReceipt[]>(RECEIPTS_HEIGHTS_MAX);
+  const receipts = new RecentMap<number, readonly TransactionReceipt[]>(RECEIPTS_HEIGHTS_MAX);
 
   function claim(atUs: number, height: number, next: Claim): Violation | undefined {
     const first = claims[height];

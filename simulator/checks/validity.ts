@@ -3,7 +3,6 @@
  *  that has expired. R2, R14, R15; execution lag as in docs/decisions/0005. */
 
 import type { Block, BlockHeader } from "../../types/block.ts";
-import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import { compareBytes } from "../../types/bytes.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX } from "../../types/limits.ts";
@@ -11,6 +10,7 @@ import { proposalSigningBytes } from "../../types/signing.ts";
 import type { Protocol } from "../scenario/manifest.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf, expiryHeightOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
@@ -47,8 +47,8 @@ export function createValidityChecker(
   const { blockTransactionsMax, newRulesFromHeight, commonHeightsApart } = options.protocol;
   const { honest } = cluster;
   /** Blocks whose body and signature were found right, by hash. */
-  const judged = createBoundedMap<string, JudgedBlock>(BLOCKS_MAX);
-  const stored = cluster.weights.map((): BoundedMap<string, true> => createBoundedMap(BLOCKS_MAX));
+  const judged = new RecentMap<string, JudgedBlock>(BLOCKS_MAX);
+  const stored = cluster.weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
   const orderedAt = new Map<string, number>();
@@ -57,7 +57,7 @@ export function createValidityChecker(
 
   function judgeStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
-      (stored[validator] as BoundedMap<string, true>).set(blockHash, true);
+      (stored[validator] as RecentMap<string, true>).set(blockHash, true);
       const known = judged.get(blockHash);
       if (known !== undefined && areSame(known.block, block)) continue;
       const isCaughtUp = durable.finality.some((entry) => entry.blockHash === blockHash);
@@ -132,7 +132,7 @@ export function createValidityChecker(
   }
 
   function judgeHeld({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
-    const own = stored[validator] as BoundedMap<string, true>;
+    const own = stored[validator] as RecentMap<string, true>;
     const mayReturn = unsynced[validator] as string[];
     for (const { height, blockHash } of durable.finality) {
       mayReturn.push(blockHash);

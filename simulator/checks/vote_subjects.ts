@@ -3,8 +3,8 @@
  *  that a fault touches is followed on the safe side (clock_bounds.ts). */
 
 import type { BlockHeader } from "../../types/block.ts";
-import { type BoundedMap, createBoundedMap } from "../../types/bounded_map.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createClockBounds } from "./clock_bounds.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
@@ -24,7 +24,7 @@ export function createVoteSubjectsChecker(
 ): Checker {
   const { chain, genesisTimeMs } = options;
   const clocks = createClockBounds(weights.length);
-  const stored = weights.map((): BoundedMap<string, true> => createBoundedMap(BLOCKS_MAX));
+  const stored = weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
 
   function onVote({ atUs, validator, vote }: FactOf<"signedVote">): Violation | undefined {
     const { kind, view, blockHash } = vote.ballot;

@@ -7,6 +7,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
+import { createSlabs } from "../../types/slab.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 
 const SIGNATURE_BYTES = 96;
@@ -23,8 +24,8 @@ export interface FastBls extends BlsSuite {
 export function createFastBls(): FastBls {
   const keys = createKeyRing();
   const counts = { verify: 0, verifyAggregate: 0, aggregate: 0 };
-  const sum = new Uint32Array(WORDS);
-  const words = new Uint32Array(WORDS);
+  const sum = new Int32Array(WORDS);
+  const words = new Int32Array(WORDS);
 
   function publicKeyOf(secretKey: Uint8Array): Uint8Array {
     const publicKey = concatBytes([sha256(concatBytes([Uint8Array.of(1), secretKey])), new Uint8Array(16).fill(0xb1)]);
@@ -33,16 +34,15 @@ export function createFastBls(): FastBls {
   }
 
   function holds(publicKeys: readonly Uint8Array[], message: Uint8Array, signature: Uint8Array): boolean {
-    const view = viewOf(signature);
-    if (publicKeys.length === 0 || view === undefined) return false;
+    if (publicKeys.length === 0 || !isWellFormed(signature)) return false;
     sum.fill(0);
     for (const publicKey of publicKeys) {
       const secret = keys.secretOf(publicKey);
       if (secret === undefined) return false;
       mixInto(words, secret, message);
-      for (let index = 0; index < WORDS; index++) sum[index] = ((sum[index] as number) + (words[index] as number)) >>> 0;
+      for (let index = 0; index < WORDS; index++) sum[index] = (sum[index] as number) + (words[index] as number);
     }
-    for (let index = 0; index < WORDS; index++) if (view.getUint32(4 * (index + 1), true) !== sum[index]) return false;
+    for (let index = 0; index < WORDS; index++) if (wordAt(signature, index + 1) !== sum[index]) return false;
     return true;
   }
 
@@ -55,9 +55,8 @@ export function createFastBls(): FastBls {
     counts.aggregate++;
     sum.fill(0);
     for (const signature of signatures) {
-      const view = viewOf(signature);
-      if (view === undefined) return undefined;
-      for (let index = 0; index < WORDS; index++) sum[index] = ((sum[index] as number) + view.getUint32(4 * (index + 1), true)) >>> 0;
+      if (!isWellFormed(signature)) return undefined;
+      for (let index = 0; index < WORDS; index++) sum[index] = (sum[index] as number) + wordAt(signature, index + 1);
     }
     return signatures.length === 0 ? undefined : serialize(sum);
   }
@@ -97,13 +96,12 @@ export function createFastEd25519(): {
   readonly verify: VerifyEd25519;
 } {
   const keys = createKeyRing();
-  const words = new Uint32Array(ED25519_WORDS);
+  const words = new Int32Array(ED25519_WORDS);
 
   function signWith(secret: KeyState, message: Uint8Array): Uint8Array {
     mixInto(words, secret, message);
     const signature = new Uint8Array(ED25519_SIGNATURE_BYTES);
-    const view = new DataView(signature.buffer);
-    for (let index = 0; index < ED25519_WORDS; index++) view.setUint32(4 * index, words[index] as number, true);
+    for (let index = 0; index < ED25519_WORDS; index++) putWord(signature, index, words[index] as number);
     return signature;
   }
 
@@ -122,7 +120,7 @@ export function createFastEd25519(): {
 }
 
 /** The first 128 bits of a secret key, which seed the mixing. */
-type KeyState = readonly [number, number, number, number];
+type KeyState = Readonly<Record<"a" | "b" | "c" | "d", number>>;
 
 interface KeyRing {
   remember(publicKey: Uint8Array, secretKey: Uint8Array): void;
@@ -146,20 +144,20 @@ function createKeyRing(): KeyRing {
 }
 
 function stateOf(secretKey: Uint8Array): KeyState {
-  const view = new DataView(secretKey.buffer, secretKey.byteOffset, secretKey.length);
-  return [view.getUint32(0), view.getUint32(4), view.getUint32(8), view.getUint32(12)];
+  const bigEndian = (at: number): number =>
+    ((secretKey[at] as number) << 24) |
+    ((secretKey[at + 1] as number) << 16) |
+    ((secretKey[at + 2] as number) << 8) |
+    (secretKey[at + 3] as number);
+  return { a: bigEndian(0), b: bigEndian(4), c: bigEndian(8), d: bigEndian(12) };
 }
 
 /** Fills `words` from key and message: four lanes of 32 bits take the message in and are then squeezed. */
-function mixInto(words: Uint32Array, secret: KeyState, message: Uint8Array): void {
-  let [a, b, c, d] = secret;
+function mixInto(words: Int32Array, secret: KeyState, message: Uint8Array): void {
+  let { a, b, c, d } = secret;
   const { length } = message;
   for (let index = 0; index + 3 < length; index += 4) {
-    const word =
-      (message[index] as number) |
-      ((message[index + 1] as number) << 8) |
-      ((message[index + 2] as number) << 16) |
-      ((message[index + 3] as number) << 24);
+    const word = wordAt(message, index >> 2);
     a = Math.imul(a ^ word, 0x9e37_79b1) ^ (b >>> 15);
     b = Math.imul(b + word, 0x85eb_ca77) ^ (c >>> 13);
     c = Math.imul(c ^ a, 0xc2b2_ae3d) ^ (d >>> 16);
@@ -175,23 +173,32 @@ function mixInto(words: Uint32Array, secret: KeyState, message: Uint8Array): voi
     b = Math.imul(b ^ (b >>> 13) ^ a, 0xc2b2_ae35);
     c = Math.imul(c ^ (c >>> 16) ^ b, 0x9e37_79b1);
     d = Math.imul(d ^ (d >>> 15) ^ c, 0x27d4_eb2f);
-    words[index] = (a ^ b ^ c ^ d) >>> 0;
+    words[index] = a ^ b ^ c ^ d;
   }
 }
 
-/** The view of a well-formed signature; undefined for any other bytes, among them the empty sum ("infinity"). */
-function viewOf(signature: Uint8Array): DataView | undefined {
-  if (signature.length !== SIGNATURE_BYTES) return undefined;
-  const view = new DataView(signature.buffer, signature.byteOffset, SIGNATURE_BYTES);
-  if (view.getUint32(0, true) !== MAGIC) return undefined;
-  for (let index = 1; index <= WORDS; index++) if (view.getUint32(4 * index, true) !== 0) return view;
-  return undefined;
+/** The empty sum ("infinity") is not. */
+function isWellFormed(signature: Uint8Array): boolean {
+  if (signature.length !== SIGNATURE_BYTES || wordAt(signature, 0) !== MAGIC) return false;
+  for (let index = 1; index <= WORDS; index++) if (wordAt(signature, index) !== 0) return true;
+  return false;
 }
 
-function serialize(words: Uint32Array): Uint8Array {
-  const bytes = new Uint8Array(SIGNATURE_BYTES);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, MAGIC, true);
-  for (let index = 0; index < WORDS; index++) view.setUint32(4 * (index + 1), words[index] as number, true);
+const signatureOfLength = createSlabs();
+
+function serialize(words: Int32Array): Uint8Array {
+  const bytes = signatureOfLength(SIGNATURE_BYTES);
+  putWord(bytes, 0, MAGIC);
+  for (let index = 0; index < WORDS; index++) putWord(bytes, index + 1, words[index] as number);
   return bytes;
+}
+
+/** Little-endian. Making a DataView costs more than all words of a signature do. */
+function wordAt(bytes: Uint8Array, index: number): number {
+  const at = 4 * index;
+  return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24);
+}
+
+function putWord(bytes: Uint8Array, index: number, word: number): void {
+  for (let byte = 0; byte < 4; byte++) bytes[4 * index + byte] = word >> (8 * byte);
 }

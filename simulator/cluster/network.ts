@@ -3,6 +3,7 @@
  *  stream of its own, so that removing one fault changes nothing elsewhere. */
 
 import { assert } from "../../types/assert.ts";
+import type { Writable } from "../../types/writable.ts";
 import type { FaultAction, MessageKind, Topology } from "../scenario/manifest.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 
@@ -69,10 +70,8 @@ export function createSimulatedNetwork(options: {
     return base[0] + stream.below(base[1] - base[0] + 1);
   }
 
-  let wasShaped = false;
-
   function delays(dispatch: Dispatch, nowUs: number): readonly number[] {
-    wasShaped = false;
+    network.wasShaped = false;
     const { from, to } = dispatch;
     const link = from * count + to;
     const base = drawBase(link, from, to);
@@ -86,7 +85,7 @@ export function createSimulatedNetwork(options: {
     for (const fault of shaping) {
       const before = copies;
       copies = applyFault(fault, { dispatch, link, copies, nowUs, seed });
-      wasShaped ||= copies !== before;
+      network.wasShaped ||= copies !== before;
     }
     return copies;
   }
@@ -116,11 +115,9 @@ export function createSimulatedNetwork(options: {
     }
   }
 
-  return {
+  const network: Writable<SimulatedNetwork> = {
+    wasShaped: false,
     delays,
-    get wasShaped() {
-      return wasShaped;
-    },
     isOpen: (from, to) =>
       spared[from * count + to] === 1 || ((blocked[from * count + to] as number) === 0 && (stalled[from * count + to] as number) === 0),
     begin(index, action) {
@@ -153,6 +150,7 @@ export function createSimulatedNetwork(options: {
       listeners.push(listener);
     },
   };
+  return network;
 }
 
 interface Step {

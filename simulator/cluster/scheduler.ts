@@ -1,6 +1,7 @@
 /** SIM1 Simulated time: events in total order of (time, tie-break, sequence), in a binary heap. Time is whole microseconds. Events of one
  *  microsecond run in the order in which they were scheduled, or in a seeded shuffle. */
 
+import type { Writable } from "../../types/writable.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** Something goes round in circles: far more happens within one simulated second than any healthy cluster does. */
@@ -30,19 +31,17 @@ interface Event {
 /** `ties`: undefined for first in, first out; else the stream that shuffles. */
 export function createScheduler(ties: Stream | undefined): Scheduler {
   const heap: Event[] = [];
-  let nowUs = 0;
   let sequence = 0;
-  let count = 0;
   let second = 0;
   let countAtSecond = 0;
 
   function countEvent(): void {
-    count++;
-    if (nowUs >= second + 1_000_000) {
-      second = nowUs - (nowUs % 1_000_000);
-      countAtSecond = count;
+    scheduler.count++;
+    if (scheduler.nowUs >= second + 1_000_000) {
+      second = scheduler.nowUs - (scheduler.nowUs % 1_000_000);
+      countAtSecond = scheduler.count;
     }
-    if (count - countAtSecond > EVENTS_PER_SECOND_MAX) {
+    if (scheduler.count - countAtSecond > EVENTS_PER_SECOND_MAX) {
       throw new Livelock(`more than ${EVENTS_PER_SECOND_MAX} events within the simulated second from ${second / 1_000_000} s on`);
     }
   }
@@ -74,32 +73,29 @@ export function createScheduler(ties: Stream | undefined): Scheduler {
     return top;
   }
 
-  return {
-    get nowUs() {
-      return nowUs;
-    },
-    get count() {
-      return count;
-    },
+  const scheduler: Writable<Scheduler> = {
+    nowUs: 0,
+    count: 0,
     after(delayUs, act) {
-      const atUs = nowUs + Math.max(0, Math.round(delayUs));
+      const atUs = scheduler.nowUs + Math.max(0, Math.round(delayUs));
       push({ atUs, tie: ties === undefined ? 0 : ties.uint32(), sequence: sequence++, act });
     },
     run(untilUs, isDone) {
       while (!isDone()) {
         const next = heap[0];
         if (next === undefined || next.atUs > untilUs) {
-          nowUs = untilUs;
+          scheduler.nowUs = untilUs;
           return false;
         }
         pop();
-        nowUs = next.atUs;
+        scheduler.nowUs = next.atUs;
         countEvent();
         next.act();
       }
       return true;
     },
   };
+  return scheduler;
 }
 
 function isBefore(left: Event, right: Event): boolean {

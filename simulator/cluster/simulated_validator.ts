@@ -42,6 +42,8 @@ export interface SimulatedValidator {
   greet(peer: number): void;
   tellStatus(peer: number): void;
   notePeerGone(peer: number): void;
+  /** These two only while it runs. */
+  readonly machineStatus: Replica["status"];
   readonly status: PeerStatus;
   readonly inputQueueLength: number;
 }

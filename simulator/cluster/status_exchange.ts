@@ -36,21 +36,25 @@ function exchange(parts: StatusExchangeParts, validator: SimulatedValidator, sen
   for (const { index: to } of nodes) if (isLinked(index, to)) validator.tellStatus(to);
 }
 
-function tellSizes({ emit, scheduler }: StatusExchangeParts, { index, disk, inputQueueLength, replica }: SimulatedValidator): void {
-  if (replica === undefined) return;
-  const { poolTransactions, poolBytes, votesHeld, sealing } = replica.status;
-  const { shareBlocks: _, ...stored } = disk.store.sizes;
-  const sealed =
-    sealing === undefined
-      ? {}
-      : {
-          sealed: {
-            transactions: sealing.waiting,
-            bytes: sealing.waitingBytes,
-            lists: sealing.lists,
-            blocks: sealing.openings.length,
-          },
-        };
-  const sizes = { ...stored, ...sealed, inputQueue: inputQueueLength, poolTransactions, poolBytes, votesHeld };
-  emit({ type: "sizes", atUs: scheduler.nowUs, validator: index, ...sizes });
+function tellSizes({ emit, scheduler }: StatusExchangeParts, { index, disk, inputQueueLength, machineStatus }: SimulatedValidator): void {
+  const { poolTransactions, poolBytes, votesHeld, sealing } = machineStatus;
+  const { records, pendingBlocks } = disk.store.sizes;
+  const sealed = sealing && {
+    transactions: sealing.waiting,
+    bytes: sealing.waitingBytes,
+    lists: sealing.lists,
+    blocks: sealing.openings.length,
+  };
+  emit({
+    type: "sizes",
+    atUs: scheduler.nowUs,
+    validator: index,
+    records,
+    pendingBlocks,
+    inputQueue: inputQueueLength,
+    poolTransactions,
+    poolBytes,
+    votesHeld,
+    ...(sealed && { sealed }),
+  });
 }

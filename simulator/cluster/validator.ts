@@ -8,7 +8,7 @@ import type { InputQueue, QueuedInput } from "../../node/driver/input_queue.ts";
 import { createLatestMessages } from "../../node/driver/latest_messages.ts";
 import type { ReplicaConfig } from "../../replica/context.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../replica/interface.ts";
-import type { Keygen, LiveSealingKey } from "../../sealing/keygen/interface.ts";
+import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { Opportunity } from "../../types/building.ts";
@@ -18,10 +18,11 @@ import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { acceptMessage } from "./accept_message.ts";
-import { assemble, emptyDisk, isShareRevealed } from "./assembly.ts";
+import { assemble, emptyDisk } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
+import { createKeyNews } from "./key_news.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorState } from "./simulated_validator.ts";
@@ -70,10 +71,12 @@ class Validator implements SimulatedValidator {
   #effects: Effects | undefined;
   #feedback: ReplicaInput[] = [];
   #isSaving = false;
+  /** Only a step changes it. */
+  #status: Replica["status"] | undefined;
   /** What became due while the process was frozen. */
   #onResume: (() => void)[] = [];
   #isDiskFull = false;
-  #toldKey: LiveSealingKey | undefined;
+  readonly #tellKey = createKeyNews();
   #syncMs: readonly [number, number];
 
   constructor(options: Options) {
@@ -87,7 +90,7 @@ class Validator implements SimulatedValidator {
     this.disk = emptyDisk(host.world, options.index);
     this.#diskStream = createStream(host.world.scenario.seed, `disk/${options.index}`);
     this.#syncMs = host.world.scenario.protocol.syncMs;
-    this.#byzantine = options.byzantineValidator({ status: () => this.#running().status, secretShare: () => this.keygen?.secretShare });
+    this.#byzantine = options.byzantineValidator({ status: () => this.machineStatus, secretShare: () => this.keygen?.secretShare });
     this.#requests = createRequests({
       self: options.index,
       host,
@@ -100,8 +103,13 @@ class Validator implements SimulatedValidator {
     return this.#queue.length;
   }
 
+  get machineStatus(): Replica["status"] {
+    this.#status ??= this.#running().status;
+    return this.#status;
+  }
+
   get status(): PeerStatus {
-    const { epoch, view, executedHeight, executedHash } = this.#running().status;
+    const { epoch, view, executedHeight, executedHash } = this.machineStatus;
     return { epoch, view, finalHeight: executedHeight, finalHash: executedHash, oldestHeight: this.disk.store.oldestHeight };
   }
 
@@ -232,7 +240,7 @@ class Validator implements SimulatedValidator {
   }
 
   #forget(): void {
-    this.replica = undefined;
+    this.replica = this.#status = undefined;
     this.#effects = undefined;
     this.answer = undefined;
     this.#queue = createWatchedQueue(this.index, this.#host);
@@ -269,7 +277,7 @@ class Validator implements SimulatedValidator {
 
   #send(to: number, message: WireMessage): void {
     if (this.#byzantine === undefined) return this.#host.transmit(this.index, to, message, 0);
-    const { view } = this.#running().status;
+    const { view } = this.machineStatus;
     for (const outgoing of this.#byzantine.outgoing(message, { to: ValidatorIndex.of(to), kind: kindOf(message), view })) {
       this.#host.transmit(this.index, to, outgoing.message, outgoing.delayMs * 1_000);
     }
@@ -302,22 +310,14 @@ class Validator implements SimulatedValidator {
   #step({ input, ticket }: QueuedInput, durables: Durable[], effects: ReplicaEffect[]): void {
     if (ticket !== undefined && !this.#timers.isCurrent(ticket)) return;
     const step = this.#running().step(this.#host.hooks.receive?.(this.index, input) ?? input, this.clock.now());
-    this.#tellKey();
+    this.#status = undefined;
+    this.#tellKey(this, this.#host);
     for (const effect of step.effects) {
       if (effect.type === "setTimer" || effect.type === "cancelTimer") this.#timers.invalidate(effect.timer);
     }
     if (step.durable !== undefined) durables.push(step.durable);
     if (durables.length === 0) this.#perform(step.effects);
     else effects.push(...step.effects);
-  }
-
-  #tellKey(): void {
-    const live = this.replica?.sealingKey;
-    if (live === undefined || this.#toldKey === live) return;
-    this.#toldKey = live;
-    const { nowUs: atUs } = this.#host.scheduler;
-    const isSharePublic = isShareRevealed(this.#host.world, this.keygen);
-    this.#host.emit({ type: "keyLive", atUs, validator: this.index, ...live, secretShare: this.keygen?.secretShare, isSharePublic });
   }
 
   #save(durable: Durable, effects: readonly ReplicaEffect[]): void {

@@ -6,7 +6,7 @@ import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
+import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { createEpochMachine } from "../../replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../replica/epochs/epochs.ts";
@@ -18,7 +18,6 @@ import type { Application } from "../../types/application.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, type StoreId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
-
 import type { SealingSuite } from "../../types/sealing.ts";
 import type { SigningDomain } from "../../types/signing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
@@ -31,6 +30,7 @@ import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts
 import { workloadGenesis } from "../workload/workload.ts";
 import { createFastSealing, fastGroup } from "./fast_sealing.ts";
 import { createFastBls, createFastEd25519 } from "./fast_signatures.ts";
+import { pairHasher } from "./pair_hasher.ts";
 
 export const GENESIS_TIME_MS = 1_700_000_000_000;
 
@@ -82,6 +82,8 @@ export function createWorld(
   tier: SignatureTier,
   change: (genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis = (same) => same,
 ): World {
+  // Y1: as a node does at its start.
+  useNativeBytes();
   const bls: BlsSuite = tier === "fast" ? createFastBls() : createBlstSuite();
   const ed25519 = tier === "fast" ? createFastEd25519() : REAL_ED25519;
   const blsSecretKeys = scenario.weights.map((_, index) => bls.deriveSecretKey(sha256(asciiBytes(`sealstone/simulator/bls/${index}`))));
@@ -168,7 +170,7 @@ export function createWorld(
       scenario.application === "null"
         ? createNullApplication({ chainId })
         : createLedger({
-            ...{ genesis, chainId, hasher: wasmPairHasher, indexSeed: INDEX_SEED },
+            ...{ genesis, chainId, hasher: pairHasher, indexSeed: INDEX_SEED },
             members: scenario.members && { ...scenario.members, bls, verifyEd25519: ed25519.verify },
           }),
     createEpochs(node, store, custody) {

@@ -3,12 +3,12 @@
 
 import { unreachable } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
 import type { SignedVote, VoteKind } from "../../types/vote.ts";
 import type { CoveragePoint } from "./coverage_points.ts";
 import type { Fact, FactOf } from "./facts.ts";
+import { RecentMap } from "./recent_map.ts";
 
 export type Count = (point: CoveragePoint) => void;
 
@@ -93,12 +93,12 @@ class ValidatorState {
   isFirstSinceResume = false;
   readonly #index: number;
   /** Keys of what was signed; the value is the life in which it last was. */
-  readonly #signed = createBoundedMap<number, number>(REMEMBERED_MAX);
+  readonly #signed = new RecentMap<number, number>(REMEMBERED_MAX);
   /** Keys of what is safe on disk and was not signed yet; the value is the life that saved it. */
-  readonly #unsent = createBoundedMap<number, number>(REMEMBERED_MAX);
-  readonly #leftByTc = createBoundedMap<number, boolean>(REMEMBERED_MAX);
-  readonly #proposals = createBoundedMap<number, BlockHeader>(REMEMBERED_MAX);
-  readonly #ballots = createBoundedMap<number, string>(REMEMBERED_MAX);
+  readonly #unsent = new RecentMap<number, number>(REMEMBERED_MAX);
+  readonly #leftByTc = new RecentMap<number, boolean>(REMEMBERED_MAX);
+  readonly #proposals = new RecentMap<number, BlockHeader>(REMEMBERED_MAX);
+  readonly #ballots = new RecentMap<number, string>(REMEMBERED_MAX);
   #life = 0;
   #view = 0;
   #leader = -1;
@@ -206,7 +206,7 @@ class ValidatorState {
   }
 
   stopped({ why, lostWrites }: FactOf<"stopped">): void {
-    const isUnsent = this.#unsent.size > 0 && [...this.#unsent.values()].includes(this.#life);
+    const isUnsent = this.#unsent.values().includes(this.#life);
     if (why === "crash" && isUnsent) this.count("restartBetweenRecordAndSend");
     if ((lostWrites ?? 0) > 0) this.count("unsyncedWriteLost");
     if (why === "crash" && this.#leader === this.#index) this.count("leaderCrashed");

@@ -233,8 +233,9 @@ export type FactOf<Type extends FactType> = Extract<Fact, { readonly type: Type 
 
 /** A fact of a builder's node, or of a link with one: what concerns validators alone does not hear it. */
 export function isOfBuilders(fact: Fact, validators: number): boolean {
-  if (fact.type === "sent" || fact.type === "delivered") return fact.from >= validators || fact.to >= validators;
-  return "validator" in fact && fact.validator >= validators;
+  const { type } = fact;
+  if (type === "sent" || type === "delivered") return fact.from >= validators || fact.to >= validators;
+  return type !== "phase" && type !== "fault" && fact.validator >= validators;
 }
 
 /** Takes every fact in order. */

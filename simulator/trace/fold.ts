@@ -5,6 +5,8 @@
 export interface Fold {
   /** Any safe integer. */
   integer(value: number): void;
+  /** 32 bits. */
+  word(value: number): void;
   flag(value: boolean): void;
   /** A literal of a small known set whose members differ in length, their first three characters or their last. */
   tag(literal: string): void;
@@ -18,7 +20,7 @@ export interface Fold {
   tail(bytes: Uint8Array): void;
   /** Plain data of any shape, keys in canonical order. Slow. */
   value(value: unknown): void;
-  /** The state as four words, each from 0 to 2^32 - 1. */
+  /** The state as four words. */
   state(): readonly number[];
   /** 32 hex digits of the state. */
   digest(): string;
@@ -29,60 +31,100 @@ const HASH_CHARACTERS = 16;
 const TWO_32 = 2 ** 32;
 
 export function createFold(): Fold {
-  const lanes = Int32Array.of(0x6a09_e667, 0xbb67_ae85, 0x3c6e_f372, 0xa54f_f53a);
-  let position = 0;
+  return new Lanes();
+}
 
-  const word = (value: number): void => {
-    const lane = position & 3;
-    position = (position + 1) | 0;
-    const product = Math.imul((lanes[lane] as number) ^ value, 0x9e37_79b1);
-    lanes[lane] = ((product << 15) | (product >>> 17)) + (lanes[(lane + 1) & 3] as number);
-  };
-  const integer = (value: number): void => {
+/** A class, since one is made for each message. */
+class Lanes implements Fold {
+  /** The lane whose turn it is comes first. */
+  #next = 0x6a09_e667;
+  #second = 0xbb67_ae85 | 0;
+  #third = 0x3c6e_f372;
+  #last = 0xa54f_f53a | 0;
+  #position = 0;
+
+  integer(value: number): void {
     // Bitwise operators take the low 32 bits of any safe integer exactly.
-    word(value | 0);
-    if (value >= TWO_32 || value < 0) word(Math.floor(value / TWO_32) | 0);
-  };
-  const characters = (text: string, length: number): void => {
-    word(length);
-    for (let index = 0; index < length; index += 4) {
-      word(
-        text.charCodeAt(index) |
-          (text.charCodeAt(index + 1) << 8) |
-          (text.charCodeAt(index + 2) << 16) |
-          (text.charCodeAt(index + 3) << 24),
-      );
-    }
-  };
-  const range = (bytes: Uint8Array, from: number, to: number): void => {
-    for (let index = from; index < to; index += 4) {
-      word((bytes[index] ?? 0) | ((bytes[index + 1] ?? 0) << 8) | ((bytes[index + 2] ?? 0) << 16) | ((bytes[index + 3] ?? 0) << 24));
-    }
-  };
-  const bytes = (value: Uint8Array): void => {
-    word(value.length);
+    this.word(value | 0);
+    if (value >= TWO_32 || value < 0) this.word(Math.floor(value / TWO_32) | 0);
+  }
+
+  word(value: number): void {
+    const product = Math.imul(this.#next ^ value, 0x9e37_79b1);
+    const changed = (((product << 15) | (product >>> 17)) + this.#second) | 0;
+    this.#next = this.#second;
+    this.#second = this.#third;
+    this.#third = this.#last;
+    this.#last = changed;
+    this.#position = (this.#position + 1) | 0;
+  }
+
+  flag(value: boolean): void {
+    this.word(value ? 1 : 2);
+  }
+
+  tag(literal: string): void {
+    const last = literal.length - 1;
+    this.word((last << 24) | (literal.charCodeAt(0) << 16) | (literal.charCodeAt(1) << 8) | literal.charCodeAt(2));
+    this.word(literal.charCodeAt(last));
+  }
+
+  name(text: string): void {
+    this.#characters(text, text.length);
+  }
+
+  hash(hex: string | undefined): void {
+    if (hex === undefined) this.word(-1);
+    else this.#characters(hex, Math.min(hex.length, HASH_CHARACTERS));
+  }
+
+  bytes(value: Uint8Array): void {
+    this.word(value.length);
     const half = BYTES_WHOLE_MAX / 2;
-    if (value.length <= BYTES_WHOLE_MAX) return range(value, 0, value.length);
-    range(value, 0, half);
-    range(value, value.length - half, value.length);
-  };
-  const fold: Fold = {
-    integer,
-    flag: (value) => word(value ? 1 : 2),
-    tag: (literal) => {
-      const last = literal.length - 1;
-      word((last << 24) | (literal.charCodeAt(0) << 16) | (literal.charCodeAt(1) << 8) | literal.charCodeAt(2));
-      word(literal.charCodeAt(last));
-    },
-    name: (text) => characters(text, text.length),
-    hash: (hex) => (hex === undefined ? word(-1) : characters(hex, Math.min(hex.length, HASH_CHARACTERS))),
-    bytes,
-    tail: (value) => range(value, Math.max(0, value.length - 8), value.length),
-    value: (value) => foldValue(fold, value),
-    state: () => [...mixed(lanes, position)].map((lane) => lane >>> 0),
-    digest: () => digestOf(lanes, position),
-  };
-  return fold;
+    if (value.length <= BYTES_WHOLE_MAX) return this.#range(value, 0, value.length);
+    this.#range(value, 0, half);
+    this.#range(value, value.length - half, value.length);
+  }
+
+  tail(value: Uint8Array): void {
+    this.#range(value, Math.max(0, value.length - 8), value.length);
+  }
+
+  value(value: unknown): void {
+    foldValue(this, value);
+  }
+
+  state(): readonly number[] {
+    const position = this.#position;
+    const turns = [this.#next, this.#second, this.#third, this.#last];
+    const words = turns.map((_, lane) => finish((turns[(lane - position) & 3] as number) ^ position));
+    for (let round = 0; round < 4; round++) {
+      for (let lane = 0; lane < 4; lane++) {
+        words[lane] = finish(Math.imul(words[lane] as number, 0x85eb_ca77) + (words[(lane + 3) & 3] as number) + round);
+      }
+    }
+    return words;
+  }
+
+  digest(): string {
+    return this.state()
+      .map((word) => (word >>> 0).toString(16).padStart(8, "0"))
+      .join("");
+  }
+
+  #characters(text: string, length: number): void {
+    this.word(length);
+    for (let index = 0; index < length; index += 4) {
+      const low = text.charCodeAt(index) | (text.charCodeAt(index + 1) << 8);
+      this.word(low | (text.charCodeAt(index + 2) << 16) | (text.charCodeAt(index + 3) << 24));
+    }
+  }
+
+  #range(bytes: Uint8Array, from: number, to: number): void {
+    for (let index = from; index < to; index += 4) {
+      this.word((bytes[index] ?? 0) | ((bytes[index + 1] ?? 0) << 8) | ((bytes[index + 2] ?? 0) << 16) | ((bytes[index + 3] ?? 0) << 24));
+    }
+  }
 }
 
 function foldValue(fold: Fold, value: unknown): void {
@@ -109,20 +151,6 @@ function foldValue(fold: Fold, value: unknown): void {
     fold.name(key);
     foldValue(fold, inner);
   }
-}
-
-function mixed(lanes: Int32Array, position: number): Int32Array {
-  const words = lanes.map((lane) => finish(lane ^ position));
-  for (let round = 0; round < 4; round++) {
-    for (let lane = 0; lane < 4; lane++) {
-      words[lane] = finish(Math.imul(words[lane] as number, 0x85eb_ca77) + (words[(lane + 3) & 3] as number) + round);
-    }
-  }
-  return words;
-}
-
-function digestOf(lanes: Int32Array, position: number): string {
-  return [...mixed(lanes, position)].map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("");
 }
 
 /** A bijection of 32 bits in which each bit depends on all. */

@@ -271,7 +271,7 @@ function foldOnce<Content extends object>(fold: Fold, content: Content, foldCont
     words = own.state();
     contents.set(content, words);
   }
-  for (const word of words) fold.integer(word);
+  for (const word of words) fold.word(word);
 }
 
 function foldIntegers(fold: Fold, values: readonly number[]): void {

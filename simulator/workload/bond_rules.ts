@@ -75,7 +75,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
       }
       states.set(height, state);
       states.delete(height - HEIGHTS_KEPT);
-      for (const [hash, block] of blocks) if (block.height < height - HEIGHTS_KEPT) blocks.delete(hash);
+      if (height % HEIGHTS_KEPT === 0) for (const [hash, block] of blocks) if (block.height < height - HEIGHTS_KEPT) blocks.delete(hash);
       const due = waiting;
       waiting = due.filter((hash) => (blocks.get(hash)?.executedHeight ?? 0) > height);
       for (const hash of due) {

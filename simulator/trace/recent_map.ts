@@ -1,0 +1,48 @@
+/** What observers remember of a run: the last `countMax` entries that were set or read at least, and at most twice as many. In two generations, since every
+ *  fact touches dozens of these: keeping each in order of use (types/bounded_map.ts) would cost a twentieth of a run. */
+
+export class RecentMap<Key extends string | number, Value extends {}> {
+  readonly #countMax: number;
+  #young = new Map<Key, Value>();
+  /** Holds no key of `young`. */
+  #old: Map<Key, Value> | undefined;
+
+  constructor(countMax: number) {
+    this.#countMax = countMax;
+  }
+
+  get(key: Key): Value | undefined {
+    const young = this.#young.get(key);
+    if (young !== undefined) return young;
+    const old = this.#old?.get(key);
+    if (old !== undefined) this.set(key, old);
+    return old;
+  }
+
+  has(key: Key): boolean {
+    return this.#young.has(key) || this.#old?.has(key) === true;
+  }
+
+  set(key: Key, value: Value): void {
+    if (this.#young.size >= this.#countMax && !this.#young.has(key)) {
+      this.#old = this.#young;
+      this.#young = new Map();
+    }
+    this.#old?.delete(key);
+    this.#young.set(key, value);
+  }
+
+  /** Was it there? */
+  delete(key: Key): boolean {
+    return this.#young.delete(key) || this.#old?.delete(key) === true;
+  }
+
+  clear(): void {
+    this.#young.clear();
+    this.#old = undefined;
+  }
+
+  values(): readonly Value[] {
+    return [...(this.#old?.values() ?? []), ...this.#young.values()];
+  }
+}
