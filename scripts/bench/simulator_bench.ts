@@ -1,26 +1,30 @@
-/** How fast the simulator is: simulated time per wall time at n = 4 with light faults, with light load and with the corpus' benchmark
- *  scenario; drawn seeds per second; Twins scenarios per second. CPU time of this process stands beside wall time, since on a shared
- *  machine only the former repeats. Every run is checked by all checkers, as always.
+/** How fast the simulator is: simulated time per wall time at n = 4 with light faults, idle, with light load, with the default load and with
+ *  the corpus' benchmark scenario; drawn seeds per second; Twins scenarios per second. CPU time of this process stands beside wall time,
+ *  since on a shared machine only the former repeats. Every run is checked by all checkers, as always.
  *  Run: node scripts/bench/simulator_bench.ts */
 
 import process from "node:process";
 import { runScenario } from "../../simulator/run.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import { readCorpusScenario } from "../../simulator/scenario/corpus.ts";
+import { DEFAULT_WORKLOAD } from "../../simulator/scenario/defaults.ts";
 import { expandSeed } from "../../simulator/scenario/expand.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { Scenario, Workload } from "../../simulator/scenario/manifest.ts";
 import { createTwinsFixture } from "../../simulator/twins/fixture.ts";
 import { playScenario } from "../../simulator/twins/play.ts";
 import { createSampler } from "../../simulator/twins/sampler.ts";
 import { createScenarioSpace } from "../../simulator/twins/space.ts";
 
 export interface SimulatorBenchReport {
-  /** Simulated seconds per second, an idle chain (one block a second) with a crash and a partition every minute. */
+  /** Simulated seconds per second, an idle chain (two blocks a second) with a crash and a partition every minute. */
   readonly idleSimulatedPerSecond: number;
   readonly idleSimulatedPerCpuSecond: number;
   /** The same under a transaction a second. */
   readonly lightSimulatedPerSecond: number;
   readonly lightSimulatedPerCpuSecond: number;
+  /** The same under what a scenario has unless it says otherwise: eight transactions a second, of all kinds. */
+  readonly defaultSimulatedPerSecond: number;
+  readonly defaultSimulatedPerCpuSecond: number;
   /** The corpus' `light_faults`: four transactions a second, 1 % loss. */
   readonly corpusSimulatedPerSecond: number;
   readonly eventsPerSecond: number;
@@ -31,14 +35,16 @@ export interface SimulatorBenchReport {
 }
 
 const MINUTES = 10;
+const MINUTES_LOADED = 2;
 const SEEDS = 60;
 const TWINS = 3_000;
 
 export function benchSimulator(): SimulatorBenchReport {
   // Warm up: the first runs compile.
   for (let seed = 1; seed <= 10; seed++) runScenario(expandSeed(seed));
-  const idle = measure([lightFaults(0)]);
-  const light = measure([lightFaults(1)]);
+  const idle = measure([lightFaults({ clients: 0, perSecond: 0 }, MINUTES)]);
+  const light = measure([lightFaults({ clients: 2, perSecond: 1, mix: { transfer: 1 } }, MINUTES)]);
+  const loaded = measure([lightFaults(DEFAULT_WORKLOAD, MINUTES_LOADED)]);
   const corpus = measure([readCorpusScenario("light_faults").scenario]);
   const seeds = measure(Array.from({ length: SEEDS }, (_, index) => expandSeed(1_000 + index)));
   return {
@@ -46,6 +52,8 @@ export function benchSimulator(): SimulatorBenchReport {
     idleSimulatedPerCpuSecond: idle.simulatedSeconds / idle.cpuSeconds,
     lightSimulatedPerSecond: light.simulatedSeconds / light.wallSeconds,
     lightSimulatedPerCpuSecond: light.simulatedSeconds / light.cpuSeconds,
+    defaultSimulatedPerSecond: loaded.simulatedSeconds / loaded.wallSeconds,
+    defaultSimulatedPerCpuSecond: loaded.simulatedSeconds / loaded.cpuSeconds,
     corpusSimulatedPerSecond: corpus.simulatedSeconds / corpus.wallSeconds,
     eventsPerSecond: seeds.events / seeds.wallSeconds,
     seedsPerSecond: SEEDS / seeds.wallSeconds,
@@ -55,10 +63,9 @@ export function benchSimulator(): SimulatorBenchReport {
 }
 
 /** Four validators, a crash of 5 s and a partition of 3 s every minute. */
-function lightFaults(perSecond: number): Scenario {
-  const workload = perSecond === 0 ? { clients: 0, perSecond: 0 } : { clients: 2, perSecond, mix: { transfer: 1 } };
-  let build = scenario("bench", { validators: 4, seed: 1, workload, phases: { faultsMs: MINUTES * 60_000 } });
-  for (let minute = 0; minute < MINUTES; minute++) {
+function lightFaults(workload: Omit<Workload, "mix"> & { readonly mix?: Partial<Workload["mix"]> }, minutes: number): Scenario {
+  let build = scenario("bench", { validators: 4, seed: 1, workload, phases: { faultsMs: minutes * 60_000 } });
+  for (let minute = 0; minute < minutes; minute++) {
     build = build
       .crash(minute % 4, { atMs: minute * 60_000 + 20_000, forMs: 5_000 })
       .partition([[0, 1, 2], [3]], { atMs: minute * 60_000 + 40_000, forMs: 3_000 });
