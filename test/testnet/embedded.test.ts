@@ -68,10 +68,6 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
   t.match(JSON.parse(history.stdout), {
     transactions: [{ sender: payer.id, operations: [{ kind: "transfer", account: payee.id, amount: "5" }] }],
   });
-  const newcomer = ["pay", "--to", "cd".repeat(32), "--seed-file", seedFile, "--node", url, "--amount", "7"];
-  t.match(await sealstone(...newcomer), { exitCode: 1, stderr: /The payee has no account.*--open/s });
-  t.match(await sealstone(...newcomer, "--open"), { exitCode: 0, stdout: /"operationCodes": \[\s*0,\s*0\s*\]/ }, "opened and paid");
-  t.match(await sealstone(...newcomer, "--open"), { exitCode: 0, stdout: /"operationCodes": \[\s*0\s*\]/ }, "open already");
   await t.test("every answer of a node fits the description", (t) => checkAnswers(t, testnet, payee.id));
   await t.test("the metrics tell of the payment, and of the disk", (t) => checkMetrics(t, url));
 
@@ -82,6 +78,11 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
     checkDashboard(t, testnet, payee.id),
   );
   await t.test("the short examples of the documentation do what they say", (t) => checkSnippets(t, testnet, { payer, payee }));
+
+  const newcomer = ["pay", "--to", "cd".repeat(32), "--seed-file", seedFile, "--node", url, "--amount", "7"];
+  t.match(await sealstone(...newcomer), { exitCode: 1, stderr: /The payee has no account.*--open/s });
+  t.match(await sealstone(...newcomer, "--open"), { exitCode: 0, stdout: /"operationCodes": \[\s*0,\s*0\s*\]/ }, "opened and paid");
+  t.match(await sealstone(...newcomer, "--open"), { exitCode: 0, stdout: /"operationCodes": \[\s*0\s*\]/ }, "open already");
 
   await t.test("createGateway: passes on what is proven, and finds out a node that lies", async (t) => {
     // The liar answers like the first validator, but with another balance in the record and in its proof.
