@@ -22,7 +22,7 @@ export const INGRESS_LIMITS: TransactionIngressLimits = { admissionsMax: 16_384,
 
 /** W1 to W5. */
 export const DOOR_LIMITS: DoorLimits = {
-  waitMsMax: 400,
+  waitMsMax: 320,
   workPerSecondMin: 2_000,
   rateWindowMs: 2_000,
   standstillMs: 1_000,

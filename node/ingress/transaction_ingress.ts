@@ -54,7 +54,7 @@ export interface TransactionIngressOptions {
 export interface TransactionIngressLimits {
   /** Client transactions that wait for their verdict. */
   readonly admissionsMax: number;
-  /** Hashes of transactions whose signature was found valid lately: not checked again. */
+  /** Hashes of transactions whose signature was found valid lately (Y5): not checked again. */
   readonly verifiedMax: number;
   /** Of transactions that came again while they are being checked. */
   readonly repeatedBytesMax: number;
