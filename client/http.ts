@@ -36,6 +36,8 @@ export interface HistoryHint {
   readonly oldestHeight: Height;
   /** By the addresses under which nodes reach each other; their RPC is on the same machine, as a rule. */
   readonly holders: readonly { readonly oldestHeight: Height; readonly addresses: readonly string[] }[];
+  /** URLs of archives, where the node's operator names some. */
+  readonly archives?: readonly string[];
 }
 
 export type Answer<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: RpcFailure };
@@ -141,7 +143,7 @@ export function refusalOf({ httpStatus, json }: HttpAnswer): RpcFailure {
 }
 
 function historyHintOf(json: unknown): { readonly history?: HistoryHint } {
-  const { oldestHeight, holders } = objectOf(json) ?? {};
+  const { oldestHeight, holders, archives } = objectOf(json) ?? {};
   const oldest = integerOf(oldestHeight);
   if (oldest === undefined || !Array.isArray(holders)) return {};
   const known = holders.flatMap((each: unknown) => {
@@ -150,7 +152,8 @@ function historyHintOf(json: unknown): { readonly history?: HistoryHint } {
     const addresses = Array.isArray(holder?.addresses) ? holder.addresses.filter((address: unknown) => typeof address === "string") : [];
     return height === undefined ? [] : [{ oldestHeight: Height.of(height), addresses }];
   });
-  return { history: { oldestHeight: Height.of(oldest), holders: known } };
+  const urls = Array.isArray(archives) ? archives.filter((url: unknown) => typeof url === "string") : [];
+  return { history: { oldestHeight: Height.of(oldest), holders: known, ...(urls.length === 0 ? {} : { archives: urls }) } };
 }
 
 async function readText(response: Response, bytesMax: number): Promise<string | undefined> {

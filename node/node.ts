@@ -347,7 +347,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     built,
     views,
     summaries: base.summaries,
-    ...{ meters: machine.meters, dataDirectory: config.dataDirectory },
+    ...{ meters: machine.meters, dataDirectory: config.dataDirectory, archives: config.rpc.archives },
     markets: machine.markets,
     epochs: machine.epochs,
     contents: history.contents,

@@ -20,7 +20,12 @@ const ofTransaction = { hash: hash("the transaction's") };
 
 export const transactionAnswer = z
   .union([
-    z.object({ ...ofTransaction, status: z.literal("unknown"), dropped: refusal.optional().meta({ description: "why it left the pool" }) }),
+    z.object({
+      ...ofTransaction,
+      status: z.literal("unknown"),
+      dropped: refusal.optional().meta({ description: "why it left the pool" }),
+      oldestHeight: height("where history was pruned: it may be final below this one").optional(),
+    }),
     z.object({
       ...ofTransaction,
       status: z.literal("pending"),

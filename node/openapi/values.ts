@@ -33,6 +33,7 @@ export const failure = z
           holders: z
             .array(z.object({ oldestHeight: height("the first that it has"), addresses: z.array(sentence("multiaddr")) }))
             .meta({ description: "peers that have what was asked for" }),
+          archives: z.array(sentence("URL")).meta({ description: "RPCs of archives, as the operator names them" }),
         })
         .optional()
         .meta({ description: "with `pruned`" }),

@@ -37,6 +37,8 @@ export interface NodeConfig {
     readonly history: boolean;
     /** Serves the dashboard at `/`. */
     readonly dashboard: boolean;
+    /** E36: where clients find what was pruned here. */
+    readonly archives?: readonly string[] | undefined;
   };
   readonly log: { readonly level: LogLevel };
   /** A leader proposes no earlier than this long after its view began, so that blocks fill under load; undefined: as what views cost suggests (V1). */
@@ -177,6 +179,10 @@ export const configSchema = strict({
       .default([]),
     history: z.boolean({ error: "must be true or false" }).default(true),
     dashboard: z.boolean({ error: "must be true or false" }).default(false),
+    archives: z
+      .array(z.url({ protocol: /^https?$/, error: 'must be the URL of an RPC, such as "https://archive.example"' }).max(256))
+      .max(8, { error: "must list at most 8 archives" })
+      .optional(),
   }),
   log: strict({ level: z.enum(LOG_LEVELS, { error: `must be one of ${LOG_LEVELS.join(", ")}` }).default("info") }).default({
     level: "info",

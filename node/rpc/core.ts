@@ -131,6 +131,8 @@ export interface NodeCore {
   readonly builder: BuilderCore | undefined;
   readonly replica: ReplicaStatus;
   readonly oldestHeight: Height;
+  /** E36: URLs of archives, for whoever asks for less than that. */
+  readonly archives?: readonly string[] | undefined;
   /** How far a snapshot of others is loaded. */
   readonly joining: { readonly progress: JoiningProgress };
   readonly peers: readonly PeerInfo[];

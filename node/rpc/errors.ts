@@ -20,6 +20,8 @@ export interface HistoryHint {
   readonly oldestHeight: Height;
   /** Peers that have what was asked for, those with the longest history first. */
   readonly holders: readonly { readonly oldestHeight: Height; readonly addresses: readonly string[] }[];
+  /** Where the operator says that archives answer. */
+  readonly archives: readonly string[];
 }
 
 const HOLDERS_MAX = 8;
@@ -35,20 +37,22 @@ export function notFound(message: string, advice: string): RpcFailure {
 }
 
 /** E36: it was here, and was removed to keep the disk from filling up. */
-export function pruned(height: Height, { oldestHeight, peers }: Pick<NodeCore, "oldestHeight" | "peers">): RpcFailure {
+export function pruned(height: Height, core: Pick<NodeCore, "oldestHeight" | "peers" | "archives">): RpcFailure {
+  const { oldestHeight, peers, archives = [] } = core;
   const holders = peers
     .flatMap(({ status, addresses }) => (status === undefined ? [] : [{ oldestHeight: status.oldestHeight, addresses }]))
     .filter((holder) => holder.oldestHeight > 0 && holder.oldestHeight <= height)
     .sort((left, right) => left.oldestHeight - right.oldestHeight)
     .slice(0, HOLDERS_MAX);
-  const elsewhere = holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
+  const ofPeers = holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
+  const elsewhere = archives.length === 0 ? ofPeers : `ask an archive: ${archives.join(", ")}`;
   return {
     status: 404,
     code: "pruned",
     message: `height ${height} was pruned here: this node has no blocks below ${oldestHeight}`,
     canRetry: false,
     advice: `begin with ${oldestHeight}, or ${elsewhere}`,
-    history: { oldestHeight, holders },
+    history: { oldestHeight, holders, archives },
   };
 }
 

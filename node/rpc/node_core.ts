@@ -45,6 +45,7 @@ interface NodeParts {
   readonly summaries: RecentSummaries;
   readonly meters: MeterReadings;
   readonly dataDirectory: string;
+  readonly archives?: readonly string[] | undefined;
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
@@ -102,6 +103,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get replica() {
       return replica.status;
     },
+    archives: parts.archives,
     get oldestHeight() {
       return store.oldestHeight;
     },

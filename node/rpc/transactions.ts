@@ -111,7 +111,8 @@ function statusJson(hash: TransactionHash, status: TransactionStatus, core: Node
     case "ordered":
       return { hash, ...status };
     case "unknown":
-      return { hash, status: "unknown", ...(status.refusal === undefined ? {} : { dropped: status.refusal }) };
+      // E36: it may be final in a block that was pruned.
+      return { hash, status: "unknown", dropped: status.refusal, oldestHeight: core.oldestHeight > 1 ? core.oldestHeight : undefined };
     case "final": {
       const { place, ...rest } = status;
       const { lane, position, builder, paid } = place;

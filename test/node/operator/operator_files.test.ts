@@ -138,6 +138,7 @@ t.test("readConfig: a mistake, is named by its path together with what is allowe
       { rpc: { port: 0, origins: ["https://wallet.example/"] } },
       /rpc\.origins\[0\]: must be "\*" or the origin/,
     ],
+    ["an archive without its scheme", { rpc: { port: 0, archives: ["archive.example:80"] } }, /rpc\.archives\[0\]: must be the URL/],
     ["no rpc", { rpc: undefined }, /rpc: must be an object with: host, port/],
     ["unknown key", { lisen: [] }, /\(file\): unknown "lisen"; allowed here: genesis, keyFile/],
     ["unknown inner key", { log: { level: "info", colour: true } }, /log: unknown "colour"; allowed here: level/],

@@ -302,3 +302,15 @@ t.test("E36: requests for what was pruned, say with what the history begins and 
   const alone = await appOf({ oldestHeight: Height.of(700) }).request("/v1/blocks/40");
   t.match(await alone.json(), { error: { advice: /^begin with 700, or ask an archive/ } });
 });
+
+t.test("E36: archives that the operator names are passed on, and an unknown transaction says that history was pruned", async (t) => {
+  const archives = ["https://archive.example"];
+  const app = appOf({ oldestHeight: Height.of(700), archives });
+  t.match(await (await app.request("/v1/blocks/40")).json(), {
+    error: { history: { archives }, advice: "begin with 700, or ask an archive: https://archive.example" },
+  });
+  const hash = "ab".repeat(32);
+  t.same(await (await app.request(`/v1/transactions/${hash}`)).json(), { hash, status: "unknown", oldestHeight: 700 });
+  const whole = appOf({ oldestHeight: Height.of(1) });
+  t.same(await (await whole.request(`/v1/transactions/${hash}`)).json(), { hash, status: "unknown" });
+});
