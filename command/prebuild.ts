@@ -17,7 +17,7 @@ export const PREBUILT_PROGRAMS = [
   "testnet/control/host.ts",
 ] as const;
 
-export type PrebuilddProgram = (typeof PREBUILT_PROGRAMS)[number];
+export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
 /** Whatever a prebuilt program imports of the project lies in these. */
 export const PREBUILT_FOLDERS: readonly string[] = [
@@ -32,15 +32,21 @@ const INSTALLED = join("node_modules", ".package-lock.json");
 const NAME_DIGITS = 32;
 
 /** Where the prebuild of the sources as they are now belongs, made or not. Undefined: the sources are to run, as on Deno, in the package, where npm
- *  installed nothing, and with SEALSTONE_SOURCES set. A program that runs from a prebuild keeps to that one. */
+ *  installed nothing, and with SEALSTONE_SOURCES set. */
 export function prebuildPlace(): string | undefined {
-  const here = import.meta.dirname;
-  if (here !== undefined && here !== join(PROJECT_ROOT, "command")) return here;
   const isCheckout = moduleFile(".ts") === ".ts";
   if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
-  const name = prebuildNameOf(PROJECT_ROOT);
-  return name === undefined ? undefined : join(PREBUILDS, name);
+  if (current === undefined) {
+    current = { name: prebuildNameOf(PROJECT_ROOT) };
+    queueMicrotask(() => {
+      current = undefined;
+    });
+  }
+  return current.name === undefined ? undefined : join(PREBUILDS, current.name);
 }
+
+/** Processes that are started together share one reading of the sources. */
+let current: { readonly name: string | undefined } | undefined;
 
 /** Of the sources below `root`, of what is installed there, and of the place itself: a prebuild finds the files that it reads by their whole paths.
  *  Undefined where some of that cannot be read, as in an image that has only what a validator needs. */
@@ -57,7 +63,7 @@ function hashOfSources(root: string): string {
     readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
   ).filter((file) => file.endsWith(".ts"));
   const hash = createHash("sha256").update(root);
-  for (const file of [INSTALLED, "tsconfig.json", ...sources.sort()]) {
+  for (const file of [INSTALLED, "package-lock.json", "package.json", "tsconfig.json", ...sources.sort()]) {
     const bytes = readFileSync(join(root, file));
     hash.update(`\0${file}\0${bytes.length}\0`).update(bytes);
   }
@@ -74,7 +80,7 @@ export function findPrebuilt(program: string, place: string | undefined): string
 }
 
 /** Runs a program from the prebuild, or else by `fromSources`. */
-export async function runProgram(program: PrebuilddProgram, fromSources: () => Promise<unknown>, place = prebuildPlace()): Promise<void> {
+export async function runProgram(program: PrebuiltProgram, fromSources: () => Promise<unknown>, place = prebuildPlace()): Promise<void> {
   const file = findPrebuilt(program, place);
   await (file === undefined ? fromSources() : import(pathToFileURL(file).href));
 }

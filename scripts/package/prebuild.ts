@@ -1,6 +1,19 @@
 /** Makes the prebuild that command/prebuild.ts finds. Several processes may do so at once: each builds beside the place, and moves the whole there. */
 
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
@@ -20,10 +33,11 @@ const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const
 const SOURCE_URLS: Plugin = {
   name: "source URLs",
   setup(build) {
-    build.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
-      loader: "ts",
-      contents: readFileSync(path, "utf8").replaceAll("import.meta.url", JSON.stringify(pathToFileURL(path).href)),
-    }));
+    build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      const places = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
+      const place = (_: string, name: keyof typeof places): string => JSON.stringify(places[name]);
+      return { loader: "ts", contents: readFileSync(path, "utf8").replace(/import\.meta\.(url|dirname|filename)/g, place) };
+    });
   },
 };
 
@@ -52,11 +66,22 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
     }
     // Whoever installs is often not the user that runs.
     chmodSync(beside, statSync(dirname(place)).mode);
+    // After a power cut, an empty program would end at once, and with success.
+    for (const name of [...readdirSync(beside), "."]) sync(join(beside, name));
     if (isCurrent() && !existsSync(place)) renameSync(beside, place);
   } finally {
     rmSync(beside, { recursive: true, force: true });
   }
   removeOldest(dirname(place));
+}
+
+function sync(path: string): void {
+  const descriptor = openSync(path, "r");
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 function removeOldest(prebuilds: string): void {

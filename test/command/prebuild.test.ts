@@ -13,7 +13,8 @@ const ONLY_WITH_PREBUILDS = { skip: prebuildPlace() === undefined };
 
 function makeCheckout(root: string): string {
   for (const folder of [...PREBUILT_FOLDERS, "node_modules", "node/rpc", "docs"]) mkdirSync(join(root, folder), { recursive: true });
-  for (const file of ["node_modules/.package-lock.json", "tsconfig.json", "node/rpc/app.ts"]) writeFileSync(join(root, file), "1");
+  for (const file of ["node_modules/.package-lock.json", "package-lock.json", "package.json", "tsconfig.json", "node/rpc/app.ts"])
+    writeFileSync(join(root, file), "1");
   utimesSync(join(root, "node/rpc/app.ts"), 1, 1);
   return root;
 }
@@ -32,6 +33,7 @@ t.test("prebuildNameOf: whatever a prebuild is made of changes its name, and not
     "its name": () => renameSync(join(root, "node/rpc/app.ts"), join(root, "node/rpc/core.ts")),
     "a new source": () => writeFileSync(join(root, "types/ids.ts"), ""),
     "other packages": () => writeFileSync(join(root, "node_modules/.package-lock.json"), "2"),
+    "packages that another installer brought": () => writeFileSync(join(root, "package-lock.json"), "2"),
     "the compiler's options": () => writeFileSync(join(root, "tsconfig.json"), "2"),
   };
   for (const [what, change] of Object.entries(changes)) {
