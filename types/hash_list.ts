@@ -1,7 +1,7 @@
 /** Y5: hashes of transactions that are remembered by the ten thousand, in the order of their arrival. They lie in typed arrays, where the garbage
  *  collector has nothing to follow and a question about an unknown hash touches little memory. Exact: whole hashes are compared.
  *
- *  Who grinds hashes into one bucket slows only questions about that bucket, and pays 2^16 hashes for each entry. */
+ *  Senders choose their hashes, so a node keeps it secret which of them share a bucket. No answer depends on that. */
 
 import { assert } from "./assert.ts";
 import { hexWordAt } from "./bytes.ts";
@@ -11,7 +11,15 @@ const WORDS = 8;
 const WORD_DIGITS = 8;
 const CAPACITY_MIN = 16;
 
+let multiplier = 0x9e3779b1 | 0;
+
+/** For lists that are made from now on: 32 random bits. Buckets are the top bits of a product with it (Dietzfelbinger et al., 1997). */
+export function useBucketSecret(secret: number): void {
+  multiplier = secret | 1;
+}
+
 export class HashList<T extends string> {
+  readonly #multiplier = multiplier;
   #words = new Int32Array(WORDS * CAPACITY_MIN);
   /** By bucket its newest entry, and by entry the one before it in its bucket; counted from 1, so that 0 is none. */
   #newest = new Int32Array(2 * CAPACITY_MIN);
@@ -59,7 +67,7 @@ export class HashList<T extends string> {
   }
 
   #bucketOf(first: number): number {
-    return first & (this.#newest.length - 1);
+    return Math.imul(first, this.#multiplier) >>> (Math.clz32(this.#newest.length) + 1);
   }
 
   #link(index: number): void {

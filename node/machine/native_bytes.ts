@@ -2,9 +2,10 @@
  *  hashed in earnest. */
 
 import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
+import { hash, randomInt } from "node:crypto";
 import { useHashRoutines } from "../../crypto/hashes.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
+import { useBucketSecret } from "../../types/hash_list.ts";
 
 /** Not yet in the types of the language version that we write in, nor in Node 24. */
 interface HexMethods {
@@ -20,6 +21,7 @@ export function useNativeBytes(): void {
     fromHex: fromHex === undefined ? bufferFromHex : (text) => fromHex.call(Uint8Array, text),
     compare: (left, right) => Buffer.compare(left, right),
   });
+  useBucketSecret(randomInt(2 ** 32));
   useHashRoutines({
     // A copy: small buffers of Node are parts of a larger one.
     sha256: (bytes) => new Uint8Array(hash("sha256", bytes, "buffer")),

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import t from "tap";
 import { hexWordAt } from "../../types/bytes.ts";
-import { createRecentHashes, HashList } from "../../types/hash_list.ts";
+import { createRecentHashes, HashList, useBucketSecret } from "../../types/hash_list.ts";
 import { createRecentSet } from "../../types/recent_set.ts";
 import { holds } from "../support/property.ts";
 
@@ -38,6 +38,13 @@ t.test("Y5: a HashList finds exactly what was added, at its first place, while i
     }),
     100,
   );
+});
+
+t.test("Y5: a list keeps what it has when the secret of later ones changes", async (t) => {
+  const [list, hash] = [new HashList<string>(), "5a".repeat(32)];
+  list.add(hash);
+  useBucketSecret(0xfedcba98);
+  t.equal(list.indexOf(hash), 0);
 });
 
 t.test("Y5: text of another length is in no list, and cannot be added", async (t) => {
