@@ -117,14 +117,20 @@ function syncDirectory(path: string): void {
 }
 
 /** By descriptors: the handles of node:fs/promises cost a fifth more, and a snapshot has thousands of files. */
-const [open, writev, writeFile] = [promisify(fs.open), promisify(fs.writev), promisify(fs.writeFile)];
+const [open, writeFile] = [promisify(fs.open), promisify(fs.writeFile)];
 const [fdatasync, close, rename] = [promisify(fs.fdatasync), promisify(fs.close), promisify(fs.rename)];
+
+/** `promisify` gives the count in another shape on Deno than on Node. */
+const writev = (descriptor: number, parts: readonly Uint8Array[]): Promise<number> =>
+  new Promise((resolve, reject) => {
+    fs.writev(descriptor, parts, (error, count) => (error ? reject(error) : resolve(count)));
+  });
 
 async function replace(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const temporary = `${path}${TEMPORARY_SUFFIX}`;
   const descriptor = await open(temporary, "w", 0o600);
   try {
-    const { bytesWritten } = await writev(descriptor, parts);
+    const bytesWritten = await writev(descriptor, parts);
     // The kernel took only a part, as it does when the disk is almost full; the next write says why.
     if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
       await writeFile(descriptor, Buffer.concat(parts).subarray(bytesWritten));
