@@ -44,9 +44,9 @@ export async function copyStore(from: string, to: string): Promise<void> {
 }
 
 /** Makes a store of a copy: it opens like any other, and its validator follows the chain and does not sign until an operator lets it. */
-export async function restoreStore(copy: string, directory: string): Promise<void> {
+export async function restoreStore(copy: string, directory: string, { acceptsDamage = false } = {}): Promise<void> {
   // A start reads only the ends of the logs: damage elsewhere would show much later, when other backups are gone.
-  inspectStore(copy, { checksAll: true });
+  inspectStore(copy, { checksAll: !acceptsDamage });
   await copyStore(copy, directory);
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);

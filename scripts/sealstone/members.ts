@@ -252,16 +252,26 @@ interface Sender {
   readonly fee: bigint;
 }
 
+const CATCHING_UP = { asksMax: 20, pauseMs: 250 };
+
+/** A node that is a few blocks behind is in step a moment later. */
+async function statusInStep({ rpc, node }: Pick<Sender, "rpc" | "node">) {
+  for (let asks = 1; ; asks++) {
+    const status = answered(await rpc.status(), { node });
+    if (status.isCatchingUp !== true || asks === CATCHING_UP.asksMax) return status;
+    await new Promise((resolve) => setTimeout(resolve, CATCHING_UP.pauseMs));
+  }
+}
+
 async function send(
   { rpc, node, owner, member, members, chainId, feeAsset, isIssuer, fee }: Sender,
   operation: MemberOperation,
 ): Promise<number> {
-  const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: owner.id, asset: feeAsset })]);
-  const { finalHeight, isCatchingUp } = answered(status, { node });
+  const { finalHeight, isCatchingUp } = await statusInStep({ rpc, node });
   // Its height would make a request that has expired, and its members are those of the past.
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${node} is catching up, at height ${finalHeight}; ask again when it has caught up`);
-  const { nonces, available } = answered(own, { node });
+  const { nonces, available } = answered(await rpc.account({ account: owner.id, asset: feeAsset }), { node });
   const unfit = whyNoSender({ owner: owner.id, available, isIssuer, fee, isRegistration: operation.type === "register" }, members);
   if (unfit !== undefined) throw new CommandFailure("usage", unfit);
   const { base, used } = nonces ?? { base: 0, used: [] };

@@ -150,6 +150,8 @@ t.test("E32: restoreStore: a copy with damage that no opening reads, is refused 
   fs.writeFileSync(file, fs.readFileSync(file).fill(0xaa, 500, 504));
   await t.rejects(restoreStore(copy, again), { code: "corrupt" });
   t.notOk(fs.existsSync(again));
+  await restoreStore(copy, again, { acceptsDamage: true });
+  t.equal(inspectStore(again, { checksAll: false }).finalHeight, HEIGHTS, "unless the operator wants what is left");
 });
 
 const PRUNED_LIMITS = {
