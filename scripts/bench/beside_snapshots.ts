@@ -1,19 +1,21 @@
-/** Median finality of four validators while they write snapshots, while they serve one, and while they do neither (E28, E29). The three come in turns, so
+/** Median finality of four validators while they write snapshots, while they serve one, and while they do neither (E28, E29). These come in turns, so
  *  that a slow minute of the machine meets all of them. Finality is what the validators time themselves, from a transaction's arrival to its CC. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../client/index.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { type ChainSize, endOf, transactionAt, transactionCountAt } from "./long_chain.ts";
+import { stateMBOf } from "./long_network.ts";
+import { watchReader } from "./page_reader.ts";
 import { medianMs } from "./rpc_bench.ts";
-import { type NodeEvent, watchNode } from "./watched_node.ts";
+import { type NodeEvent, type WatchedNode, watchNode } from "./watched_node.ts";
 
 export interface LoadedCluster {
   readonly urls: readonly string[];
   /** Of a full node with an empty store. */
   newConfigFile(): Promise<string>;
-  /** Of what a newcomer has loaded there. */
-  stateMBOf(configFile: string): number;
+  /** Of a validator. */
+  readonly serverConfigFile: string;
   /** Hears what the validators tell from now on. */
   listen(listener: (event: NodeEvent) => void): void;
 }
@@ -54,8 +56,9 @@ export async function sendTransfers(urls: readonly string[], size: ChainSize, si
   return (await Promise.all(answers)).reduce((sum, count) => sum + count, 0) / seconds;
 }
 
-/** mixed: two things at once, or a newcomer's process begins or ends. It is not counted. */
-type Phase = "alone" | "made" | "served" | "mixed";
+/** followed: the reader of `page_reader.ts` is connected and gets what any full node gets. read: it asks for pages too. served: a whole newcomer loads, on
+ *  the validators' cores and disk. mixed: two things at once, or a process begins or ends; it is not counted. */
+type Phase = "alone" | "made" | "followed" | "read" | "served" | "mixed";
 
 interface Sums {
   ms: number;
@@ -84,7 +87,7 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
     });
   };
   const writing = new Set<string>();
-  let reader: "alone" | "served" | "mixed" = "alone";
+  let reader: Exclude<Phase, "made"> = "alone";
   const note = (next = reader): void => {
     reader = next;
     enter(writing.size === 0 ? reader : reader === "alone" ? "made" : "mixed");
@@ -95,30 +98,53 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
     if (type === "made" && writing.delete(rpcUrl)) snapshots += 1 / cluster.urls.length;
     note();
   });
-  const loaded = { mb: 0, ms: 0 };
+  const [ofReader, ofNewcomer] = [createLoads(cluster, note), createLoads(cluster, note)];
   note();
-  for (const endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
+  for (let turn = 0, endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
     await sleep(REST_MS);
     if (writing.size > 0) continue;
     note("mixed");
     const configFile = await cluster.newConfigFile();
-    const node = watchNode({ configFile, isOnlyReader: true });
-    const began = await node.next("loading");
-    note("served");
-    loaded.ms += (await node.next("loaded")).ms - began.ms;
-    note("mixed");
-    await node.stop();
-    loaded.mb += cluster.stateMBOf(configFile);
+    if (turn++ % 2 === 0) {
+      const node = watchReader({ configFile, serverConfigFile: cluster.serverConfigFile, listeningMs: REST_MS });
+      await node.next("started");
+      note("followed");
+      await ofReader.watch(node, "read");
+    } else await ofNewcomer.watch(watchNode({ configFile, isOnlyReader: true }), "served");
     note("alone");
   }
   cluster.listen(() => undefined);
   enter("mixed");
   await reading;
-  const [alone, made, served] = [figuresOf(sums.get("alone")), figuresOf(sums.get("made")), figuresOf(sums.get("served"))];
+  const alone = figuresOf(sums.get("alone"));
+  const beside = (other: Phase) => {
+    const figures = figuresOf(sums.get(other));
+    return { ...figures, ratio: figures.medianMs / alone.medianMs };
+  };
   return {
     alone,
-    made: { ...made, snapshots, ratio: made.medianMs / alone.medianMs },
-    served: { ...served, loadedMBPerSecond: (1_000 * loaded.mb) / loaded.ms, ratio: served.medianMs / alone.medianMs },
+    made: { ...beside("made"), snapshots },
+    followed: beside("followed"),
+    read: { ...beside("read"), ...ofReader.figures() },
+    served: { ...beside("served"), ...ofNewcomer.figures() },
+  };
+}
+
+/** `ownCores`: what those who loaded took themselves meanwhile. */
+function createLoads(cluster: LoadedCluster, note: (phase: "read" | "served" | "mixed") => void) {
+  const sum = { mb: 0, ms: 0, processorMs: 0 };
+  return {
+    async watch(node: WatchedNode, phase: "read" | "served"): Promise<void> {
+      const began = await node.next("loading");
+      note(phase);
+      const ended = await node.next("loaded");
+      note("mixed");
+      await node.stop();
+      sum.mb += stateMBOf(cluster.serverConfigFile);
+      sum.ms += ended.ms - began.ms;
+      sum.processorMs += ended.processorMs - began.processorMs;
+    },
+    figures: () => ({ loadedMBPerSecond: (1_000 * sum.mb) / sum.ms, ownCores: sum.processorMs / sum.ms }),
   };
 }
 

@@ -9,14 +9,10 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { integerOf, printResult } from "../../command/options.ts";
-import { STORE_LIMITS } from "../../storage/limits.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
-import { Snapshots } from "../../storage/snapshots.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
-import { PIECE_BYTES } from "../../types/pieces.ts";
 import { benchFinality, type LoadedCluster, sendTransfers, statusOf } from "./beside_snapshots.ts";
 import { type ChainSize, endOf, VALIDATORS } from "./long_chain.ts";
-import { copyNetwork, prepareNetwork, stagesOf } from "./long_network.ts";
+import { copyNetwork, prepareNetwork, stagesOf, stateMBOf } from "./long_network.ts";
 import { medianOf } from "./median.ts";
 import { type NodeEvent, watchNode } from "./watched_node.ts";
 
@@ -86,7 +82,7 @@ async function withValidators<Figures>(
     const cluster: LoadedCluster = {
       urls,
       newConfigFile: () => writeGuestFiles({ directory, validators: VALIDATORS, name: `g${guests++}`, twinOf: undefined }),
-      stateMBOf,
+      serverConfigFile: configFiles[0] ?? "",
       listen(given) {
         listener = given;
       },
@@ -101,13 +97,6 @@ async function withValidators<Figures>(
     load.abort();
     await Promise.all(nodes.map((node) => node.stop()));
   }
-}
-
-function stateMBOf(configFile: string): number {
-  const snapshots = new Snapshots(createRealFiles(), { directory: path.join(path.dirname(configFile), "data"), limits: STORE_LIMITS });
-  const [height] = snapshots.heights;
-  const names = (height && snapshots.at(height)?.names) || [];
-  return (names.length * PIECE_BYTES) / 1e6;
 }
 
 /** `loadingMs`: from when it has chosen a snapshot until state and blocks are synced in its store. `inStepMs`: from the start of its process. */

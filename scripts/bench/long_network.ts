@@ -9,12 +9,17 @@ import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { writeGenesis } from "../../node/operator/genesis_file.ts";
 import { CounterFile, readCounter } from "../../storage/counter_file.ts";
 import { readIdentity, writeIdentity } from "../../storage/identity_file.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
 import { createRealFiles } from "../../storage/real_files.ts";
 import { segmentName, segmentsAmong } from "../../storage/segment_header.ts";
+import { Snapshots } from "../../storage/snapshots.ts";
 import { validatorFilesOf, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS } from "../../testnet/parameters.ts";
+import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { isCommon } from "../../types/common_heights.ts";
 import { TimestampMs } from "../../types/ids.ts";
+import { PIECE_BYTES } from "../../types/pieces.ts";
 import { BLOCK_MS, type ChainSize, endOf, growChain, SENDERS, VALIDATORS } from "./long_chain.ts";
 
 /** Where the store of a stage ends. `few` and `many` have the same small state, and are as far above their newest snapshots. */
@@ -63,6 +68,15 @@ export async function copyNetwork(options: {
   }
   return { directory, configFiles: validators.slice(0, options.stores).map(({ configPath }) => configPath) };
 }
+
+/** The pages of the newest snapshot that this node offers. */
+export function offeredNamesOf(configFile: string): readonly ChunkName[] {
+  const snapshots = new Snapshots(createRealFiles(), { directory: path.join(path.dirname(configFile), "data"), limits: STORE_LIMITS });
+  const height = snapshots.heights.findLast((each) => isCommon(each, STORE_LIMITS.commonHeightsApart));
+  return (height && snapshots.at(height)?.names) || [];
+}
+
+export const stateMBOf = (configFile: string): number => (offeredNamesOf(configFile).length * PIECE_BYTES) / 1e6;
 
 async function atOnce(directory: string, fill: (unfinished: string) => Promise<void>): Promise<void> {
   const unfinished = `${directory}.unfinished`;

@@ -3,6 +3,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import fs from "node:fs";
 import os from "node:os";
 import process from "node:process";
 import { createInterface } from "node:readline";
@@ -32,8 +33,12 @@ export interface WatchedNode {
   stop(): Promise<void>;
 }
 
-export function watchNode(plan: NodePlan, onEvent?: (event: NodeEvent) => void): WatchedNode {
-  const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), import.meta.filename, JSON.stringify(plan)];
+export const watchNode = (plan: NodePlan, onEvent?: (event: NodeEvent) => void): WatchedNode =>
+  watchProcess(import.meta.filename, plan, onEvent);
+
+/** `script` gets the plan as its argument, and speaks by `tellEvent`. */
+export function watchProcess(script: string, plan: Pick<NodePlan, "configFile">, onEvent?: (event: NodeEvent) => void): WatchedNode {
+  const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), script, JSON.stringify(plan)];
   const child = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
   const gone = once(child, "close");
   const unread: NodeEvent[] = [];
@@ -61,12 +66,20 @@ export function watchNode(plan: NodePlan, onEvent?: (event: NodeEvent) => void):
   };
 }
 
+export function tellEvent(type: NodeEvent["type"], rpcUrl = ""): void {
+  const { user, system } = process.cpuUsage();
+  process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
+}
+
+/** On Linux each thread has a priority of its own, which those that it starts inherit. */
+export function takeLowestPriority(): void {
+  const threads = fs.existsSync("/proc/self/task") ? fs.readdirSync("/proc/self/task").map(Number) : [0];
+  for (const thread of threads) os.setPriority(thread, os.constants.priority.PRIORITY_LOW);
+}
+
 async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void> {
   let rpcUrl = "";
-  const tell = (type: NodeEvent["type"]): void => {
-    const { user, system } = process.cpuUsage();
-    process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
-  };
+  const tell = (type: NodeEvent["type"]): void => tellEvent(type, rpcUrl);
   const { log } = createLogger({ level: "error", name: configFile });
   log.info = (...words: readonly unknown[]): void => {
     if (String(words[1]).startsWith("loading a snapshot")) tell("loading");
@@ -104,7 +117,7 @@ async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void
 
 if (import.meta.main) {
   const plan = JSON.parse(process.argv[2] ?? "") as NodePlan;
-  if (plan.isOnlyReader === true) os.setPriority(os.constants.priority.PRIORITY_LOW);
+  if (plan.isOnlyReader === true) takeLowestPriority();
   await run(plan);
   process.exit();
 }

@@ -1,0 +1,85 @@
+/** A full node's network with no node behind it, in a process of its own at the lowest priority. It listens for a while, then asks each validator for pages
+ *  as a newcomer does, and drops them. So it costs the validators what a newcomer on another machine would, and takes little of their cores and nothing of
+ *  their disk. */
+
+import { randomBytes } from "node:crypto";
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { genesisBlockHash, validatorSetContext } from "../../crypto/hashes.ts";
+import { readConfig } from "../../node/operator/config.ts";
+import { readIdentity } from "../../node/operator/identity.ts";
+import { createLogger } from "../../node/operator/logger.ts";
+import type { Network } from "../../p2p/interface.ts";
+import { NETWORK_LIMITS } from "../../p2p/limits.ts";
+import { createNetwork } from "../../p2p/network.ts";
+import { REQUESTS_PER_PEER } from "../../replica/joining/joiner.ts";
+import { PORTION_PARTS } from "../../replica/joining/loading.ts";
+import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
+import type { ChunkName } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import { Height, ValidatorIndex, View } from "../../types/ids.ts";
+import type { PeerKey } from "../../types/sender.ts";
+import { offeredNamesOf } from "./long_network.ts";
+import { takeLowestPriority, tellEvent, type WatchedNode, watchProcess } from "./watched_node.ts";
+
+export interface ReaderPlan {
+  /** Of a full node. */
+  readonly configFile: string;
+  /** Of the validator in whose store the names of the pages are looked up. */
+  readonly serverConfigFile: string;
+  readonly listeningMs: number;
+}
+
+const DEADLINE_MS = 30_000;
+
+/** Tells "started" when it is connected with all, "loading" when it begins to ask, and "loaded" before it ends. */
+export const watchReader = (plan: ReaderPlan): WatchedNode => watchProcess(import.meta.filename, plan);
+
+async function connect(configFile: string): Promise<Network> {
+  const config = await readConfig(configFile);
+  const { chainId, genesis } = await readIdentity(config, TESTNET_PASSPHRASE, createLogger({ level: "error", name: configFile }).log);
+  const { epoch, validators } = genesis;
+  const status = { epoch, view: View.ZERO, finalHeight: Height.ZERO, finalHash: genesisBlockHash(chainId), oldestHeight: Height.ZERO };
+  const drop = (): void => undefined;
+  const network = await createNetwork({
+    ...{ chainId, validators: validatorSetContext({ epoch, validators }), self: undefined, builder: undefined, signHandshake: undefined },
+    ...{ nodeSeed: new Uint8Array(randomBytes(32)), verifyEd25519, randomBytes, nowMs: () => performance.now() },
+    ...{ listen: config.listen, announce: [], limits: NETWORK_LIMITS, isLocalCluster: true },
+    peers: config.peers.map(({ validator = 0, addresses }) => ({ validator: ValidatorIndex.of(validator), addresses })),
+    handlers: {
+      ...{ onMessage: drop, onPeerStatus: drop, onPeerGone: drop, onValidatorLink: drop, onOldRelease: drop, onKeyRival: drop },
+      ...{ onEvent: drop, onGossipedTransactions: async () => false, isBuilder: () => false, currentStatus: () => status },
+      onRequest: async () => ({ type: "status", status }),
+    },
+  });
+  for (const endMs = performance.now() + DEADLINE_MS; network.peers.length < validators.length; await sleep(50)) {
+    assert(performance.now() < endMs, "all validators answer");
+  }
+  return network;
+}
+
+async function run({ configFile, serverConfigFile, listeningMs }: ReaderPlan): Promise<void> {
+  const network = await connect(configFile);
+  tellEvent("started");
+  await sleep(listeningMs);
+  const left: ChunkName[] = [...offeredNamesOf(serverConfigFile)];
+  const bounds = { deadlineMs: DEADLINE_MS, signal: new AbortController().signal };
+  const askInTurn = async (peer: PeerKey): Promise<void> => {
+    while (left.length > 0) {
+      const names = left.splice(0, PORTION_PARTS);
+      const answer = await network.request(peer, { type: "parts", names }, bounds);
+      assert(answer.type === "parts" && answer.parts.length === names.length, "each validator has all pages");
+    }
+  };
+  tellEvent("loading");
+  await Promise.all(network.peers.flatMap(({ peer }) => Array.from({ length: REQUESTS_PER_PEER }, () => askInTurn(peer))));
+  tellEvent("loaded");
+  await network.stop();
+}
+
+if (import.meta.main) {
+  takeLowestPriority();
+  await run(JSON.parse(process.argv[2] ?? "") as ReaderPlan);
+  process.exit();
+}
