@@ -240,3 +240,21 @@ t.test(
     t.same([19, 20].map(lowestAskedAt), [20, 2_000 - JOINING_BLOCKS + 1]);
   },
 );
+
+t.test("E30: createJoiner: whoever has offered the snapshot, before it was chosen or after, is asked for its parts at once", async (t) => {
+  const names = Array.from({ length: 200 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page))));
+  const peers = ["a", "b", "c"] as PeerKey[];
+  const joiner = createJoiner({
+    ...{ chainId: CHAIN_ID, bls, validators: validatorSetContext(setOf(0, 1)), planOf: () => ({ names, isChunk: () => true }) },
+    ...{ vouchersWanted: 2, validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)), leadMin: 8, commonHeightsApart: APART },
+    ...{ requestDeadlineMs: 1_000, finalHeight: Height.ZERO, checkpoint: undefined, firstRequestId: 0 },
+  });
+  const place = { epoch: Epoch.ZERO, view: View.of(90), finalHeight: Height.of(90) };
+  const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
+  for (const peer of peers) joiner.step({ type: "peerStatus", peer, status }, 0);
+  for (const [requestId, from] of peers.entries()) joiner.step({ type: "response", requestId, from, response: offerIn(0, { mark: 1 }) }, 0);
+  const asked = joiner
+    .step({ type: "found", names: new Set() }, 0)
+    .flatMap((effect) => (effect.type === "request" ? effect.candidates : []));
+  t.same(asked, [...peers, ...peers]);
+});
