@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../client/index.ts";
+import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { type ChainSize, endOf, transactionAt, transactionCountAt } from "./long_chain.ts";
 import { stateMBOf } from "./long_network.ts";
@@ -32,6 +33,8 @@ const TRANSFERS_PER_SECOND = 200;
 const TICK_MS = 20;
 const DEADLINE_MS = 30_000;
 const REST_MS = 4_000;
+/** Nobody begins to load closer to the next snapshot: the two would meet, and neither be counted. */
+const VISIT_HEIGHTS = 300;
 
 export async function statusOf(url: string): Promise<Status> {
   return (await (await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(DEADLINE_MS) })).json()) as Status;
@@ -102,7 +105,9 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
   note();
   for (let turn = 0, endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
     await sleep(REST_MS);
-    if (writing.size > 0) continue;
+    const { snapshotBlocks } = HEIGHT_DISTANCES;
+    const heightsLeft = snapshotBlocks - ((await statusOf(cluster.urls[0] ?? "")).executedHeight % snapshotBlocks);
+    if (writing.size > 0 || heightsLeft < VISIT_HEIGHTS) continue;
     note("mixed");
     const configFile = await cluster.newConfigFile();
     if (turn++ % 2 === 0) {
