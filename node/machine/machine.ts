@@ -11,6 +11,7 @@ import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { StoreError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createRealFiles } from "../../storage/real_files.ts";
+import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/signing.ts";
 import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { DriverOptions } from "../driver/driver.ts";
@@ -102,9 +103,11 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochMachine = startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
+  const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
   const pacing = createViewPacing({
     ...{ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 },
-    isLanePaused: () => sealing?.keygen.custody?.isPausedAt(application.application.height) === true,
+    // The block that brings the lane back names the first height after the pause: sealed transactions wait for that one too.
+    isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
   const replica = createReplica({
     domain,
