@@ -54,6 +54,11 @@ const createSource = (status: PeerStatus): Source => ({
   questionedFrom: undefined,
 });
 
+/** It has a snapshot, so it is asked for parts as soon as any are wanted. */
+function pauseOffers(source: Source | undefined, nowMs: number): void {
+  if (source !== undefined) source.offersFromMs = Math.max(source.offersFromMs, nowMs + PAUSE_MS);
+}
+
 interface Asked {
   /** What it was asked for; undefined: a snapshot to load. */
   readonly loading: Loading | undefined;
@@ -174,10 +179,10 @@ export function createJoiner(options: JoinerOptions): Joiner {
     const offer = judgeOffer(response, { ...options, isCertificateValid: sets.isCertificateValid });
     if (offer === undefined) return question(peer, nowMs);
     if (offer.snapshot.height <= finalHeight) return pause(peer, nowMs);
-    if (loading !== undefined) return pauseOffers(peer, nowMs);
+    if (loading !== undefined) return pauseOffers(sources.get(peer), nowMs);
     // Where the state names that part, nobody has to vouch for it.
     const isNamed = offer.plan.epochs !== undefined;
-    if (!isNamed && !vouchers.add(offer, options.validatorOf(peer))) return pauseOffers(peer, nowMs);
+    if (!isNamed && !vouchers.add(offer, options.validatorOf(peer))) return pauseOffers(sources.get(peer), nowMs);
     if (refused.has(offer.snapshot.root)) return blame(peer);
     const isOld = options.checkpoint !== "genesis" && sets.hasOldEnd(timeMs, checkpoint?.height ?? Height.ZERO);
     obstacle = isOld ? "checkpointNeeded" : undefined;
@@ -204,12 +209,6 @@ export function createJoiner(options: JoinerOptions): Joiner {
   function pause(peer: PeerKey, nowMs: number): void {
     const source = sources.get(peer);
     if (source !== undefined) source.pausedUntilMs = nowMs + PAUSE_MS;
-  }
-
-  /** It has a snapshot, so it is asked for parts as soon as any are wanted. */
-  function pauseOffers(peer: PeerKey, nowMs: number): void {
-    const source = sources.get(peer);
-    if (source !== undefined) source.offersFromMs = Math.max(source.offersFromMs, nowMs + PAUSE_MS);
   }
 
   function fail({ loading: its, request, peer }: Asked, nowMs: number): void {

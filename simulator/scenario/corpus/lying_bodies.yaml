@@ -1,7 +1,7 @@
 # E27: validators 0 and 3 are away by turns and load a snapshot each time, while one of the three that they can ask gives blocks before it other bodies.
 version: 1
 name: lying_bodies
-seed: 2605
+seed: 2607
 validators: 4
 topology: { type: uniform, delayMs: [1, 3] }
 protocol: { heartbeatMs: 40, proposeDelayMs: 0, snapshotBlocks: 8, commonHeightsApart: 8, joiningLead: 12 }
