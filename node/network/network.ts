@@ -14,6 +14,7 @@ import type { NodeEpochs } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { NodeConfig, PeerConfig } from "../operator/config.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
+import { crowdedLimits } from "./crowding.ts";
 import { ownStatusOf } from "./own_status.ts";
 import { openRenewable, type RenewableNetwork } from "./renewable_network.ts";
 import { nameOfLink } from "./seats.ts";
@@ -108,7 +109,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
         isBuilder: createBuilderJudge(application.application, genesis),
         currentStatus: () => ownStatusOf(machine),
       },
-      limits: NETWORK_LIMITS,
+      limits: isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS,
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),

@@ -1,4 +1,4 @@
-/** The table of docs/speed.md, in about three minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
+/** The table of docs/speed.md, in about four minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
  *  It means something only on a machine that does nothing else. */
 
 import { CommandFailure, EXIT_CODES, messageOf } from "../../command/failure.ts";
@@ -8,8 +8,8 @@ import { runTestnet, type TestnetSummary } from "./cluster.ts";
 
 const SECONDS = 12;
 
-/** What is offered, and the arguments of the testnet. */
-const ROWS: readonly (readonly [string, string])[] = [
+/** What is offered, the arguments of the testnet, and how many times as long the run is: large sets take long over their sealing key. */
+const ROWS: readonly (readonly [offered: string, args: string, times?: number])[] = [
   ["20 transfers/s", "--load 20"],
   ["200 transfers/s", "--load 200"],
   ["3,000 transfers/s", "--load 3000"],
@@ -19,7 +19,7 @@ const ROWS: readonly (readonly [string, string])[] = [
   ["3,200 transactions/s of 64 transfers", "--load 3200 --operations-per-transaction 64"],
   ["100 sealed/s", "--load 0 --sealed 100"],
   ["500 sealed/s", "--load 0 --sealed 500"],
-  ["20 transfers/s, 16 validators", "--load 20 --validators 16"],
+  ["20 transfers/s, 16 validators", "--load 20 --validators 16", 3],
 ];
 
 const COLUMNS = ["Offered", "Final per second", "Median, ms", "99 %, ms", "CPU per view, ms", "Memory, MB", "First block, ms"];
@@ -68,9 +68,9 @@ async function main(args: readonly string[]): Promise<number> {
   print(COLUMNS);
   print(COLUMNS.map(() => "---"));
   let hasFailed = false;
-  for (const [offered, testnetArgs] of rows) {
+  for (const [offered, testnetArgs, times = 1] of rows) {
     try {
-      print([offered, ...cellsOf(await runTestnet(testnetArgs.split(" "), seconds, say))]);
+      print([offered, ...cellsOf(await runTestnet(testnetArgs.split(" "), times * seconds, say))]);
     } catch (error) {
       hasFailed = true;
       print([offered, messageOf(error)]);
