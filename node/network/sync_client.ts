@@ -17,6 +17,7 @@ export interface SyncClientOptions {
   readonly submit: (input: ReplicaInput) => void;
   /** For the log at debug: a peer did not answer. */
   readonly onFailure: (detail: string) => void;
+  readonly nowMs?: () => number;
 }
 
 export interface SyncClient {
@@ -29,7 +30,7 @@ export interface SyncClient {
 const ATTEMPTS_MAX = 3;
 
 export function createSyncClient(options: SyncClientOptions): SyncClient {
-  const { network, submit } = options;
+  const { network, submit, nowMs = () => performance.now() } = options;
   const controller = new AbortController();
   const size = createRequestSize();
   let turn = 0;
@@ -58,7 +59,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
   async function run(effect: RequestEffect): Promise<void> {
     const { requestId, request } = effect;
     const candidates = (effect.candidates.length > 0 ? effect.candidates : anyValidators()).slice(0, ATTEMPTS_MAX);
-    const endMs = performance.now() + effect.deadlineMs;
+    const endMs = nowMs() + effect.deadlineMs;
     const answered = new AbortController();
     const signal = AbortSignal.any([controller.signal, answered.signal]);
     let empty: { readonly from: PeerKey; readonly response: SyncResponse } | undefined;
@@ -66,12 +67,12 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
     const unhelpful = new Set<PeerKey>();
 
     async function attempt(peer: PeerKey, deadlineMs: number): Promise<void> {
-      const dueMs = performance.now() + deadlineMs;
+      const dueMs = nowMs() + deadlineMs;
       try {
         const response = await ask(peer, request, { deadlineMs, signal });
         if (answered.signal.aborted) return;
         // What came late was too much for the line.
-        if (performance.now() <= dueMs) size.onAnswer();
+        if (nowMs() <= dueMs) size.onAnswer();
         else size.onDeadline();
         unhelpful.add(peer);
         if (isEmptyResponse(response)) empty ??= { from: peer, response };
@@ -94,7 +95,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
 
     const attempts: Promise<void>[] = [];
     for (const [index, peer] of candidates.entries()) {
-      const remainingMs = endMs - performance.now();
+      const remainingMs = endMs - nowMs();
       if (remainingMs <= 0 || signal.aborted) break;
       // The last candidate may use all the time that is left; earlier ones leave some for those after them.
       const isLast = index === candidates.length - 1;

@@ -277,6 +277,8 @@ t.test(
       },
       submit: (input) => inputs.push(input),
       onFailure: () => undefined,
+      // A timer that comes late on a busy machine must not use up the time of the next peer.
+      nowMs: () => 0,
     });
     const until = async (isTrue: () => boolean): Promise<void> => {
       for (const endMs = performance.now() + 5_000; !isTrue() && performance.now() < endMs; )
