@@ -1,7 +1,7 @@
 # SL5: a peer serves final blocks with other openings than the chain's to one that was away. What comes with a block is judged like what comes from an opener.
 version: 1
 name: sealed_lied_catch_up
-seed: 1013
+seed: 1
 validators: 4
 topology: { type: uniform, delayMs: [2, 8] }
 sealing: { keygenWindowMs: 300, perSecond: 15 }
