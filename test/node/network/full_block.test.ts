@@ -20,6 +20,7 @@ import type { KeyId, Opening } from "../../../types/sealing.ts";
 import { type SyncRequest, syncResponseCodec } from "../../../types/sync.ts";
 import { syncRequestCodec } from "../../../types/sync_request.ts";
 import { ballotOf, createFixture, headerOver } from "../../support/consensus_fixture.ts";
+import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 
 const VALIDATORS = 32;
 const SEALED_BYTES = SEALED_LANE_BYTES_MAX / BLOCK_SEALED_MAX;
@@ -68,14 +69,7 @@ t.test("createSyncServer: a full block of failed sealed transactions with 32 val
       blockByHash: () => block,
       heightOf: () => height,
       operation: () => ({ height, blockHash, openings }) as unknown as OperationEntry,
-      snapshots: {
-        heights: [],
-        at: () => undefined,
-        part: () => undefined,
-        hold: () => undefined,
-        keepPart: async () => undefined,
-        keepBlocks: async () => undefined,
-      },
+      snapshots: NO_SNAPSHOTS,
     },
     commonHeightsApart: 4_096,
     answerBytesMax: RANGE_BYTES_MAX,

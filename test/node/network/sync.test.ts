@@ -10,6 +10,7 @@ import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../..
 import { RANGE_BLOCKS_MAX, RANGE_BYTES_MAX, RANGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
+import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 
 const peerKey = (name: string) => name as PeerKey;
 const blockHash = (height: number) => `${height}` as BlockHash;
@@ -60,14 +61,7 @@ function serverOver(chain: {
         const ballot = { blockHash: blockHash(proven), height: proven };
         return within(height) ? ({ height, blockHash: blockHash(height), certificate: { ballot } } as FinalityEntry) : undefined;
       },
-      snapshots: {
-        heights: [],
-        at: () => undefined,
-        part: () => undefined,
-        hold: () => undefined,
-        keepPart: async () => undefined,
-        keepBlocks: async () => undefined,
-      },
+      snapshots: NO_SNAPSHOTS,
     },
     commonHeightsApart: 4_096,
     answerBytesMax: chain.answerBytesMax ?? RANGE_BYTES_MAX,
