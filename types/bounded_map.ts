@@ -1,4 +1,4 @@
-/** The one bounded map of the project: beyond its bound it forgets the entry that was set or read longest ago. */
+/** The bounded map of the product: beyond its bound it forgets the entry that was set or read longest ago. */
 
 import { LRUCache } from "lru-cache";
 import { assert } from "./assert.ts";
