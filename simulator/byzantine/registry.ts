@@ -27,6 +27,7 @@ import { createMalformedMessages } from "./malformed_messages.ts";
 import { createMutatedMessages } from "./mutated_messages.ts";
 import { createNearlyTrueAnswers } from "./nearly_true_answers.ts";
 import { createOtherBodies } from "./other_bodies.ts";
+import { createOtherOpenings } from "./other_openings.ts";
 import { createOtherRules } from "./other_rules.ts";
 import { createOutOfTurn } from "./out_of_turn.ts";
 import { createPoisonedBlocks } from "./poisoned_blocks.ts";
@@ -97,5 +98,6 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   withheldCommits: createWithheldCommits,
   poisonedBlocks: createPoisonedBlocks,
   otherBodies: createOtherBodies,
+  otherOpenings: createOtherOpenings,
   forgedBatches: createForgedBatches,
 };

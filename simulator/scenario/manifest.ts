@@ -312,7 +312,7 @@ export const OPEN_STRATEGIES = [
 ] as const;
 
 /** Strategies that need a scenario of their own to matter: seeds do not draw them. */
-export const DRILL_STRATEGIES = ["poisonedBlocks", "otherBodies", "forgedBatches"] as const;
+export const DRILL_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches"] as const;
 
 /** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
 export const SEALED_STRATEGIES = [

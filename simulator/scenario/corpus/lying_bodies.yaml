@@ -1,4 +1,5 @@
-# E27: validators 0 and 3 are away by turns and load a snapshot each time, while one of the three that they can ask gives blocks before it other bodies.
+# E27: validator 3 comes late and loads a snapshot, while one of the three that it can ask gives the blocks before it other bodies.
+# The honest ones are heard later and answer more slowly, so the liar is the one who is free when blocks are wanted.
 version: 1
 name: lying_bodies
 seed: 2607
@@ -8,9 +9,8 @@ protocol: { heartbeatMs: 40, proposeDelayMs: 0, snapshotBlocks: 8, commonHeights
 workload: { perSecond: 60 }
 faults:
   - { when: { on: time, atMs: 0 }, action: { type: lateStart, validator: 3 }, forMs: 1200 }
-  - { when: { on: time, atMs: 2500 }, action: { type: crash, validator: 0 }, forMs: 1200 }
-  - { when: { on: time, atMs: 5000 }, action: { type: crash, validator: 3 }, forMs: 1200 }
+  - { when: { on: time, atMs: 0 }, action: { type: link, from: [0, 2], to: [3], extraDelayMs: [30, 40], kinds: [status, response] } }
 byzantine:
   - { validator: 1, strategy: otherBodies }
-phases: { faultsMs: 7500 }
+phases: { faultsMs: 2500 }
 expect: pass
