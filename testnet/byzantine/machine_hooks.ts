@@ -8,19 +8,25 @@ import type { Ballot } from "../../types/vote.ts";
 import { withInstead } from "../faults/instead.ts";
 import type { Conduct } from "./conduct.ts";
 import type { OwnKeys } from "./own_keys.ts";
+import type { Standpoint } from "./standpoint.ts";
 
-export function withMachineHooks(machine: Machine, conduct: Conduct, keys: OwnKeys): Machine {
+interface Own {
+  readonly keys: OwnKeys;
+  readonly standpoint: Pick<Standpoint, "enterEpoch">;
+}
+
+export function withMachineHooks(machine: Machine, conduct: Conduct, own: Own): Machine {
   const { signer, store, replica } = machine;
   return {
     ...machine,
-    signer: signer === undefined ? undefined : hookSigner(signer, conduct, keys),
+    signer: signer === undefined ? undefined : hookSigner(signer, conduct, own),
     store: hookStore(store, conduct),
     replica: hookReplica(replica, conduct),
   };
 }
 
 /** What the machine wants signed goes by the validator's own signer, and all else past it. */
-function hookSigner(signer: Signer, conduct: Conduct, keys: OwnKeys): Signer {
+function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own): Signer {
   const { keptBack } = conduct;
   return {
     signVote(wanted) {
@@ -39,7 +45,10 @@ function hookSigner(signer: Signer, conduct: Conduct, keys: OwnKeys): Signer {
       if (own === undefined) keptBack.add(proposal);
       return proposal;
     },
-    enterEpoch: (seat) => signer.enterEpoch(seat),
+    enterEpoch(seat) {
+      signer.enterEpoch(seat);
+      standpoint.enterEpoch(seat);
+    },
     stop: () => signer.stop(),
   };
 }

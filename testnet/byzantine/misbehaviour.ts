@@ -16,6 +16,7 @@ import { withMachineHooks } from "./machine_hooks.ts";
 import { withNetworkHooks } from "./network_hooks.ts";
 import { type OwnKeys, ownKeysOf } from "./own_keys.ts";
 import { createSharedMemory, type SharedEntry } from "./shared_memory.ts";
+import { byLinks, createStandpoint, type Standpoint } from "./standpoint.ts";
 
 export interface Misbehaviour {
   wrapMachine(machine: Machine): Machine;
@@ -47,12 +48,13 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
     wrapMachine(machine) {
       const { self } = machine.identity;
       if (self === undefined) return machine;
-      const keys = ownKeysOf(machine, self);
+      const standpoint = createStandpoint(machine, self);
+      const keys = ownKeysOf(machine.identity, standpoint);
       view = () => machine.replica.status.view;
       // After a full disk a node begins anew in the same process.
-      strategies = createStrategies({ machine, self, keys, conduct, conspire, tell });
+      strategies = createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell });
       isReady = strategies.set(inForce);
-      return withMachineHooks(machine, conduct, keys);
+      return withMachineHooks(machine, conduct, { keys, standpoint });
     },
     wrapNetwork(open) {
       const hooked = withNetworkHooks(open, { conduct, view: () => view(), onFailure: tell });
@@ -66,7 +68,9 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
 
 interface Parts {
   readonly machine: Machine;
+  /** As faults and links name it. */
   readonly self: ValidatorIndex;
+  readonly standpoint: Standpoint;
   readonly keys: OwnKeys;
   readonly conduct: Conduct;
   readonly conspire: Conspire;
@@ -78,25 +82,36 @@ interface Strategies {
   set(faults: readonly FaultInForce[]): Promise<void>;
 }
 
-function createStrategies({ machine, self, keys, conduct, conspire, tell }: Parts): Strategies {
-  const count = machine.validators.set.validators.length;
-  /** One list for the life of all strategies: more validators may join the conspiracy. */
-  const byzantineValidators: ValidatorIndex[] = [];
+function createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell }: Parts): Strategies {
+  /** By their links. More validators may join the conspiracy while a strategy runs. */
+  let conspirators: readonly ValidatorIndex[] = [];
   let tellOthers: ((entry: SharedEntry) => void) | undefined;
   let joined: Promise<void> | undefined;
   const { memory: shared, hear } = createSharedMemory((entry) => tellOthers?.(entry));
   let ids = "";
 
-  const common: Omit<ByzantineParts, "seed" | "roles"> = {
-    ...{ self, count, byzantineValidators, shared, ...keys },
+  const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles">): ByzantineParts => ({
+    ...{ shared, ...drawn, ...keys },
+    get self() {
+      return standpoint.self;
+    },
+    get count() {
+      return standpoint.count;
+    },
+    get byzantineValidators() {
+      return conspirators.map(standpoint.numberOf).sort((left, right) => left - right);
+    },
     status: () => machine.replica.status,
-    sealing: sealingOf(machine),
+    sealing: sealingOf(machine, standpoint),
     colluders: [],
     aggregate: machine.identity.bls.aggregate,
-    send: (to, message, delayMs) => conduct.transmit(to, message, delayMs),
+    send(to, message, delayMs) {
+      const link = standpoint.linkOf(to);
+      if (link !== undefined) conduct.transmit(link, message, delayMs);
+    },
     onAct: (strategy, view, what) => tell(`${strategy} in view ${view}: ${what}`),
     onActs: () => undefined,
-  };
+  });
 
   async function join(): Promise<void> {
     tellOthers = await conspire((told) => hear(told as SharedEntry));
@@ -105,11 +120,10 @@ function createStrategies({ machine, self, keys, conduct, conspire, tell }: Part
   return {
     async set(faults) {
       const all = faults.filter((fault): fault is FaultInForce & { readonly action: RoleFault } => fault.action.type === "byzantine");
-      const others = [...new Set(all.map(({ action }) => action.validator))].sort((left, right) => left - right);
-      byzantineValidators.splice(0, byzantineValidators.length, ...others.map(ValidatorIndex.of));
+      conspirators = [...new Set(all.map(({ action }) => ValidatorIndex.of(action.validator)))];
       const own = all.filter(({ action }) => action.validator === self);
       const wanted = own.map(({ id }) => id).join();
-      if (own.length > 0 && byzantineValidators.length > 1) joined ??= join();
+      if (own.length > 0 && conspirators.length > 1) joined ??= join();
       if (wanted === ids) return;
       ids = wanted;
       const [first] = own;
@@ -121,18 +135,22 @@ function createStrategies({ machine, self, keys, conduct, conspire, tell }: Part
       await joined;
       // Something else may be wanted by now.
       if (wanted !== ids) return;
-      conduct.strategies = createByzantineValidator({ ...common, seed: first.id, roles: own.map(({ action }) => action) });
+      const strategies = createByzantineValidator(partsOf({ seed: first.id, roles: own.map(({ action }) => action) }));
+      conduct.strategies = byLinks(strategies, standpoint);
       tell(`is Byzantine from now on: ${own.map(({ action }) => action.strategy).join(", ")}`);
     },
   };
 }
 
-function sealingOf({ identity, domain, keygen }: Machine): ByzantineSealing | undefined {
+function sealingOf({ identity, keygen }: Machine, standpoint: Standpoint): ByzantineSealing | undefined {
   const { sealing, keys } = identity;
   if (sealing === undefined) return undefined;
   assert(keygen !== undefined, "a chain that seals makes a key");
   return {
-    ...{ suite: sealing.suite, domain, account: ed25519PublicKeyOf(keys.ed25519Seed) },
+    ...{ suite: sealing.suite, account: ed25519PublicKeyOf(keys.ed25519Seed) },
+    get domain() {
+      return standpoint.domain;
+    },
     sign: (message) => signEd25519(keys.ed25519Seed, message),
     secretShare: () => keygen.secretShare,
   };

@@ -27,9 +27,10 @@ export interface NetworkHookParts {
 /** Stands in place of `open`, which it uses. */
 export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): OpenNetwork {
   return async (options) => {
-    const { self, validators, handlers } = options;
+    const { self, validators, numbers, handlers } = options;
     if (self === undefined) return open(options);
-    const others = validators.set.validators.map((_, index) => ValidatorIndex.of(index)).filter((index) => index !== self);
+    const end = (): number => numbers?.end ?? validators.set.validators.length;
+    const others: Others = () => Array.from({ length: end() }, (_, link) => ValidatorIndex.of(link)).filter((link) => link !== self);
     const frames = new WeakMap<Message, Uint8Array>();
     const encodeFrame = (message: Message): Uint8Array => {
       const frame = frames.get(message) ?? encodeMessage(message);
@@ -45,11 +46,14 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
     const { conduct } = parts;
     conduct.transmit = createTransmitter(network, { frames, claims, onFailure: parts.onFailure });
     conduct.broadcast = (message) => {
-      for (const to of others) for (const each of passage.outgoing(message, to)) conduct.transmit(to, each.message, each.delayMs);
+      for (const to of others()) for (const each of passage.outgoing(message, to)) conduct.transmit(to, each.message, each.delayMs);
     };
     return hookNetwork(network, { conduct, passage, indexOf, others });
   };
 }
+
+/** The links of all other validators, as they are now. What goes to a number that nobody has is dropped below. */
+type Others = () => readonly ValidatorIndex[];
 
 /** Asks the strategies in force, if there are any. */
 interface Passage {
@@ -74,7 +78,7 @@ interface Claims {
   next(): ValidatorIndex | undefined;
 }
 
-function createClaims(others: readonly ValidatorIndex[]): Claims {
+function createClaims(others: Others): Claims {
   let claimed: PeerStatus | undefined;
   let turn = 0;
   return {
@@ -86,7 +90,10 @@ function createClaims(others: readonly ValidatorIndex[]): Claims {
       claimed = undefined;
       return taken;
     },
-    next: () => others[turn++ % others.length],
+    next() {
+      const links = others();
+      return links[turn++ % links.length];
+    },
   };
 }
 
@@ -187,7 +194,7 @@ const UNHEARD_MS = 2_000;
 
 function hookNetwork(
   network: Network,
-  { conduct, passage, indexOf, others }: Around & { readonly conduct: Conduct; readonly others: readonly ValidatorIndex[] },
+  { conduct, passage, indexOf, others }: Around & { readonly conduct: Conduct; readonly others: Others },
 ): Network {
   const isKeptBack = (message: Message): boolean =>
     (message.type === "vote" && conduct.keptBack.has(message.vote)) ||
@@ -204,7 +211,7 @@ function hookNetwork(
     },
     publishTransactions(transactions) {
       const message = { type: "transactions", transactions } as const;
-      const wanted = conduct.strategies === undefined ? [] : others.map((to) => ({ to, outgoing: passage.outgoing(message, to) }));
+      const wanted = conduct.strategies === undefined ? [] : others().map((to) => ({ to, outgoing: passage.outgoing(message, to) }));
       const isUnchanged = wanted.every(
         ({ outgoing: [first, ...more] }) => first?.message === message && first.delayMs === 0 && more.length === 0,
       );

@@ -34,7 +34,7 @@ const DELAYED_MAX = 16_384;
 
 export function createFaultPort(options: {
   readonly self: number;
-  /** Validators in all. */
+  /** Validators of genesis. */
   readonly count: number;
   readonly seed: number;
   readonly nowMs: () => number;
@@ -80,8 +80,9 @@ export function createFaultPort(options: {
     },
     carry(way, message, arrive) {
       if (isStopped) return;
-      if (active.size === 0) return arrive();
       const { from, to } = way;
+      // No fault names a validator that came after genesis.
+      if (active.size === 0 || Math.max(from, to) >= count) return arrive();
       const deliver = (): void => {
         if (!network.hold(from, to, deliver)) arrive();
       };

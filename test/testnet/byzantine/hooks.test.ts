@@ -42,7 +42,7 @@ function createHooked() {
   } as unknown as Machine;
   const keys = { signVote: (signed: Ballot) => voteFor(signed, "unguarded") } as unknown as OwnKeys;
   conduct.broadcast = (message) => void events.push(`sent ${message.type === "vote" ? message.vote.ballot.blockHash : message.type}`);
-  return { conduct, events, hooked: withMachineHooks(machine, conduct, keys) };
+  return { conduct, events, hooked: withMachineHooks(machine, conduct, { keys, standpoint: { enterEpoch: () => undefined } }) };
 }
 
 t.test("withMachineHooks: two ballots for one, the machine hears of its own alone", async (t) => {

@@ -186,3 +186,11 @@ t.test("createFaultPort: stopped, nothing that was under way arrives", async (t)
   world.pass(1_000);
   t.same(world.arrived, []);
 });
+
+t.test("E12: a validator that came after genesis: faults name none such, so all passes to and from it", async (t) => {
+  const world = createWorld();
+  world.set({ type: "cut", from: [1], to: [SELF] });
+  world.send("from it", { from: COUNT, to: SELF });
+  world.send("to it", { from: SELF, to: COUNT });
+  t.same(world.arrived, ["0 from it", "0 to it"]);
+});
