@@ -1,8 +1,9 @@
-/** What the log says at `info` while a node runs: a summary line at intervals, connection news, and why nothing is final. */
+/** What the log says at `info` while a node runs: a summary line at intervals, connection news, convictions, and why nothing is final. */
 
 import { messageOf } from "../../command/failure.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
 import type { FinalizedBlock } from "../../replica/interface.ts";
+import type { Conviction } from "../../types/member_table.ts";
 import type { Logger } from "./logger.ts";
 
 export interface ActivityLog {
@@ -31,6 +32,8 @@ export interface ActivityLogOptions {
   };
   /** How the sealing key and the seats stand, in sentences. */
   readonly standing: () => readonly string[];
+  /** E22: those that the state holds. */
+  readonly convictions: () => readonly Conviction[];
 }
 
 /** A refusal of one kind is shown once in so long: who is refused tries again, and strangers must not fill the log. */
@@ -47,7 +50,13 @@ function withAdvice(detail: string): string {
   return advice === undefined ? detail : `${detail}: ${advice}`;
 }
 
-export function createActivityLog({ log, intervalMs, elapsedMs, state, standing }: ActivityLogOptions): ActivityLog {
+function convictionSentence({ member, ed25519PublicKey, epoch, view, fine }: Conviction): string {
+  const who = `member ${member.slice(0, 8)} (key ${ed25519PublicKey.slice(0, 8)})`;
+  const what = `contradicting signatures in view ${view} of epoch ${epoch}, and ${fine === 0n ? "pays no fine" : `is fined ${fine}`}`;
+  return `${who} is convicted of ${what}. Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys`;
+}
+
+export function createActivityLog({ log, intervalMs, elapsedMs, state, standing, convictions }: ActivityLogOptions): ActivityLog {
   let blocks = 0;
   let transactions = 0;
   let lastHeight = state().height;
@@ -90,6 +99,11 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing 
   return {
     onFinalized(finalized) {
       blocks += finalized.length;
+      // A start tells no block that it executes again, so each is said once.
+      for (const conviction of convictions()) {
+        const { height } = conviction;
+        if (finalized.some(({ header }) => header.height === height)) log.warn({ height }, convictionSentence(conviction));
+      }
       sayHowThingsStand();
       for (const { header } of finalized) transactions += header.transactionCount;
     },

@@ -4,10 +4,12 @@ import t from "tap";
 import { createActivityLog } from "../../../node/operator/activity_log.ts";
 import { standingOf } from "../../../node/operator/activity_state.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
+import type { FinalizedBlock } from "../../../replica/interface.ts";
+import type { Conviction } from "../../../types/member_table.ts";
 import { ANY_STORE, type Member } from "../../../types/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";
 
-function fixture(standing: () => readonly string[] = () => []) {
+function fixture(standing: () => readonly string[] = () => [], convictions: readonly Conviction[] = []) {
   const shown: [level: string, text: string][] = [];
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
@@ -19,6 +21,7 @@ function fixture(standing: () => readonly string[] = () => []) {
     elapsedMs: () => clock.ms,
     state: () => ({ ...state, p50Ms: undefined, p99Ms: undefined }),
     standing,
+    convictions: () => convictions,
   });
   const refuse = (detail: string): void => activity.onNetworkEvent({ code: "peerRefused", detail, peer: undefined });
   return { activity, shown, clock, refuse };
@@ -86,4 +89,22 @@ t.test("E17: standingOf: a handover long after the key became live, the next set
   t.same(news(), ["the sealing key is live", "epoch 1 has 1 seats, and this node has none"]);
   table.all = [{ keys: { ...keys, blsPublicKey: new Uint8Array(48) } }];
   t.match(news(), [/named a BLS key that the key file lacks.*rotate/]);
+});
+
+t.test("E22: createActivityLog: a conviction is a warning when its block is executed, and not after a start that finds it", async (t) => {
+  const offence = { member: "ab".repeat(32), ed25519PublicKey: "cd".repeat(32), epoch: 2, view: 40 };
+  const convictions = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as Conviction);
+  const { activity, shown } = fixture(undefined, convictions);
+  t.teardown(activity.stop);
+  function saidAt(...heights: readonly number[]): typeof shown {
+    activity.onFinalized(heights.map((height) => ({ header: { height, transactionCount: 1 } }) as FinalizedBlock));
+    return shown.splice(0);
+  }
+  t.same(saidAt(8, 9), []);
+  const sentence =
+    "member abababab (key cdcdcdcd) is convicted of contradicting signatures in view 40 of epoch 2, and is fined 50. " +
+    'Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys';
+  t.same(saidAt(10, 11), [["warn", sentence]]);
+  t.same(saidAt(12, 13), [["warn", sentence.replace("is fined 50", "pays no fine")]]);
+  t.same(saidAt(14), []);
 });
