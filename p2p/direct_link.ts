@@ -227,7 +227,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
         // libp2p empties its own buffer in a microtask that is queued already; more must not be added before that.
         queueMicrotask(flush);
       });
-      stream.addEventListener("close", (event) => over(`outbound stream closed: ${describeError(event.error)}`));
+      stream.addEventListener("close", (event) => over(closedSentence("outbound", event.error)));
       flush();
       announceUp();
     },
@@ -235,7 +235,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       inbound = stream;
       listen(stream, createFrameParser(), onBody);
       stream.addEventListener("remoteCloseWrite", () => over("peer ended its stream"));
-      stream.addEventListener("close", (event) => over(`inbound stream closed: ${describeError(event.error)}`));
+      stream.addEventListener("close", (event) => over(closedSentence("inbound", event.error)));
       announceUp();
     },
     attachInboundBatches(stream) {
@@ -259,3 +259,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
   };
   return link;
 }
+
+/** A stream that was closed in order has no error. */
+const closedSentence = (way: "inbound" | "outbound", error: unknown): string =>
+  `${way} stream closed${error === undefined ? "" : `: ${describeError(error)}`}`;

@@ -208,3 +208,13 @@ t.test("createDirectLink: the stream drains, what waited leaves in order and the
   link.check(nowMs);
   t.equal(link.queue.count, 0);
 });
+
+t.test("createDirectLink: a stream is closed, the reason is told where there is one", async (t) => {
+  const broken: string[] = [];
+  for (const error of [undefined, new Error("reset")]) {
+    const stream = new RecordingStream();
+    linkOver(stream, Date.now, (detail) => void broken.push(detail));
+    stream.dispatchEvent(Object.assign(new Event("close"), { error }));
+  }
+  t.same(broken, ["outbound stream closed", "outbound stream closed: Error: reset"]);
+});
