@@ -1,6 +1,7 @@
 /** Canonical, bounded, versioned binary encoding over SSZ: one definition per type serves encode and decode.
  *
  *  An encoding is `version (1 byte) ‖ SSZ bytes`. Decoding never throws: whatever a peer sends yields a value or a reason.
+ *  E40: a version that the codec does not list is refused, never read with defaults.
  *  A value is accepted only when encoding it again gives the same bytes, which refuses trailing bytes and non-canonical forms
  *  in one rule; integers beyond 2^53 are refused as malformed. Source: SSZ, Ethereum consensus-specs `ssz/simple-serialize.md`. */
 
