@@ -15,7 +15,7 @@ import { inspectStore, noStoreError } from "./inspection.ts";
 import { MARKETS_FILE } from "./market_events.ts";
 import { createRealFiles } from "./real_files.ts";
 import { segmentName, segmentsAmong } from "./segment_header.ts";
-import { MANIFEST_NAME } from "./snapshots.ts";
+import { isPartFile, MANIFEST_NAME } from "./snapshots.ts";
 
 const LOGS = ["evidence", "blocks", "finality", "operations"] as const;
 const ATTEMPTS_MAX = 5;
@@ -119,15 +119,27 @@ async function copyJournal(from: string, to: string): Promise<void> {
   }
 }
 
-/** Chunks before the manifest that names them. One that a newer snapshot has replaced meanwhile is left out. */
+/** Parts before the manifests that name them. One that a newer snapshot has replaced meanwhile is left out. */
 async function copySnapshots(from: string, to: string): Promise<void> {
-  const manifests = await manifestsIn(from);
   await mkdir(join(to, "chunks"), { recursive: true, mode: 0o700 });
-  for (const chunk of manifests.length === 0 ? [] : await readdir(join(from, "chunks")))
-    await copyOne(from, to, join("chunks", chunk)).catch(unlessMissing);
-  for (const name of manifests) await copyOne(from, to, name).catch(unlessMissing);
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+    const manifests = await manifestsIn(from);
+    if (manifests.length > 0 && !(await copyParts(join(from, "chunks"), join(to, "chunks")))) continue;
+    for (const name of manifests) await copyOne(from, to, name).catch(unlessMissing);
+    break;
+  }
   await syncNow(join(to, "chunks"));
   await syncNow(to);
+}
+
+/** Files that are not copied yet; none ever changes. False: one went before its turn, and what was needed of it may be in a newer pack now. */
+async function copyParts(from: string, to: string): Promise<boolean> {
+  // Twice: a listing that takes its time may miss both the pack that goes and the one that comes in its place.
+  const listed = new Set([...(await readdir(from)), ...(await readdir(from))].filter(isPartFile));
+  for (const copied of await readdir(to)) listed.delete(copied);
+  let isWhole = true;
+  for (const name of listed) isWhole = (await copyOne(from, to, name).then(() => true, unlessMissing)) === true && isWhole;
+  return isWhole;
 }
 
 async function manifestsIn(directory: string): Promise<readonly string[]> {

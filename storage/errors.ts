@@ -38,7 +38,7 @@ export function storeFormatError(format: { readonly found: number; readonly read
   const { found } = format;
   const isLater = found > Math.max(...format.read);
   const message =
-    `The store is of format ${found}, made by ${isLater ? "a later" : "an earlier"} release, and this release reads formats ${format.read.join(" and ")}. Nothing was changed. ` +
+    `The store is of format ${found}, made by ${isLater ? "a later" : "an earlier"} release, and this release reads formats ${format.read.slice(0, -1).join(", ")} and ${format.read.at(-1)}. Nothing was changed. ` +
     `It is the operator's move: start the release that made it${isLater ? "" : ", or run the migration that docs/upgrading.md names"}.`;
   return new StoreError({ code: "unknownVersion", message });
 }

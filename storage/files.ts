@@ -17,6 +17,11 @@ export interface OpenFile {
   close(): void;
 }
 
+export interface FileRange {
+  readonly position: number;
+  readonly length: number;
+}
+
 export interface FileLock {
   release(): void;
 }
@@ -31,6 +36,10 @@ export interface Files {
   /** Creates a file that must not exist. */
   create(path: string): OpenFile;
   readAll(path: string): Uint8Array | undefined;
+  /** Fewer bytes at the end of the file, and none where there is no file. The result is the caller's own. */
+  readRange(path: string, range: FileRange): Uint8Array;
+  /** The same, off the main thread where the platform allows. Of the file that has this name when it is called. */
+  readRangeLater(path: string, range: FileRange): Promise<Uint8Array>;
   rename(from: string, to: string): void;
   remove(path: string): void;
   /** As `remove`: the name is gone when this returns. The room is given back off the main thread, since that may wait for the device. */
@@ -80,6 +89,8 @@ export function hookFiles(files: Files, hook: DurableWriteHook): Files {
     open: (path) => wrap(files.open(path)),
     create: (path) => around("create", path, () => wrap(files.create(path))),
     readAll: (path) => files.readAll(path),
+    readRange: (path, range) => files.readRange(path, range),
+    readRangeLater: (path, range) => files.readRangeLater(path, range),
     rename: (from, to) => around("rename", to, () => files.rename(from, to)),
     remove: (path) => around("remove", path, () => files.remove(path)),
     discard: (path) => around("remove", path, () => files.discard(path)),

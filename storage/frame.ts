@@ -13,7 +13,7 @@ export const CHECKSUM_BYTES = 16;
 /** Larger than any block or batch of records. A length beyond it is damage. */
 export const FRAME_PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;
 /** Of a whole store: what its files are, and what they hold. */
-export const STORE_FORMAT = 4;
+export const STORE_FORMAT = 5;
 /** Of the framing, which has stayed the same since store format 3. */
 const FRAME_FORMAT = 3;
 
@@ -28,6 +28,7 @@ export const FRAME_TYPES = {
   snapshot: 8,
   counter: 9,
   boundary: 10,
+  pack: 11,
 } as const;
 export type FrameType = (typeof FRAME_TYPES)[keyof typeof FRAME_TYPES];
 

@@ -80,7 +80,7 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
 }
 
 /** A store of an older one is of ours as soon as it was opened: its logs and its journal are read as they are. */
-const READ_FORMATS: readonly number[] = [3, STORE_FORMAT];
+const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT];
 const IDENTITY_TEXT =
   /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
 

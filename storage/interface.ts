@@ -55,11 +55,14 @@ export interface StoredSnapshots {
   at(height: Height): StoredSnapshot | undefined;
   /** Checked against damage, not against its name. */
   part(name: string): Uint8Array | undefined;
+  /** Those up to the first that is missing or damaged, and no more once they make PARTS_READ_BYTES (limits.ts). Read off the main thread; neighbours
+   *  are views of one buffer. */
+  parts(names: readonly string[]): Promise<readonly Uint8Array[]>;
   /** Parts of these names, here already or still to come, are not removed although no manifest names them. In place of those that were held before. */
   hold(names: ReadonlySet<string>): void;
   /** The caller has checked that it is the part of this name. Durable once a history that it belongs to is adopted. */
   keepPart(name: string, bytes: Uint8Array): Promise<void>;
-  /** The same for encoded blocks under their hashes. No manifest can name them. */
+  /** The same for many, which then share files: pages, or encoded blocks under their hashes. */
   keepBlocks(blocks: readonly NamedPart[]): Promise<void>;
 }
 

@@ -13,6 +13,9 @@ export const BLOCK_SHARES_BYTES_MAX = storedSharesCodec.bytesMax;
 /** After so many frames of a new journal the other logs are synced. Until it names two ends of a log, an opening reads its whole last segment. */
 export const FIRST_LAZY_FRAMES = 8;
 
+/** One call for parts of snapshots reads no further part once it has so many bytes: 64 pages. */
+export const PARTS_READ_BYTES = 4 * 1024 * 1024;
+
 export interface StoreLimits {
   /** A log starts a new segment when the current one has reached this many bytes. */
   readonly blockSegmentBytesMax: number;
@@ -42,6 +45,8 @@ export interface StoreLimits {
   readonly indexRangeBytes: number;
   /** Open segment files kept for reads, per log. */
   readonly openSegmentsMax: number;
+  /** E28: a pack takes no further part once it has so many bytes. A sync of the journal may have to wait for that of a pack. */
+  readonly packBytes: number;
   readonly snapshotsKept: number;
   /** E28: of common heights, for others. */
   readonly commonSnapshotsKept: number;
@@ -69,6 +74,7 @@ export const STORE_LIMITS: StoreLimits = {
   indexRunHeights: 1_024,
   indexRangeBytes: 64 * 1024 * 1024,
   openSegmentsMax: 16,
+  packBytes: 1024 * 1024,
   snapshotsKept: 2,
   commonSnapshotsKept: 4,
   commonHeightsApart: COMMON_HEIGHTS_APART,

@@ -2,7 +2,7 @@
  *  be looked into, also while its node runs. */
 
 import { Buffer } from "node:buffer";
-import { type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
+import { type FileRange, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 
 export function createMemoryChanges(files: Files): Files {
   /** What is changed; undefined: removed. */
@@ -24,6 +24,9 @@ export function createMemoryChanges(files: Files): Files {
 
   const exists = (path: string): boolean => (changed.has(path) ? changed.get(path) !== undefined : files.exists(path));
 
+  const readRange = (path: string, range: FileRange): Uint8Array =>
+    changed.has(path) ? (changed.get(path)?.read(range.position, range.length) ?? new Uint8Array(0)) : files.readRange(path, range);
+
   return {
     makeDirectory: () => undefined,
     list(directory) {
@@ -39,6 +42,8 @@ export function createMemoryChanges(files: Files): Files {
       if (file !== undefined) return file.read(0, file.size);
       return changed.has(path) ? undefined : files.readAll(path);
     },
+    readRange,
+    readRangeLater: async (path, range) => readRange(path, range),
     rename(from, to) {
       changed.set(to, open(from));
       changed.set(from, undefined);

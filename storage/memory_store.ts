@@ -16,7 +16,7 @@ import { divergedError, invalidCall, StoreError } from "./errors.ts";
 import { EvidenceSet, expiredEvidence } from "./evidence_log.ts";
 import { checkIdentity } from "./identity_file.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
-import { SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
+import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
 import { isPrunable, type Origin, stopAfter } from "./live_state.ts";
 import { operationsEqual } from "./operation_codec.ts";
 import { receiptPlaces } from "./receipt_places.ts";
@@ -179,6 +179,17 @@ class MemoryStoreTwin implements MemoryStore {
         return snapshot && { ...snapshot, keygenName: nameOfBytes(snapshot.keygen) };
       },
       part: (name) => parts.get(name) ?? find(name),
+      async parts(names) {
+        const found: Uint8Array[] = [];
+        let bytes = 0;
+        for (const name of names) {
+          const part = parts.get(name) ?? find(name);
+          if (part === undefined || bytes >= PARTS_READ_BYTES) break;
+          found.push(part);
+          bytes += part.length;
+        }
+        return found;
+      },
       // No part is ever removed here before a history is adopted.
       hold: () => undefined,
       keepPart: async (name, bytes) => void parts.set(name, bytes),

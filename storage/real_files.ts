@@ -4,7 +4,7 @@
 import fs from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { promisify } from "node:util";
-import { type FileLock, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
+import { type FileLock, type FileRange, type Files, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
 
 /** `isReadOnly`: files are opened for reading, so that they need not be writable. */
 export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: boolean } = {}): Files {
@@ -15,6 +15,8 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     open: (path) => new RealFile(path, fs.openSync(path, isReadOnly ? "r" : "r+")),
     create: (path) => new RealFile(path, fs.openSync(path, "wx+", 0o600)),
     readAll: (path) => (fs.existsSync(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
+    readRange,
+    readRangeLater,
     rename: (from, to) => fs.renameSync(from, to),
     remove: (path) => fs.unlinkSync(path),
     discard,
@@ -107,6 +109,45 @@ function plainBytesOf(read: Uint8Array): Uint8Array {
   return read.length === read.buffer.byteLength ? new Uint8Array(read.buffer) : new Uint8Array(read);
 }
 
+function readRange(path: string, { position, length }: FileRange): Uint8Array {
+  const descriptor = openIfThere(path);
+  if (descriptor === undefined) return new Uint8Array(0);
+  try {
+    const bytes = unfilled(length);
+    let filled = 0;
+    for (let count = -1; count !== 0 && filled < length; filled += count)
+      count = fs.readSync(descriptor, bytes, filled, length - filled, position + filled);
+    return bytes.subarray(0, filled);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+async function readRangeLater(path: string, { position, length }: FileRange): Promise<Uint8Array> {
+  const descriptor = openIfThere(path);
+  if (descriptor === undefined) return new Uint8Array(0);
+  try {
+    const bytes = unfilled(length);
+    let filled = 0;
+    for (let count = -1; count !== 0 && filled < length; filled += count)
+      count = await read(descriptor, bytes.subarray(filled), position + filled);
+    return bytes.subarray(0, filled);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+const unfilled = (length: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);
+
+function openIfThere(path: string): number | undefined {
+  try {
+    return fs.openSync(path, "r");
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
 function syncDirectory(path: string): void {
   const descriptor = fs.openSync(path, "r");
   try {
@@ -116,7 +157,7 @@ function syncDirectory(path: string): void {
   }
 }
 
-/** By descriptors: the handles of node:fs/promises cost a fifth more, and a snapshot has thousands of files. */
+/** By descriptors: the handles of node:fs/promises cost a fifth more. */
 const [open, writeFile] = [promisify(fs.open), promisify(fs.writeFile)];
 const [fdatasync, close, rename] = [promisify(fs.fdatasync), promisify(fs.close), promisify(fs.rename)];
 
@@ -124,6 +165,11 @@ const [fdatasync, close, rename] = [promisify(fs.fdatasync), promisify(fs.close)
 const writev = (descriptor: number, parts: readonly Uint8Array[]): Promise<number> =>
   new Promise((resolve, reject) => {
     fs.writev(descriptor, parts, (error, count) => (error ? reject(error) : resolve(count)));
+  });
+
+const read = (descriptor: number, into: Uint8Array, position: number): Promise<number> =>
+  new Promise((resolve, reject) => {
+    fs.read(descriptor, into, 0, into.length, position, (error, count) => (error ? reject(error) : resolve(count)));
   });
 
 async function replace(path: string, parts: readonly Uint8Array[]): Promise<void> {
@@ -135,6 +181,10 @@ async function replace(path: string, parts: readonly Uint8Array[]): Promise<void
     if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
       await writeFile(descriptor, Buffer.concat(parts).subarray(bytesWritten));
     await fdatasync(descriptor);
+  } catch (error) {
+    // The next attempt may have another name, and the disk may be full.
+    fs.rmSync(temporary, { force: true });
+    throw error;
   } finally {
     fs.closeSync(descriptor);
   }

@@ -3,8 +3,8 @@
 
 import { setImmediate, setTimeout } from "node:timers/promises";
 
-/** No file waits longer for its turn: 4 MiB a second, and a small state is written at once. */
-const FILE_MS_MAX = 16;
+/** Nothing is done more slowly than 4 MiB a second, so a small state is written at once. */
+const BYTE_MS_MAX = 16 / 65_536;
 
 export interface Clock {
   readonly nowMs: () => number;
@@ -13,17 +13,31 @@ export interface Clock {
 
 export const REAL_CLOCK: Clock = { nowMs: () => performance.now(), sleep: (ms) => setTimeout(ms) };
 
-/** Does `work` for one group of `files` after the other, evenly over `withinMs` or less. The event loop has a turn after each group at least. */
-export async function spreadOver<File>(
-  files: readonly File[],
-  pace: { readonly atOnce: number; readonly withinMs: number; readonly isHurried: () => boolean; readonly clock: Clock },
-  work: (group: readonly File[]) => Promise<void> | void,
+export interface Step {
+  /** That it writes or removes. */
+  readonly bytes: number;
+  readonly run: () => Promise<void> | void;
+}
+
+/** Runs one step after the other, their bytes evenly over `withinMs` or less. The event loop has a turn between any two. */
+export async function spreadOver(
+  steps: readonly Step[],
+  pace: { readonly withinMs: number; readonly isHurried: () => boolean; readonly clock: Clock },
 ): Promise<void> {
-  const { atOnce, clock } = pace;
-  const [startMs, fileMs] = [clock.nowMs(), Math.min(FILE_MS_MAX, pace.withinMs / files.length)];
-  for (let done = 0; done < files.length; done += atOnce) {
-    const earlyMs = startMs + done * fileMs - clock.nowMs();
-    if (done > 0) await (earlyMs >= 1 && !pace.isHurried() ? clock.sleep(earlyMs) : setImmediate());
-    await work(files.slice(done, done + atOnce));
+  const { clock } = pace;
+  const allBytes = steps.reduce((sum, { bytes }) => sum + bytes, 0);
+  const [startMs, byteMs] = [clock.nowMs(), Math.min(BYTE_MS_MAX, pace.withinMs / Math.max(1, allBytes))];
+  let doneBytes = 0;
+  for (const [index, { bytes, run }] of steps.entries()) {
+    const earlyMs = startMs + doneBytes * byteMs - clock.nowMs();
+    if (index > 0) await (earlyMs >= 1 && !pace.isHurried() ? clock.sleep(earlyMs) : setImmediate());
+    await run();
+    doneBytes += bytes;
   }
+}
+
+/** Rejects with the first failure, when nothing is under way any more. */
+export async function allEnded(work: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(work);
+  await Promise.all(work);
 }

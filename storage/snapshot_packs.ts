@@ -1,111 +1,196 @@
-/** E30: the blocks that are loaded with a snapshot, until they go into the log. They are many and as a rule small, and a file costs more than they do: so
- *  those of one answer share a file, a pack. It holds their frames one after the other, each as it would stand in a file of its own. */
+/** E28, E30: the packs of a store, and where in them each part lies. That is known from their tables and kept in memory. Of two copies of a part the later
+ *  one counts. A pack in which damage was found says so in its name, so that no restart takes its parts on trust. */
 
-import { createHash } from "node:crypto";
-import { fromHex, toHex } from "../types/bytes.ts";
-import type { Files } from "./files.ts";
-import { CHECKSUM_BYTES, decodeFrame, FRAME_HEADER_BYTES, FRAME_TYPES, frameHead, frameHeader, previousIn } from "./frame.ts";
+import type { FileRange, Files } from "./files.ts";
 import type { NamedPart } from "./interface.ts";
+import {
+  encodePack,
+  isMarkedDamaged,
+  markedDamaged,
+  numberOfPack,
+  PACK_ENTRY_BYTES,
+  PACK_HEAD_BYTES,
+  PACK_NAME,
+  type PackEntry,
+  partIn,
+  readEntries,
+} from "./pack_file.ts";
 
-export const PACK_SUFFIX = ".pack";
+export interface Pack {
+  readonly file: string;
+  readonly bytes: number;
+  readonly entries: readonly PackEntry[];
+}
 
 interface Place {
-  readonly path: string;
-  readonly position: number;
-  readonly length: number;
+  readonly pack: Pack;
+  readonly entry: PackEntry;
+}
+
+/** Neighbours in a pack. */
+interface Run extends FileRange {
+  readonly pack: Pack;
+  readonly entries: readonly PackEntry[];
 }
 
 export class Packs {
   readonly #files: Files;
   readonly #directory: string;
-  /** Two peers may send the same blocks. */
-  readonly #writing = new Map<string, Promise<void>>();
-  /** By mark, in hex. Undefined: the files were not looked at yet. */
-  #known: Map<string, Place> | undefined;
+  /** By the name of the file. */
+  readonly #packs = new Map<string, Pack>();
+  readonly #places = new Map<string, Place>();
+  /** Files, which may be there a moment before their writer hears of it. */
+  readonly #unfinished = new Set<string>();
+  #lastNumber = 0;
 
   constructor(files: Files, directory: string) {
     this.#files = files;
     this.#directory = directory;
   }
 
-  async keep(parts: readonly NamedPart[]): Promise<void> {
-    // A pack that is whole never changes under its readers.
-    if (parts.every(({ name }) => this.part(name) !== undefined)) return;
-    const names = parts.map(({ name }) => name).join();
-    const path = `${this.#directory}/${createHash("sha256").update(names).digest("hex")}${PACK_SUFFIX}`;
-    const written = this.#writing.get(path) ?? this.#write(path, parts).finally(() => this.#writing.delete(path));
-    this.#writing.set(path, written);
-    return written;
+  /** Takes note of what is in the directory now, ascending. True: there are packs that were not known. */
+  notice(listed: readonly string[]): boolean {
+    const present = new Set(listed);
+    for (const pack of this.#packs.values()) if (!present.has(pack.file)) this.#forget(pack);
+    const unknown = listed.filter((file) => PACK_NAME.test(file) && !this.#packs.has(file) && !this.#unfinished.has(file));
+    for (const file of unknown) this.#open(file);
+    return unknown.length > 0;
   }
 
-  /** Undefined: it is in no pack, or damaged. */
-  part(name: string): Uint8Array | undefined {
-    const place = this.#places.get(keyOf(name));
-    if (place === undefined || !this.#files.exists(place.path)) return undefined;
-    const file = this.#files.open(place.path);
-    try {
-      return partIn(file.read(place.position, place.length), name);
-    } finally {
-      file.close();
-    }
+  get all(): readonly Pack[] {
+    return [...this.#packs.values()];
   }
 
-  discard(path: string): Promise<void> {
-    this.#known = undefined;
-    return this.#files.discard(path);
+  /** Undefined: it is in no pack. */
+  lengthOf(name: string): number | undefined {
+    return this.#places.get(name)?.entry.length;
   }
 
-  async #write(path: string, parts: readonly NamedPart[]): Promise<void> {
-    await this.#files.replace(path, parts.flatMap(framedPart));
-    let position = 0;
-    for (const { name, bytes } of parts) {
-      const length = FRAME_HEADER_BYTES + bytes.length;
-      this.#places.set(keyOf(name), { path, position, length });
-      position += length;
-    }
+  /** Those that are not known to be damaged, and of which there is no later copy. */
+  partsOf(pack: Pack): readonly PackEntry[] {
+    return pack.entries.filter((entry) => this.#places.get(entry.name)?.entry === entry);
   }
 
-  get #places(): Map<string, Place> {
-    this.#known ??= new Map(
-      this.#files
-        .list(this.#directory)
-        .filter((name) => name.endsWith(PACK_SUFFIX))
-        .flatMap((name) => placesIn(this.#files, `${this.#directory}/${name}`)),
+  /** Those that are there and whole. */
+  readNow(names: readonly string[]): ReadonlyMap<string, Uint8Array> {
+    const runs = this.#runsOf(names);
+    return new Map(runs.flatMap((run) => this.#checked(run, this.#files.readRange(this.#pathOf(run.pack.file), run))));
+  }
+
+  /** The same off the main thread. What is there when this is called is read, even if its pack goes meanwhile. */
+  async read(names: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {
+    const reading = this.#runsOf(names).map(async (run) =>
+      this.#checked(run, await this.#files.readRangeLater(this.#pathOf(run.pack.file), run)),
     );
-    return this.#known;
+    return new Map((await Promise.all(reading)).flat());
   }
-}
 
-export const framedPart = ({ name, bytes }: NamedPart): readonly Uint8Array[] => [
-  frameHeader({ type: FRAME_TYPES.snapshot, previous: fromHex(keyOf(name)), parts: [bytes] }),
-  bytes,
-];
-
-/** Undefined: `framed` is not the whole frame of this part. */
-export function partIn(framed: Uint8Array, name: string): Uint8Array | undefined {
-  const frame = decodeFrame(framed);
-  return typeof frame !== "string" && frame.type === FRAME_TYPES.snapshot && toHex(frame.previous) === keyOf(name)
-    ? frame.payload
-    : undefined;
-}
-
-/** Where other frames name the one before them, a part names itself: under another name it is damage. */
-const keyOf = (name: string): string => name.slice(0, 2 * CHECKSUM_BYTES);
-
-/** By what the headers claim, up to the first that is none. */
-function placesIn(files: Files, path: string): [key: string, place: Place][] {
-  const places: [string, Place][] = [];
-  const file = files.open(path);
-  try {
-    for (let position = 0; ; ) {
-      const header = file.read(position, FRAME_HEADER_BYTES);
-      const head = frameHead(header);
-      if (head === undefined) return places;
-      const length = FRAME_HEADER_BYTES + head.payloadLength;
-      places.push([toHex(previousIn(header)), { path, position, length }]);
-      position += length;
+  /** As one pack. Its content is on the device when this resolves; the directory is synced by the caller. */
+  async write(parts: readonly NamedPart[]): Promise<void> {
+    const { file, entries, pieces } = encodePack(++this.#lastNumber, parts);
+    this.#unfinished.add(file);
+    try {
+      await this.#files.replace(this.#pathOf(file), pieces);
+    } finally {
+      this.#unfinished.delete(file);
     }
-  } finally {
-    file.close();
+    this.#add({ file, entries, bytes: packBytesOf(entries) });
+  }
+
+  /** Judges the pack as it is now: it may have been found damaged, or be gone. */
+  async discardUnless({ file }: Pack, isNeeded: (part: PackEntry) => boolean): Promise<void> {
+    const pack = this.#packs.get(file) ?? this.#packs.get(markedDamaged(file));
+    if (pack === undefined || this.partsOf(pack).some(isNeeded)) return;
+    this.#forget(pack);
+    const path = this.#pathOf(pack.file);
+    if (this.#files.exists(path)) await this.#files.discard(path);
+  }
+
+  #pathOf(file: string): string {
+    return `${this.#directory}/${file}`;
+  }
+
+  #isKnown(pack: Pack): boolean {
+    return this.#packs.get(pack.file) === pack;
+  }
+
+  #open(file: string): void {
+    const path = this.#pathOf(file);
+    const entries = readEntries(this.#files, path);
+    const bytes = packBytesOf(entries);
+    const read = isMarkedDamaged(file) ? this.#files.readRange(path, { position: 0, length: bytes }) : undefined;
+    this.#add({ file, bytes, entries: read === undefined ? entries : entries.filter((entry) => partIn(read, 0, entry) !== undefined) });
+  }
+
+  #add(pack: Pack): void {
+    const number = numberOfPack(pack.file);
+    this.#lastNumber = Math.max(this.#lastNumber, number);
+    this.#packs.set(pack.file, pack);
+    for (const entry of pack.entries) {
+      const other = this.#places.get(entry.name);
+      if (other === undefined || numberOfPack(other.pack.file) <= number) this.#places.set(entry.name, { pack, entry });
+    }
+  }
+
+  #forget(pack: Pack): void {
+    for (const { name } of this.partsOf(pack)) this.#places.delete(name);
+    this.#packs.delete(pack.file);
+  }
+
+  #runsOf(names: readonly string[]): readonly Run[] {
+    const places = [...new Set(names)].flatMap((name) => this.#places.get(name) ?? []);
+    return [...Map.groupBy(places, ({ pack }) => pack)].flatMap(([pack, inPack]) => {
+      const runs: { readonly pack: Pack; readonly position: number; length: number; readonly entries: PackEntry[] }[] = [];
+      for (const { entry } of inPack.sort((left, right) => left.entry.position - right.entry.position)) {
+        const last = runs.at(-1);
+        if (last !== undefined && last.position + last.length === entry.position) {
+          last.length += entry.length;
+          last.entries.push(entry);
+        } else runs.push({ pack, position: entry.position, length: entry.length, entries: [entry] });
+      }
+      return runs;
+    });
+  }
+
+  #checked({ pack, position, entries }: Run, read: Uint8Array): [name: string, bytes: Uint8Array][] {
+    const whole: [string, Uint8Array][] = [];
+    for (const entry of entries) {
+      const bytes = partIn(read, position, entry);
+      if (bytes !== undefined) whole.push([entry.name, bytes]);
+    }
+    if (whole.length < entries.length && this.#isKnown(pack)) this.#distrust(pack);
+    return whole;
+  }
+
+  /** What is damaged in it is unknown from here on, so that it is written, or fetched, again. The rest still serves. */
+  #distrust(pack: Pack): void {
+    this.#forget(pack);
+    if (!this.#files.exists(this.#pathOf(pack.file))) return;
+    const marked = markedDamaged(pack.file);
+    if (marked !== pack.file) this.#files.rename(this.#pathOf(pack.file), this.#pathOf(marked));
+    this.#open(marked);
   }
 }
+
+/** Of a pack that holds just these. */
+export function packBytesOf(parts: readonly { readonly length: number }[]): number {
+  return parts.reduce((sum, { length }) => sum + PACK_ENTRY_BYTES + length, PACK_HEAD_BYTES);
+}
+
+/** In their order, in groups that fill a pack each. */
+export function inPacks<Part>(parts: readonly Part[], packBytes: number, lengthOf: (part: Part) => number): readonly (readonly Part[])[] {
+  const groups: Part[][] = [];
+  let bytes = 0;
+  for (const part of parts) {
+    const last = groups.at(-1);
+    if (last === undefined || bytes >= packBytes || last.length === PACK_PARTS_MAX) {
+      groups.push([part]);
+      bytes = 0;
+    } else last.push(part);
+    bytes += lengthOf(part);
+  }
+  return groups;
+}
+
+/** A pack is written with one call of the system, which takes 1,024 pieces at most. */
+const PACK_PARTS_MAX = 256;

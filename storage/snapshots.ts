@@ -1,13 +1,11 @@
-/** State snapshots: parts that are files under their names, listed by a manifest. A part that two snapshots share is there once, and one that is there
+/** State snapshots: parts under their names, in packs, listed by a manifest. A part that two snapshots share is there once, and one that is there
  *  costs the next snapshot nothing (E28). Every file is written beside, synced and renamed; the manifest comes last, so that a manifest never names a part
  *  that is not there. The newest few are kept, and the newest few of common heights, which others load (E26).
  *  A snapshot only shortens a restart: a damaged one is set aside and reported, and the one before it, or genesis, serves. */
 
-import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
-import { toHex } from "../types/bytes.ts";
 import { isCommon } from "../types/common_heights.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
@@ -15,20 +13,26 @@ import { corruptError, invalidCall, versionError } from "./errors.ts";
 import type { Files } from "./files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES, frameHeader } from "./frame.ts";
 import type { NamedPart, StoredSnapshot, StoredSnapshots } from "./interface.ts";
-import type { StoreLimits } from "./limits.ts";
-import { type Clock, REAL_CLOCK, spreadOver } from "./snapshot_pace.ts";
-import { framedPart, PACK_SUFFIX, Packs, partIn } from "./snapshot_packs.ts";
+import { PARTS_READ_BYTES, type StoreLimits } from "./limits.ts";
+import { LOOSE_NAME, LooseParts, nameOfBytes, nameOfLoose } from "./loose_parts.ts";
+import { PACK_NAME } from "./pack_file.ts";
+import { allEnded, type Clock, REAL_CLOCK, spreadOver } from "./snapshot_pace.ts";
+import { inPacks, Packs } from "./snapshot_packs.ts";
+import { sweepSteps } from "./snapshot_sweep.ts";
 
-type SnapshotLimits = Pick<StoreLimits, "snapshotsKept" | "commonSnapshotsKept" | "commonHeightsApart">;
+export { nameOfBytes };
+
+type SnapshotLimits = Pick<StoreLimits, "snapshotsKept" | "commonSnapshotsKept" | "commonHeightsApart" | "packBytes">;
 
 export class Snapshots implements StoredSnapshots {
   readonly #files: Files;
   readonly #directory: string;
   readonly #limits: SnapshotLimits;
-  /** Two peers may send the same part, and two pages may be equal. */
+  /** By the name of a part: two peers may send the same one, and a snapshot of our own may have it too. */
   readonly #writing = new Map<string, Promise<void>>();
   readonly #pace: { readonly clock: Clock; readonly isHurried: () => boolean };
   readonly #packs: Packs;
+  readonly #loose: LooseParts;
   #held: ReadonlySet<string> = new Set();
   #isHurried = false;
 
@@ -38,23 +42,24 @@ export class Snapshots implements StoredSnapshots {
     this.#limits = options.limits;
     this.#pace = { clock: options.clock ?? REAL_CLOCK, isHurried: () => this.#isHurried };
     this.#packs = new Packs(files, this.#parts);
+    this.#loose = new LooseParts(files, this.#parts);
     files.makeDirectory(this.#parts);
+    this.#notice();
   }
 
   /** Durable when this resolves. The event loop has its turn in between. It may take `withinMs` where it could be done sooner. */
   async save(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
     const { chunks, names, keygen } = snapshot;
-    const missing: number[] = [];
-    for (const [index, name] of names.entries()) {
-      if (!this.#files.exists(this.#pathOfPart(name))) missing.push(index);
-      if ((index + 1) % LOOKED_FOR_AT_ONCE === 0) await setImmediate();
-    }
-    await spreadOver(missing, { ...this.#pace, atOnce: WRITTEN_AT_ONCE, withinMs: (1 - REMOVING_SHARE) * withinMs }, (group) =>
-      allEnded(group.map(async (index) => this.#write(names[index] as ChunkName, chunks[index] as Uint8Array))),
-    );
-    await this.#write(nameOfBytes(keygen), keygen);
-    await this.list({ ...snapshot, keygenName: nameOfBytes(keygen) });
-    await this.#dropOld(REMOVING_SHARE * withinMs);
+    const keygenName = nameOfBytes(keygen);
+    const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Uint8Array })), { name: keygenName, bytes: keygen }];
+    this.#notice();
+    const steps = this.#missingInPacks(parts).map((group) => ({
+      bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
+      run: () => this.keepBlocks(group),
+    }));
+    await spreadOver(steps, { ...this.#pace, withinMs: (1 - SWEEPING_SHARE) * withinMs });
+    await this.list({ ...snapshot, keygenName });
+    await this.#dropOld(SWEEPING_SHARE * withinMs);
   }
 
   /** The store is about to close: from now on nothing takes longer than it must. Resolves when `saving` has ended, in whatever way. */
@@ -66,8 +71,7 @@ export class Snapshots implements StoredSnapshots {
   /** Of parts that are there already. Drops nothing: what was loaded beside them may still be needed. */
   async list(listed: StoredSnapshot): Promise<void> {
     for (const name of [...listed.names, listed.keygenName])
-      if (!this.#files.exists(this.#pathOfPart(name)))
-        throw invalidCall(`Part ${name} of the snapshot of height ${listed.height} is missing.`);
+      if (!this.#has(name)) throw invalidCall(`Part ${name} of the snapshot of height ${listed.height} is missing.`);
     this.#files.syncDirectory(this.#parts);
     await this.#files.replace(this.#pathOf(listed.height), encodeManifest(listed));
     this.#files.syncDirectory(this.#directory);
@@ -77,31 +81,40 @@ export class Snapshots implements StoredSnapshots {
     this.#held = names;
   }
 
-  async keepPart(name: string, bytes: Uint8Array): Promise<void> {
-    return this.#write(name, bytes);
+  keepPart(name: string, bytes: Uint8Array): Promise<void> {
+    return this.keepBlocks([{ name, bytes }]);
   }
 
-  keepBlocks(blocks: readonly NamedPart[]): Promise<void> {
-    return this.#packs.keep(blocks);
-  }
-
-  /** Undefined: it is there. */
-  #write(name: string, bytes: Uint8Array): Promise<void> | undefined {
-    const path = this.#pathOfPart(name);
-    const begun = this.#writing.get(name);
-    if (begun !== undefined || this.#files.exists(path)) return begun;
-    const written = this.#files.replace(path, framedPart({ name, bytes })).finally(() => this.#writing.delete(name));
-    this.#writing.set(name, written);
-    return written;
+  async keepBlocks(parts: readonly NamedPart[]): Promise<void> {
+    const begun = new Set(parts.flatMap(({ name }) => this.#writing.get(name) ?? []));
+    const others = parts.filter(({ name }) => !this.#writing.has(name));
+    await allEnded([...begun, ...this.#missingInPacks(others).map((group) => this.#write(group))]);
   }
 
   part(name: string): Uint8Array | undefined {
-    const bytes = this.#files.readAll(this.#pathOfPart(name));
-    if (bytes === undefined) return this.#packs.part(name);
-    const part = partIn(bytes, name);
-    // Removed, so that it is written, or fetched, again.
-    if (part === undefined) this.#files.remove(this.#pathOfPart(name));
-    return part ?? this.#packs.part(name);
+    return this.#packs.readNow([name]).get(name) ?? this.#loose.part(name);
+  }
+
+  async parts(names: readonly string[]): Promise<readonly Uint8Array[]> {
+    const wanted: string[] = [];
+    let bytes = 0;
+    for (const name of names) {
+      if (bytes >= PARTS_READ_BYTES || !this.#has(name)) break;
+      wanted.push(name);
+      bytes += this.#packs.lengthOf(name) ?? 0;
+    }
+    const packed = await this.#packs.read(wanted);
+    const parts: Uint8Array[] = [];
+    bytes = 0;
+    for (const name of wanted) {
+      const part = packed.get(name) ?? this.#loose.part(name);
+      if (part === undefined) break;
+      parts.push(part);
+      bytes += part.length;
+      if (bytes >= PARTS_READ_BYTES) break;
+      if (!packed.has(name) && parts.length % LOOSE_READ_AT_ONCE === 0) await setImmediate();
+    }
+    return parts;
   }
 
   /** The newest snapshot that is whole and not above `upTo`. `isAcceptable` compares its height and root with what the store knows. */
@@ -142,8 +155,29 @@ export class Snapshots implements StoredSnapshots {
     return `${this.#directory}/${String(height).padStart(16, "0")}.manifest`;
   }
 
-  #pathOfPart(name: string): string {
-    return `${this.#parts}/${name}.part`;
+  /** Looks at the directory again. True: there are packs that were not known. */
+  #notice(): boolean {
+    const listed = this.#files.list(this.#parts);
+    this.#loose.notice(listed);
+    return this.#packs.notice(listed);
+  }
+
+  #has(name: string): boolean {
+    return this.#packs.lengthOf(name) !== undefined || this.#loose.has(name);
+  }
+
+  /** Each once: two pages may be equal. */
+  #missingInPacks(parts: readonly NamedPart[]): readonly (readonly NamedPart[])[] {
+    const missing = new Map(parts.filter(({ name }) => !this.#has(name)).map((part) => [part.name, part]));
+    return inPacks([...missing.values()], this.#limits.packBytes, ({ bytes }) => bytes.length);
+  }
+
+  #write(parts: readonly NamedPart[]): Promise<void> {
+    const written = this.#packs.write(parts).finally(() => {
+      for (const { name } of parts) this.#writing.delete(name);
+    });
+    for (const { name } of parts) this.#writing.set(name, written);
+    return written;
   }
 
   #manifestAt(height: Height): Manifest | undefined {
@@ -156,9 +190,11 @@ export class Snapshots implements StoredSnapshots {
     const manifest = this.#manifestAt(height);
     if (manifest === undefined) return "its manifest is damaged";
     const { names, keygenName } = manifest;
+    const isOld = manifest.version === OLD_VERSION;
+    const packed = this.#packs.readNow(isOld ? [] : [...names, keygenName]);
     const chunks: Uint8Array[] = [];
     for (const name of [...names, keygenName]) {
-      const chunk = manifest.version === MANIFEST_VERSION ? this.part(name) : this.#oldChunk(name);
+      const chunk = isOld ? this.#loose.bareChunk(name) : (packed.get(name) ?? this.#partAnywhere(name));
       if (chunk === undefined) return `part ${name} is missing or damaged`;
       chunks.push(chunk);
     }
@@ -166,10 +202,12 @@ export class Snapshots implements StoredSnapshots {
     return { height, root: manifest.root, manifest: manifest.manifest, chunks, names, keygen };
   }
 
-  /** Of release 35ac78c: bare, and named by its SHA-256. */
-  #oldChunk(name: string): Uint8Array | undefined {
-    const chunk = this.#files.readAll(`${this.#parts}/${name}`);
-    return chunk !== undefined && nameOfBytes(chunk) === name ? chunk : undefined;
+  /** Where a store is looked into beside its node, that one may have moved the part to another pack. */
+  #partAnywhere(name: string): Uint8Array | undefined {
+    for (;;) {
+      const part = this.part(name);
+      if (part !== undefined || !this.#notice()) return part;
+    }
   }
 
   async #dropOld(withinMs: number): Promise<void> {
@@ -177,53 +215,40 @@ export class Snapshots implements StoredSnapshots {
     const { heights } = this;
     const common = heights.filter((height) => isCommon(height, commonHeightsApart)).slice(-commonSnapshotsKept);
     const kept = new Set([...heights.slice(-snapshotsKept), ...common]);
-    const named = new Set<string>();
+    const [named, bare] = [new Set<string>(), new Set<string>()];
     for (const height of heights) {
       if (!kept.has(height)) this.#files.remove(this.#pathOf(height));
       const manifest = kept.has(height) ? this.#manifestAt(height) : undefined;
-      const end = manifest?.version === MANIFEST_VERSION ? ".part" : "";
-      for (const name of [...(manifest?.names ?? []), manifest?.keygenName]) named.add(`${name}${end}`);
+      if (manifest === undefined) continue;
+      for (const name of [...manifest.names, manifest.keygenName]) (manifest.version === OLD_VERSION ? bare : named).add(name);
     }
-    const unnamed = this.#files.list(this.#parts).filter((name) => !named.has(name));
-    await spreadOver(unnamed, { ...this.#pace, atOnce: REMOVED_AT_ONCE, withinMs }, (group) =>
-      allEnded(group.map((name) => this.#discardUnlessHeld(name))),
-    );
+    const steps = sweepSteps({
+      ...{ packs: this.#packs, loose: this.#loose, packBytes: this.#limits.packBytes, named },
+      isNamedFile: (file) => (file.endsWith(".part") ? named : bare).has(nameOfLoose(file)),
+      isHeld: (name) => this.#held.has(name),
+      syncDirectory: () => this.#files.syncDirectory(this.#parts),
+    });
+    await spreadOver(steps, { ...this.#pace, withinMs });
   }
 
-  async #discardUnlessHeld(name: string): Promise<void> {
-    const path = `${this.#parts}/${name}`;
-    const isPack = name.startsWith(PACK_SUFFIX, NAME_DIGITS);
-    const isHeld = isPack ? this.#held.size > 0 : this.#held.has(name.slice(0, NAME_DIGITS));
-    // A reader may have found it damaged meanwhile.
-    if (isHeld || !this.#files.exists(path)) return;
-    await (isPack ? this.#packs : this.#files).discard(path);
-  }
-
-  /** What a crash left half written has no final name. */
+  /** What a crash left half written has no final name. Loaded blocks of format 4 go too, and are fetched again. */
   #removeUnfinished(): void {
     for (const name of this.#files.list(this.#directory)) {
       if (name !== "chunks" && !MANIFEST_NAME.test(name)) this.#files.remove(`${this.#directory}/${name}`);
     }
     for (const name of this.#files.list(this.#parts)) {
-      if (!PART_NAME.test(name)) this.#files.remove(`${this.#parts}/${name}`);
+      if (!isPartFile(name)) this.#files.remove(`${this.#parts}/${name}`);
     }
   }
 }
 
-/** Writing a file takes four turns of the event loop, and under load a turn is long: one after the other, a large state would take minutes. */
-const WRITTEN_AT_ONCE = 16;
-const LOOKED_FOR_AT_ONCE = 256;
-/** Taking their names away holds up the event loop. */
-const REMOVED_AT_ONCE = 8;
 /** Of the time that a snapshot may take. */
-const REMOVING_SHARE = 1 / 4;
-const NAME_DIGITS = 64;
+const SWEEPING_SHARE = 1 / 4;
+/** They are read and hashed on the main thread. */
+const LOOSE_READ_AT_ONCE = 16;
 
-/** Rejects with the first failure, when nothing is being written any more. */
-async function allEnded(writing: readonly Promise<void>[]): Promise<void> {
-  await Promise.allSettled(writing);
-  await Promise.all(writing);
-}
+/** Of the names in the directory of parts: is it a finished file? */
+export const isPartFile = (name: string): boolean => PACK_NAME.test(name) || LOOSE_NAME.test(name);
 
 export const MANIFEST_NAME = /^\d{16}\.manifest$/;
 
@@ -231,16 +256,12 @@ export const MANIFEST_NAME = /^\d{16}\.manifest$/;
 export function snapshotHeightsAmong(names: readonly string[]): Height[] {
   return names.filter((name) => MANIFEST_NAME.test(name)).map((name) => Height.of(Number(name.slice(0, 16))));
 }
-const PART_NAME = /^[0-9a-f]{64}(\.part|\.pack)?$/;
+
 const MANIFEST_VERSION = 3;
 const OLD_VERSION = 2;
 
 interface Manifest extends StoredSnapshot {
   readonly version: number;
-}
-
-export function nameOfBytes(bytes: Uint8Array): ChunkName {
-  return createHash("sha256").update(bytes).digest("hex") as ChunkName;
 }
 
 function encodeManifest({ height, root, manifest, names, keygenName }: StoredSnapshot): readonly Uint8Array[] {
@@ -267,7 +288,7 @@ function decodeManifest(bytes: Uint8Array): Manifest | undefined {
   const root = reader.hash<StateRoot>();
   const manifest = reader.bytes(reader.u32());
   const names: ChunkName[] = [];
-  for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) names.push(toHex<ChunkName>(reader.bytes(32)));
+  for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) names.push(reader.hash<ChunkName>());
   const keygenName = names.shift();
   if (!reader.isExhausted || keygenName === undefined) throw corruptError("A snapshot manifest passes its checksum and cannot be decoded.");
   return { version, height, root, manifest, names, keygenName };

@@ -12,7 +12,7 @@ import { readIdentity, writeIdentity } from "../../storage/identity_file.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { createRealFiles } from "../../storage/real_files.ts";
 import { segmentName, segmentsAmong } from "../../storage/segment_header.ts";
-import { Snapshots } from "../../storage/snapshots.ts";
+import { isPartFile, Snapshots } from "../../storage/snapshots.ts";
 import { validatorFilesOf, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS } from "../../testnet/parameters.ts";
 import type { ChunkName } from "../../types/application.ts";
@@ -107,7 +107,7 @@ function copyStore(from: string, to: string): void {
   fs.mkdirSync(path.join(to, "snapshots", "chunks"), { recursive: true, mode: 0o700 });
   for (const name of names.filter((each) => fs.statSync(path.join(from, each)).isFile())) {
     const [source, target] = [path.join(from, name), path.join(to, name)];
-    if (finished.includes(name) || name.endsWith(".part")) {
+    if (finished.includes(name) || isPartFile(path.basename(name))) {
       fs.linkSync(source, target);
       continue;
     }

@@ -4,7 +4,7 @@
  *  kill: the process dies, the kernel keeps everything. powerLost: nothing unsynced survives. torn: a random part does.
  *  contentLost: all changes of directories do, and nothing else. */
 
-import type { FileLock, Files, OpenFile } from "../../storage/files.ts";
+import type { FileLock, FileRange, Files, OpenFile } from "../../storage/files.ts";
 
 export type CrashMode = "kill" | "powerLost" | "contentLost" | { readonly torn: number };
 
@@ -61,6 +61,8 @@ export class FaultyDisk {
       open: (path) => this.#open(path, this.#inode(path)),
       create: (path) => this.#create(path),
       readAll: (path) => this.#names.get(path)?.current.slice(),
+      readRange: (path, range) => this.#readRange(path, range),
+      readRangeLater: async (path, range) => this.#readRange(path, range),
       rename: (from, to) => this.#rename(from, to),
       remove: (path) => this.#remove(path),
       discard: async (path) => this.#remove(path),
@@ -80,6 +82,10 @@ export class FaultyDisk {
     const inode = this.#names.get(path);
     if (inode === undefined) throw Object.assign(new Error(`ENOENT: ${path}`), { code: "ENOENT" });
     return inode;
+  }
+
+  #readRange(path: string, { position, length }: FileRange): Uint8Array {
+    return this.#names.get(path)?.current.slice(position, position + length) ?? new Uint8Array(0);
   }
 
   #list(path: string): string[] {

@@ -52,7 +52,7 @@ t.test("X8: release 35ac78c: its network opens with equal roots, goes on for a p
   for (const { code, errors } of await stop()) t.equal(code, 0, code === 0 ? "ends in order" : errors);
   for (const name of VALIDATORS) {
     const store = join(directory, name, "data");
-    t.match(readFileSync(join(store, "identity"), "utf8"), /^sealstone store format 4\n/, `E39: the store of ${name} is of our format`);
+    t.match(readFileSync(join(store, "identity"), "utf8"), /^sealstone store format 5\n/, `E39: the store of ${name} is of our format`);
     t.match(inspectStore(store, { checksAll: true }), { oldestHeight: 1, repairs: [] });
   }
 });

@@ -1,15 +1,13 @@
 /** Unpacks a network that a release left behind, and moves its ports to free ones; everything else stays as it was written. */
 
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { brotliDecompressSync } from "node:zlib";
 import type t from "tap";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
+import { unpack } from "./archive.ts";
 
 /** What the release that wrote the network answered about its chain. */
 export interface Recorded {
@@ -42,8 +40,7 @@ export interface ReleasedNetwork {
 export async function openRelease(test: Pick<typeof t, "teardown">): Promise<ReleasedNetwork> {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-released-"));
   test.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const archive = brotliDecompressSync(readFileSync(fileURLToPath(new URL("network_35ac78c.tar.br", import.meta.url))));
-  execFileSync("tar", ["-xof", "-", "-C", directory], { input: archive });
+  unpack("network_35ac78c.tar.br", directory);
   await moveToFreePorts(NODES.map((name) => join(directory, name, "config.json")));
   const readJson = (name: string): unknown => JSON.parse(readFileSync(join(directory, name), "utf8"));
   const { accounts } = readJson("accounts.json") as {

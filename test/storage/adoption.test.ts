@@ -44,7 +44,6 @@ async function load(store: Store): Promise<void> {
   for (const [index, chunk] of chunks.entries()) await store.snapshots.keepPart(names[index] as string, chunk);
   await store.snapshots.keepPart(nameOfBytes(keygen), keygen);
   const blocks = HEIGHTS.map((height) => ({ name: blockHashOf(height), bytes: blockCodec.encode(blockOf(height)) }));
-  // An earlier release left each block in a file of its own.
   for (const { name, bytes } of blocks.slice(0, 2)) await store.snapshots.keepPart(name, bytes);
   await store.snapshots.keepBlocks(blocks.slice(2));
 }

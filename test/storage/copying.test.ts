@@ -14,6 +14,7 @@ import type { BoundaryProof } from "../../types/boundary.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
+import { damagePart } from "./pack_contents.ts";
 
 const HEIGHTS = 12;
 const SAVES = scriptedSaves(HEIGHTS);
@@ -211,7 +212,7 @@ t.test("inspectStore: a damaged snapshot is a repair where all blocks are there,
   const store = await openFileStore({ directory, identity: IDENTITY, limits: PRUNED_LIMITS });
   for (const save of SAVES) await store.save(save);
   await store.saveSnapshot(snapshotOf(HEIGHTS));
-  fs.writeFileSync(path.join(directory, "snapshots", "chunks", `${snapshotOf(HEIGHTS).names[1]}.part`), "damage");
+  damagePart(createRealFiles(), directory, snapshotOf(HEIGHTS).names[1]);
   t.match(inspectStore(directory, { checksAll: true }).repairs, [/Snapshot of height 12 was set aside/]);
   t.ok(await store.prune(0));
   t.throws(() => inspectStore(directory, { checksAll: true }), { code: "corrupt", message: /no snapshot is whole/ });

@@ -11,10 +11,12 @@ import { openFileStore } from "../../storage/file_store.ts";
 import type { FileStoreOptions } from "../../storage/file_store_options.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
 import { Height } from "../../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX } from "../../types/limits.ts";
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, describeRecovered, describeStore, EMPTY, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
+import { damagePart, packedParts } from "./pack_contents.ts";
 
 const SMALL_LIMITS = {
   journalBytesMax: 2_500,
@@ -223,7 +225,17 @@ t.test("E28: saveSnapshot: keeps the newest two and their chunks, and refuses a 
   );
   const manifests = fs.readdirSync(path.join(directory, "snapshots")).filter((name) => name.endsWith(".manifest"));
   t.same(manifests, ["0000000000000006.manifest", "0000000000000008.manifest"]);
-  t.equal(fs.readdirSync(path.join(directory, "snapshots", "chunks")).length, 5, "one chunk is shared");
+  const stored = packedParts(createRealFiles(), directory).map(({ name }) => name);
+  const copiesAt = (height: number) => snapshotOf(height).names.map((name) => stored.filter((each) => each === name).length);
+  t.same(
+    [4, 6, 8].map(copiesAt),
+    [
+      [1, 0],
+      [1, 1],
+      [1, 1],
+    ],
+    "one chunk is shared",
+  );
   await store.close();
   t.same((await opened(t, { directory })).recovered.snapshot, snapshotOf(8));
 });
@@ -240,10 +252,11 @@ t.test("saveSnapshot: the state of key generation is given back, shared while it
     await either.saveSnapshot(largest);
     await either.saveSnapshot({ ...snapshotOf(4), keygen: new Uint8Array(0) });
   }
-  t.equal(fs.readdirSync(path.join(directory, "snapshots", "chunks")).length, 5);
+  const states = () => packedParts(createRealFiles(), directory).flatMap(({ length }) => ([1_500, 3_000].includes(length) ? [] : length));
+  t.same(states(), [KEYGEN_STATE_BYTES_MAX, 0]);
   await store.save({ ...EMPTY, operations: [] });
   await store.saveSnapshot({ ...snapshotOf(2), keygen: new Uint8Array(0) });
-  t.equal(fs.readdirSync(path.join(directory, "snapshots", "chunks")).length, 4, "both have the same state");
+  t.same(states(), [0], "both have the same state");
   await store.close();
   const { snapshot } = (await opened(t, { directory })).recovered;
   t.same(snapshot, { ...snapshotOf(4), keygen: new Uint8Array(0) });
@@ -256,8 +269,7 @@ t.test("recovered: the newest snapshot is damaged, the one before serves and the
   for (const save of scriptedSaves(8)) await store.save(save);
   for (const height of [6, 8]) await store.saveSnapshot(snapshotOf(height));
   await store.close();
-  const chunks = path.join(directory, "snapshots", "chunks");
-  fs.appendFileSync(path.join(chunks, `${snapshotOf(8).names[1]}.part`), "x");
+  damagePart(createRealFiles(), directory, snapshotOf(8).names[1]);
   const second = await opened(t, { directory });
   t.equal(second.recovered.snapshot?.height, 6);
   t.match(second.recovered.repairs, [/Snapshot of height 8 was set aside: part [0-9a-f]+ is missing or damaged/]);

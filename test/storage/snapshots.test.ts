@@ -1,17 +1,24 @@
 /** E28: writing snapshots beside a busy event loop, and beside parts that come from peers. Turns of the loop are counted, not time. */
 
+import { randomBytes } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import type { Files } from "../../storage/files.ts";
-import { FRAME_HEADER_BYTES } from "../../storage/frame.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
+import { packBytesOf } from "../../storage/snapshot_packs.ts";
 import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
 import { snapshotOf } from "./fixtures.ts";
+import { damageByte, packedParts } from "./pack_contents.ts";
 
 const PAGES = 640;
-const chunks = Array.from({ length: PAGES }, (_, page) => Uint8Array.of(page, page >> 8));
-const largeAt = (height: number) => ({ ...snapshotOf(height), chunks, names: chunks.map(nameOfBytes) });
+const PAGE_BYTES = 65_536;
+const MEMORY = new Uint8Array(randomBytes(PAGE_BYTES + PAGES));
+const chunks = Array.from({ length: PAGES }, (_, page) => MEMORY.subarray(page, page + PAGE_BYTES));
+const names = chunks.map(nameOfBytes);
+/** The state of key generation is equal to a page, so there are just PAGES parts. */
+const largeAt = (height: number) => ({ ...snapshotOf(height), chunks, names, keygen: chunks[0] as Uint8Array });
+const namesLoaded = (snapshots: Snapshots) => snapshots.load(() => true).snapshot?.chunks.map(nameOfBytes);
 const snapshotsOn = (files: Files): Snapshots => new Snapshots(files, { directory: "/data", limits: STORE_LIMITS });
 
 async function turnsOf(work: Promise<void>): Promise<number> {
@@ -29,7 +36,7 @@ t.test("E28: save: a large state takes far fewer turns of the event loop than it
   const [first, second] = [await turnsOf(snapshots.save(largeAt(1))), await turnsOf(snapshots.save(largeAt(2)))];
   t.ok(first >= PAGES / 32 && first <= PAGES / 8, `${first} turns`);
   t.ok(second <= 4, `${second} turns`);
-  t.same(snapshots.load(() => true).snapshot?.chunks, chunks);
+  t.same(namesLoaded(snapshots), names);
 });
 
 /** Its time passes only while it sleeps. */
@@ -37,7 +44,7 @@ function pacedSnapshots(onSleep?: (snapshots: Snapshots) => void) {
   const sleepsMs: number[] = [];
   const nowMs = (): number => sleepsMs.reduce((sum, ms) => sum + ms, 0);
   const sleep = async (ms: number): Promise<void> => {
-    sleepsMs.push(ms);
+    sleepsMs.push(Math.round(ms));
     onSleep?.(snapshots);
   };
   const snapshots = new Snapshots(new FaultyDisk().files(), { directory: "/data", limits: STORE_LIMITS, clock: { nowMs, sleep } });
@@ -48,7 +55,7 @@ t.test("E28: save: writing and removing are spread evenly over the time given, b
   const { snapshots, sleepsMs, nowMs } = pacedSnapshots();
   await snapshots.save(largeAt(1), 6_400);
   t.same(sleepsMs, new Array(PAGES / 16 - 1).fill(120));
-  t.same(snapshots.load(() => true).snapshot?.chunks, chunks);
+  t.same(namesLoaded(snapshots), names);
   sleepsMs.length = 0;
   await snapshots.save(snapshotOf(2), 6_400);
   t.same(sleepsMs, [], "a small one does not wait");
@@ -62,14 +69,14 @@ t.test("E28: save: writing and removing are spread evenly over the time given, b
 t.test("E28: hurry: a snapshot under way waits no more, and is whole", async (t) => {
   const { snapshots, sleepsMs } = pacedSnapshots((paced) => void paced.hurry(undefined));
   await snapshots.save(largeAt(1), 6_400);
-  t.same([sleepsMs, snapshots.load(() => true).snapshot?.chunks], [[120], chunks]);
+  t.same([sleepsMs, namesLoaded(snapshots)], [[120], names]);
 });
 
 t.test("E28: save: one page cannot be written, it fails when the others have ended, and no manifest names it", async (t) => {
   const files = new FaultyDisk().files();
   let underWay = 0;
   const replace: Files["replace"] = async (path, parts) => {
-    if (path.includes(nameOfBytes(chunks[20] as Uint8Array))) throw new Error("the disk is full");
+    if (parts.includes(chunks[20] as Uint8Array)) throw new Error("the disk is full");
     underWay++;
     await setImmediate();
     await files.replace(path, parts);
@@ -78,17 +85,24 @@ t.test("E28: save: one page cannot be written, it fails when the others have end
   const snapshots = snapshotsOn({ ...files, replace });
   await t.rejects(snapshots.save(largeAt(1)), /the disk is full/);
   t.same([underWay, snapshots.heights], [0, []]);
+  const answer = chunks.slice(16, 80).map((bytes) => ({ name: nameOfBytes(bytes), bytes }));
+  await t.rejects(snapshots.keepBlocks(answer), /the disk is full/);
+  t.same([underWay, snapshots.part(names[20] as string)], [0, undefined], "the same for pages from a peer");
 });
 
 t.test("E30: save: snapshots of our own end while another is being loaded, what is held stays until the loading is given up", async (t) => {
   const snapshots = snapshotsOn(new FaultyDisk().files());
   const [loaded, shared, other] = [Uint8Array.of(1, 2, 3), chunks[0] as Uint8Array, chunks[1] as Uint8Array];
-  const found = () => [loaded, shared, other].map((part) => snapshots.part(nameOfBytes(part)));
+  const found = () =>
+    [loaded, shared, other]
+      .map(nameOfBytes)
+      .map((name) => snapshots.part(name))
+      .map((part) => part && nameOfBytes(part));
   await snapshots.save(largeAt(1));
   snapshots.hold(new Set([loaded, shared].map(nameOfBytes)));
   await snapshots.keepPart(nameOfBytes(loaded), loaded);
   for (const height of [2, 3, 4]) await snapshots.save(snapshotOf(height));
-  t.same(found(), [loaded, shared, undefined], "also a page that only an old snapshot of ours had");
+  t.same(found(), [nameOfBytes(loaded), nameOfBytes(shared), undefined], "also a page that only an old snapshot of ours had");
   snapshots.hold(new Set());
   await snapshots.save(snapshotOf(5));
   t.same(found(), [undefined, undefined, undefined]);
@@ -112,14 +126,10 @@ t.test("E30: keepBlocks: those of an answer take one file, also when two peers s
 
 t.test("E30: keepBlocks: any byte of the file is damaged, no block comes back wrong, and what is missing can be kept again", async (t) => {
   const wrong: number[] = [];
-  for (let at = 0; at < 3 * FRAME_HEADER_BYTES + 600; at += 3) {
+  for (let at = 0; at < packBytesOf(BLOCK_BYTES); at += 3) {
     const files = new FaultyDisk().files();
     await snapshotsOn(files).keepBlocks(blocks);
-    const file = files.open(`${CHUNKS}/${files.list(CHUNKS)[0]}`);
-    file.writeAt(
-      file.read(at, 1).map((byte) => byte ^ 1),
-      at,
-    );
+    damageByte(files, `${CHUNKS}/${files.list(CHUNKS)[0]}`, at);
     const snapshots = snapshotsOn(files);
     const missing = blocks.filter(({ name }) => snapshots.part(name) === undefined);
     await snapshots.keepBlocks(missing);
@@ -137,5 +147,8 @@ t.test("E30: save: loaded blocks stay while they are held, and go with the first
   t.same(blocksIn(snapshots), BLOCK_BYTES);
   snapshots.hold(new Set());
   await snapshots.save(snapshotOf(2));
-  t.same([blocksIn(snapshots), files.list(CHUNKS).filter((name) => !name.endsWith(".part"))], [[undefined, undefined, undefined], []]);
+  t.same(
+    [blocksIn(snapshots), packedParts(files, "/data").filter(({ name }) => blocks.some((block) => block.name === name))],
+    [[undefined, undefined, undefined], []],
+  );
 });

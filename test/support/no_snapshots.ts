@@ -6,6 +6,7 @@ export const NO_SNAPSHOTS: StoredSnapshots = {
   heights: [],
   at: () => undefined,
   part: () => undefined,
+  parts: async () => [],
   hold: () => undefined,
   keepPart: async () => undefined,
   keepBlocks: async () => undefined,

@@ -1,0 +1,81 @@
+/** A store of format 4, with a file for each part of its snapshots, and a backup of it: both open whole and go on. */
+
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t, { type Test } from "tap";
+import { copyStore, restoreStore } from "../../storage/copying.ts";
+import { openFileStore } from "../../storage/file_store.ts";
+import { inspectStore } from "../../storage/inspection.ts";
+import { createMemoryStore } from "../../storage/memory_store.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
+import { nameOfBytes } from "../../storage/snapshots.ts";
+import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
+import { packedParts } from "../storage/pack_contents.ts";
+import { unpack } from "./archive.ts";
+
+const HEIGHTS = 8;
+const [SHARED, OWN] = snapshotOf(HEIGHTS).names as readonly string[] as readonly [string, string];
+/** Of a snapshot that was being loaded. */
+const LOADED = snapshotOf(36).names[1] as string;
+
+function unpacked(t: Test): string {
+  const root = mkdtempSync(join(tmpdir(), "sealstone-released-store-"));
+  t.teardown(() => rmSync(root, { recursive: true, force: true }));
+  unpack("store_9be944e.tar.br", root);
+  return root;
+}
+
+const open = (directory: string) => openFileStore({ directory, identity: IDENTITY });
+const formatOf = (directory: string): string | undefined => /format (\d+)/.exec(readFileSync(join(directory, "identity"), "utf8"))?.[1];
+const looseIn = (directory: string): string[] =>
+  readdirSync(join(directory, "snapshots", "chunks")).flatMap((file) => (file.endsWith(".part") ? file.slice(0, 64) : []));
+
+t.test("E39: format 4: the store, its backup and a new backup of it open whole, and are of format 5 from then on", async (t) => {
+  const root = unpacked(t);
+  const twin = createMemoryStore({ identity: IDENTITY });
+  for (const save of scriptedSaves(HEIGHTS)) twin.saveNow(save);
+  t.match(inspectStore(join(root, "data"), { checksAll: true }), { snapshotHeights: [6, 8], repairs: { length: 0 } });
+  await copyStore(join(root, "data"), join(root, "new backup"));
+  t.equal(formatOf(join(root, "data")), "4", "looking and copying change nothing");
+  for (const backup of ["backup", "new backup"]) await restoreStore(join(root, backup), join(root, `${backup} restored`));
+  for (const name of ["data", "backup restored", "new backup restored"]) {
+    const store = await open(join(root, name));
+    t.equal(formatOf(join(root, name)), "5", "before any pack is written");
+    t.same([store.recovered.snapshot, store.recovered.repairs], [snapshotOf(HEIGHTS), []]);
+    t.equal(describeStore(store, HEIGHTS), describeStore(twin, HEIGHTS));
+    t.same((await store.snapshots.parts([OWN, LOADED, SHARED])).map(nameOfBytes), [OWN, LOADED, SHARED]);
+    await store.close();
+  }
+});
+
+t.test("E28: format 4: a file of a part serves while a snapshot names it or it is held, and goes then", async (t) => {
+  const directory = join(unpacked(t), "data");
+  const store = await open(directory);
+  for (const save of scriptedSaves(14).slice(scriptedSaves(HEIGHTS).length)) await store.save(save);
+  store.snapshots.hold(new Set([LOADED]));
+  for (const height of [12, 13]) await store.saveSnapshot(snapshotOf(height));
+  t.same(looseIn(directory).sort(), [SHARED, LOADED].sort());
+  const packed = packedParts(createRealFiles(), directory).map(({ name }) => name);
+  t.notOk(packed.includes(SHARED), "an unchanged page costs nothing");
+  store.snapshots.hold(new Set());
+  await store.saveSnapshot(snapshotOf(14));
+  t.same(looseIn(directory), [SHARED]);
+  await store.close();
+  const again = await open(directory);
+  t.same(again.recovered.snapshot, snapshotOf(14));
+  await again.close();
+});
+
+t.test("recovered: format 4: the file of a part is damaged, the snapshot before serves and the part is written again", async (t) => {
+  const directory = join(unpacked(t), "data");
+  const fileOf = (name: string): string => join(directory, "snapshots", "chunks", `${name}.part`);
+  writeFileSync(fileOf(OWN), readFileSync(fileOf(LOADED)));
+  const store = await open(directory);
+  t.match(store.recovered, { snapshot: { height: 6 }, repairs: [/Snapshot of height 8 was set aside/] });
+  await store.saveSnapshot(snapshotOf(HEIGHTS));
+  await store.close();
+  const again = await open(directory);
+  t.same(again.recovered.snapshot, snapshotOf(HEIGHTS));
+  await again.close();
+});
