@@ -14,6 +14,7 @@ import { createCalmChecker, isCalm } from "./calm.ts";
 import { createCertificateSignersChecker } from "./certificate_signers.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { createCommitExcludesTimeoutChecker } from "./commit_excludes_timeout.ts";
+import { createDeltaStepsChecker } from "./delta_steps.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
 import { createFeesChecker } from "./fees.ts";
@@ -74,6 +75,7 @@ export function createCheckers({
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
     ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),
+    createDeltaStepsChecker(cluster),
     createPoolChecker(cluster, scenario),
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),

@@ -236,8 +236,9 @@ export function createEffects(parts: EffectsParts): Effects {
           return parts.saveSnapshot(effect.snapshot);
         case "diverged":
         case "certified":
-        case "enteredView":
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
+        case "enteredView":
+          return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect, deltaMs: parts.replica.deltaMs });
         case "buildable":
           return parts.buildable(effect.opportunity);
         case "penalize":

@@ -176,6 +176,17 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     scenario: "calm_busy",
   },
   {
+    name: "late-quorum-measured",
+    rule: "R5",
+    class: "views",
+    file: PACEMAKER,
+    find: "measureDelay(this.#estimate, Math.min(sampleMs, viewMs), this.#config)",
+    replace: "measureDelay(this.#estimate, sampleMs, this.#config)",
+    what: "A QC that comes long after the view's deadline is taken for the network's delay, so one wait makes views last seconds.",
+    needs: "Votes that come seconds late, and before the timeouts of their view.",
+    scenario: "late_quorum",
+  },
+  {
     name: "timeout-not-repeated",
     rule: "R5",
     class: "views",

@@ -94,6 +94,8 @@ export type Fact =
       readonly view: View;
       readonly by: "start" | "QC" | "TC" | "CC";
       readonly leader: ValidatorIndex;
+      /** Δ of the last view that it has entered in this turn; absent: it is not known. */
+      readonly deltaMs?: number;
     }
   /** The node's machine stands in this epoch from here on: told at each start and boundary, on chains with members. `seats`: the node behind each seat. */
   | {

@@ -1,0 +1,50 @@
+/** Δ grows by steps: however long one view has lasted, the next one's Δ is at most nine times its own. A view counts for 3Δ at most, and the first that is
+ *  measured makes Δ three times that. Otherwise one wait for a validator that was away makes every silent leader after it cost seconds. */
+
+import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { accuserOf } from "./violations.ts";
+
+const GROWTH_MAX = 9;
+
+const accuse = accuserOf("progress", "liveness");
+
+/** Views that a validator has entered in one turn: all are told with the Δ of the last. */
+interface Turn {
+  readonly atUs: number;
+  /** Δ before it; undefined: a start is among them. */
+  readonly fromMs: number | undefined;
+  toMs: number;
+  views: number;
+  view: number;
+}
+
+export function createDeltaStepsChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
+  const turns = new Map<number, Turn>();
+
+  function judge(validator: number, { fromMs, toMs, views, view }: Turn, atUs: number): Violation | undefined {
+    if (fromMs === undefined || toMs <= fromMs * GROWTH_MAX ** views) return undefined;
+    const detail = `Validator ${validator} has raised Δ from ${fromMs} ms to ${toMs} ms on entering view ${view}; one view raises it ${GROWTH_MAX}-fold at most.`;
+    return accuse(atUs, [validator], detail);
+  }
+
+  return {
+    invariant: "progress",
+    interests: ["enteredView"],
+    observe(fact) {
+      if (fact.type !== "enteredView" || fact.deltaMs === undefined || !honest.has(fact.validator)) return undefined;
+      const { validator, atUs, view, deltaMs: toMs } = fact;
+      const last = turns.get(validator);
+      // The process may have ended in the middle of its last turn.
+      if (last === undefined || fact.by === "start") {
+        turns.set(validator, { atUs, fromMs: undefined, toMs, views: 0, view });
+        return undefined;
+      }
+      if (last.atUs === atUs) {
+        Object.assign(last, { toMs, views: last.views + 1, view });
+        return undefined;
+      }
+      turns.set(validator, { atUs, fromMs: last.toMs, toMs, views: 1, view });
+      return judge(validator, last, atUs);
+    },
+  };
+}
