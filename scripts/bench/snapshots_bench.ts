@@ -1,4 +1,4 @@
-/** What beginning with a snapshot costs without the network between (E30).
+/** What a snapshot costs the store, without the network between: writing it (E28), serving (E29), and beginning with it (E30).
  *  Run: node scripts/bench/snapshots_bench.ts [accounts] */
 
 import fs from "node:fs";
@@ -6,21 +6,25 @@ import os from "node:os";
 import path from "node:path";
 import process from "node:process";
 import { createLedger } from "../../ledger/ledger.ts";
-import { createSnapshotServer } from "../../node/network/snapshot_server.ts";
-import { runInSlices } from "../../node/network/time_slices.ts";
-import { openFileStore } from "../../storage/file_store.ts";
-import type { Store } from "../../storage/interface.ts";
-import type { ChunkName } from "../../types/application.ts";
-import type { ChainId } from "../../types/ids.ts";
-import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
+import { STORE_LIMITS } from "../../storage/limits.ts";
+import { createRealFiles } from "../../storage/real_files.ts";
+import { Snapshots } from "../../storage/snapshots.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
-import { hashOf } from "./storage_bench.ts";
+
+/** Processor time, but for `wallMs`. */
+interface Cost {
+  mainThreadMs: number;
+  processMs: number;
+  wallMs: number;
+}
 
 export interface SnapshotFigures {
   readonly stateMB: number;
   /** Read by the one who serves, judged by its root, and written by the newcomer. */
   readonly loadedMBPerSecond: number;
   readonly restoreMs: number;
+  /** Of the whole state each. */
+  readonly costs: Readonly<Record<"write" | "read" | "judge" | "keep" | "open", Cost>>;
 }
 
 const PARTS_ASKED = 16;
@@ -28,8 +32,8 @@ const PARTS_ASKED = 16;
 /** Works in a fresh directory below the system's temporary one and removes it. */
 export async function benchSnapshots(options: { readonly accounts: number }): Promise<SnapshotFigures> {
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-snapshots-bench-"));
-  const open = (name: string): Promise<Store> =>
-    openFileStore({ directory: path.join(directory, name), identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" } });
+  const open = (name: string): Snapshots =>
+    new Snapshots(createRealFiles(), { directory: path.join(directory, name), limits: STORE_LIMITS });
   try {
     return await benchLoading(options.accounts, open);
   } finally {
@@ -37,35 +41,48 @@ export async function benchSnapshots(options: { readonly accounts: number }): Pr
   }
 }
 
-async function benchLoading(accounts: number, open: (name: string) => Promise<Store>): Promise<SnapshotFigures> {
+async function benchLoading(accounts: number, open: (name: string) => Snapshots): Promise<SnapshotFigures> {
   const hasher = await loadHasher();
   const { ledger, genesis, chainId } = createWorld(accounts, hasher);
-  const snapshot = ledger.snapshot();
+  const snapshot = { ...ledger.snapshot(), keygen: new Uint8Array(0) };
   const plan = ledger.planOf(snapshot.manifest, snapshot.root);
   if (plan === undefined) throw new Error("the manifest does not reach its root");
-  const [server, newcomer] = [await open("server"), await open("newcomer")];
-  for (const [index, name] of plan.names.entries()) await server.snapshots.keepPart(name, snapshot.chunks[index] as Uint8Array);
-  const serve = createSnapshotServer({ store: server, commonHeightsApart: COMMON_HEIGHTS_APART });
+  const [server, newcomer] = [open("server"), open("newcomer")];
+  const costs = { write: noCost(), read: noCost(), judge: noCost(), keep: noCost(), open: noCost() };
+  await charge(costs.write, () => server.save(snapshot));
 
-  const startMs = performance.now();
   let bytes = 0;
   for (let from = 0; from < plan.names.length; from += PARTS_ASKED) {
-    const names: readonly ChunkName[] = plan.names.slice(from, from + PARTS_ASKED);
-    const answer = await runInSlices(serve({ type: "parts", names }));
-    if (answer.type !== "parts" || answer.parts.length !== names.length) throw new Error("a part is missing");
-    if (!answer.parts.every((part, index) => plan.isChunk(from + index, part))) throw new Error("a part is wrong");
-    await Promise.all(answer.parts.map((part, index) => newcomer.snapshots.keepPart(names[index] as string, part)));
-    bytes += answer.parts.reduce((sum, part) => sum + part.length, 0);
+    const names = plan.names.slice(from, from + PARTS_ASKED);
+    const parts = await charge(costs.read, () => server.parts(names));
+    if (parts.length !== names.length) throw new Error("a part is missing");
+    if (!(await charge(costs.judge, () => parts.every((part, index) => plan.isChunk(from + index, part)))))
+      throw new Error("a part is wrong");
+    await charge(costs.keep, () => newcomer.keepBlocks(parts.map((part, index) => ({ name: names[index] as string, bytes: part }))));
+    bytes += parts.reduce((sum, part) => sum + part.length, 0);
   }
-  const loadedMs = performance.now() - startMs;
+  const loadedMs = costs.read.wallMs + costs.judge.wallMs + costs.keep.wallMs;
 
-  const chunks = plan.names.map((name) => newcomer.snapshots.part(name) as Uint8Array);
+  // Adds the manifest: all pages are there.
+  await newcomer.save(snapshot);
+  const loaded = await charge(costs.open, () => open("newcomer").load(() => true).snapshot);
   const target = createLedger({ genesis, chainId, hasher });
   const restoreStartMs = performance.now();
-  if (!target.restore({ ...snapshot, chunks })) throw new Error("what was loaded is not the state");
+  if (loaded === undefined || !target.restore(loaded)) throw new Error("what was loaded is not the state");
   const restoreMs = performance.now() - restoreStartMs;
-  await Promise.all([server.close(), newcomer.close()]);
-  return { stateMB: bytes / 1e6, loadedMBPerSecond: bytes / 1e3 / loadedMs, restoreMs };
+  return { stateMB: bytes / 1e6, loadedMBPerSecond: bytes / 1e3 / loadedMs, restoreMs, costs };
+}
+
+const noCost = (): Cost => ({ mainThreadMs: 0, processMs: 0, wallMs: 0 });
+const msOf = ({ user, system }: { readonly user: number; readonly system: number }): number => (user + system) / 1_000;
+
+async function charge<Result>(cost: Cost, work: () => Result | Promise<Result>): Promise<Result> {
+  const [thread, all, startMs] = [msOf(process.threadCpuUsage()), msOf(process.cpuUsage()), performance.now()];
+  const result = await work();
+  cost.mainThreadMs += msOf(process.threadCpuUsage()) - thread;
+  cost.processMs += msOf(process.cpuUsage()) - all;
+  cost.wallMs += performance.now() - startMs;
+  return result;
 }
 
 if (import.meta.main) {
