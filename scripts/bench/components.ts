@@ -26,7 +26,7 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
   },
   {
     name: "snapshots",
-    about: `a state of ${SNAPSHOT_ACCOUNTS} accounts: served, checked, kept and restored on one core`,
+    about: `a state of ${SNAPSHOT_ACCOUNTS} accounts: written, served, checked, kept and restored on one core`,
     relativeTo: "hash64Us",
     run: async () => (await import("./snapshots_bench.ts")).benchSnapshots({ accounts: SNAPSHOT_ACCOUNTS }),
   },

@@ -13,18 +13,21 @@ import { createWorld, loadHasher } from "./ledger_bench.ts";
 
 /** Processor time, but for `wallMs`. */
 interface Cost {
-  mainThreadMs: number;
-  processMs: number;
-  wallMs: number;
+  readonly mainThreadMs: number;
+  readonly processMs: number;
+  readonly wallMs: number;
 }
 
 export interface SnapshotFigures {
   readonly stateMB: number;
   /** Read by the one who serves, judged by its root, and written by the newcomer. */
   readonly loadedMBPerSecond: number;
+  readonly openMs: number;
   readonly restoreMs: number;
   /** Of the whole state each. */
-  readonly costs: Readonly<Record<"write" | "read" | "judge" | "keep" | "open", Cost>>;
+  readonly write: Cost;
+  readonly read: Cost;
+  readonly keep: Cost;
 }
 
 const PARTS_ASKED = 16;
@@ -47,42 +50,50 @@ async function benchLoading(accounts: number, open: (name: string) => Snapshots)
   const snapshot = { ...ledger.snapshot(), keygen: new Uint8Array(0) };
   const plan = ledger.planOf(snapshot.manifest, snapshot.root);
   if (plan === undefined) throw new Error("the manifest does not reach its root");
-  const [server, newcomer] = [open("server"), open("newcomer")];
-  const costs = { write: noCost(), read: noCost(), judge: noCost(), keep: noCost(), open: noCost() };
-  await charge(costs.write, () => server.save(snapshot));
-
-  let bytes = 0;
-  for (let from = 0; from < plan.names.length; from += PARTS_ASKED) {
-    const names = plan.names.slice(from, from + PARTS_ASKED);
-    const parts = await charge(costs.read, () => server.parts(names));
-    if (parts.length !== names.length) throw new Error("a part is missing");
-    if (!(await charge(costs.judge, () => parts.every((part, index) => plan.isChunk(from + index, part)))))
-      throw new Error("a part is wrong");
-    await charge(costs.keep, () => newcomer.keepBlocks(parts.map((part, index) => ({ name: names[index] as string, bytes: part }))));
-    bytes += parts.reduce((sum, part) => sum + part.length, 0);
-  }
-  const loadedMs = costs.read.wallMs + costs.judge.wallMs + costs.keep.wallMs;
+  const [server, keeper, newcomer] = [open("server"), open("keeper"), open("newcomer")];
+  const pages = plan.names.map((name, index) => ({ index, name, bytes: snapshot.chunks[index] as Uint8Array }));
+  const answers = Array.from({ length: Math.ceil(pages.length / PARTS_ASKED) }, (_, at) =>
+    pages.slice(at * PARTS_ASKED, (at + 1) * PARTS_ASKED),
+  );
+  const served = async (answer: typeof pages): Promise<typeof pages> => {
+    const parts = await server.parts(answer.map(({ name }) => name));
+    if (parts.length !== answer.length) throw new Error("a part is missing");
+    return answer.map((page, at) => ({ ...page, bytes: parts[at] as Uint8Array }));
+  };
+  const costOfAll = (work: (answer: typeof pages) => Promise<unknown>): Promise<Cost> =>
+    costOf(async () => {
+      for (const answer of answers) await work(answer);
+    });
+  const write = await costOf(() => server.save(snapshot));
+  const read = await costOfAll(served);
+  const keep = await costOfAll((answer) => keeper.keepBlocks(answer));
+  const loading = await costOfAll(async (answer) => {
+    const parts = await served(answer);
+    if (!parts.every(({ index, bytes }) => plan.isChunk(index, bytes))) throw new Error("a part is wrong");
+    await newcomer.keepBlocks(parts);
+  });
 
   // Adds the manifest: all pages are there.
   await newcomer.save(snapshot);
-  const loaded = await charge(costs.open, () => open("newcomer").load(() => true).snapshot);
+  const openStartMs = performance.now();
+  const loaded = open("newcomer").load(() => true).snapshot;
+  const openMs = performance.now() - openStartMs;
   const target = createLedger({ genesis, chainId, hasher });
   const restoreStartMs = performance.now();
   if (loaded === undefined || !target.restore(loaded)) throw new Error("what was loaded is not the state");
   const restoreMs = performance.now() - restoreStartMs;
-  return { stateMB: bytes / 1e6, loadedMBPerSecond: bytes / 1e3 / loadedMs, restoreMs, costs };
+  const stateMB = pages.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1e6;
+  return { stateMB, loadedMBPerSecond: (1_000 * stateMB) / loading.wallMs, openMs, restoreMs, write, read, keep };
 }
 
-const noCost = (): Cost => ({ mainThreadMs: 0, processMs: 0, wallMs: 0 });
 const msOf = ({ user, system }: { readonly user: number; readonly system: number }): number => (user + system) / 1_000;
 
-async function charge<Result>(cost: Cost, work: () => Result | Promise<Result>): Promise<Result> {
-  const [thread, all, startMs] = [msOf(process.threadCpuUsage()), msOf(process.cpuUsage()), performance.now()];
-  const result = await work();
-  cost.mainThreadMs += msOf(process.threadCpuUsage()) - thread;
-  cost.processMs += msOf(process.cpuUsage()) - all;
-  cost.wallMs += performance.now() - startMs;
-  return result;
+/** For long work only: the system counts the time of a thread in ticks. */
+async function costOf(work: () => Promise<void>): Promise<Cost> {
+  const [threadMs, allMs, startMs] = [msOf(process.threadCpuUsage()), msOf(process.cpuUsage()), performance.now()];
+  await work();
+  const wallMs = performance.now() - startMs;
+  return { mainThreadMs: msOf(process.threadCpuUsage()) - threadMs, processMs: msOf(process.cpuUsage()) - allMs, wallMs };
 }
 
 if (import.meta.main) {

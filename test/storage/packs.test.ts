@@ -8,7 +8,7 @@ import type { ReplicaSnapshot } from "../../replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { copyStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import type { Files } from "../../storage/files.ts";
+import { type Files, hookFiles } from "../../storage/files.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import { PARTS_READ_BYTES, STORE_LIMITS } from "../../storage/limits.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
@@ -125,6 +125,14 @@ t.test("E28: save: a page was found damaged before a restart, it is written agai
   await snapshotsOn(files).save({ ...stateAt(1), height: stateAt(2).height });
   t.same(snapshotsOn(files).load(() => true).snapshot?.chunks, PAGES);
   t.equal(packedParts(files, "/data").length, PAGES.length + 1);
+});
+
+t.test("E28: save: pages are moved, their new pack is durable under its name before an old one goes", async (t) => {
+  const changes: string[] = [];
+  const snapshots = snapshotsOn(hookFiles(new FaultyDisk().files(), (_, label) => void changes.push(label)));
+  for (const height of [1, 2]) await snapshots.save(stateAt(height));
+  const ended = changes.filter((label) => label.startsWith("after")).map((label) => label.replace(/^after |\S+\./g, ""));
+  t.same(ended.slice(-5), ["replace pack", "syncDirectory chunks", "remove pack", "remove pack", "remove pack"]);
 });
 
 t.test("E28: save: somebody has removed a pack of a running node, its pages are written again", async (t) => {
