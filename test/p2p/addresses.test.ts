@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import t, { type Test } from "tap";
 import { createDialer } from "../../p2p/dialer.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
+import { startNode, stopAll, TEST_LIMITS, type TestNode, until, unusedAddresses, validatorsOf } from "./support.ts";
 
 const validators = validatorsOf(2);
 const limits = { ...TEST_LIMITS, dialDeadlineMs: 1_000, dialRetryMsMax: 200, unreachableMs: 100, unreachableRepeatMs: 60_000 };
@@ -104,22 +104,24 @@ t.test("dialer: addresses with and without /p2p/, each is tried for itself", asy
 
 t.test("unreachable: a peer that never connects, is named with what each address met, and no more once it is there", async (t) => {
   const silence = await startSilence(t);
-  const probe = await startNode({ validators, self: ValidatorIndex.of(1) });
-  const listen = probe.network.addresses.map((address) => address.replace(/\/p2p\/.*/, ""));
-  await probe.network.stop();
+  const listen = await unusedAddresses();
   const node = await dials([silence.address, ...listen]);
   let late: TestNode | undefined;
   t.teardown(() => stopAll([node, late]));
   await until("the complaint", () => node.events.some(({ code }) => code === "peerUnreachable"));
+  // A process that stands still for a second sees an attempt's deadline before its refusal; the next attempt tells.
+  await until("the refusal", () => node.network.unreachable.some(({ reason }) => reason.includes("ECONNREFUSED")));
   const [unreachable] = node.network.unreachable;
   t.equal(unreachable?.validator, 1);
   t.match(unreachable?.reason, `${silence.address}: NetworkError: dial: no result within 1000 ms; ${listen[0]}: `);
-  t.match(unreachable?.reason, /ECONNREFUSED/);
   t.match(node.events.find(({ code }) => code === "peerUnreachable")?.detail, /^no connection with validator 1 for \d+ s: /);
+  // Counted before there is a link: one that comes and goes is a new reason to complain.
+  const attempts = silence.count();
+  await until("one more attempt has failed", () => silence.count() >= attempts + 2);
+  t.equal(node.events.filter(({ code }) => code === "peerUnreachable").length, 1, "said once a minute");
   late = await startNode({ validators, self: ValidatorIndex.of(1), listen });
   await until("linked", () => node.links.get(1) === true);
   t.same(node.network.unreachable, []);
-  t.equal(node.events.filter(({ code }) => code === "peerUnreachable").length, 1, "said once a minute");
 });
 
 t.test("E25: contacts: a node that reaches no validator takes whoever answers, and asks where it stands", async (t) => {

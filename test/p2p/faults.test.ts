@@ -20,6 +20,7 @@ import {
   TEST_LIMITS,
   type TestNode,
   until,
+  unusedAddresses,
   validatorsOf,
   voteMessage,
 } from "./support.ts";
@@ -66,17 +67,18 @@ t.test("relay: a validator that is down for everybody, nothing is gossiped", asy
 });
 
 t.test("restart: same key, same port, linked again; the old process's connections do no harm", async (t) => {
-  const nodes = await startCluster(3);
-  const [first, second, third] = nodes as [TestNode, TestNode, TestNode];
+  const [validators, listen] = [validatorsOf(3), await unusedAddresses()];
+  const first = await startNode({ validators, self: ValidatorIndex.of(0) });
+  const second = await startNode({ validators, self: ValidatorIndex.of(1), listen, peers: [addressesOf(first, 0)] });
+  const third = await startNode({ validators, self: ValidatorIndex.of(2), peers: [addressesOf(first, 0), addressesOf(second, 1)] });
   let restarted: TestNode | undefined;
   t.teardown(() => stopAll([first, restarted, third]));
-  await until("all linked", () => areLinked(nodes));
-  const listen = second.network.addresses.map((address) => address.replace(/\/p2p\/.*/, ""));
+  await until("all linked", () => areLinked([first, second, third]));
   await second.network.stop();
   await until("the loss is noticed", () => first.links.get(1) === false && third.links.get(1) === false);
   t.ok(first.gone.includes(second.network.self));
   const peers = [addressesOf(first, 0), addressesOf(third, 2)];
-  restarted = await startNode({ validators: validatorsOf(3), self: ValidatorIndex.of(1), listen, peers });
+  restarted = await startNode({ validators, self: ValidatorIndex.of(1), listen, peers });
   await until("linked again", () => first.links.get(1) === true && third.links.get(1) === true);
   first.network.broadcast(voteMessage(0, 9));
   await until("the vote", () => restarted !== undefined && hasVote(restarted, 0, 9));
@@ -84,10 +86,8 @@ t.test("restart: same key, same port, linked again; the old process's connection
 
 t.test("noPeers: nobody answers, it says so and keeps trying until somebody does", async (t) => {
   const validators = validatorsOf(2);
-  const probe = await startNode({ validators, self: ValidatorIndex.of(1) });
-  const peers = [addressesOf(probe, 1)];
-  const listen = probe.network.addresses.map((address) => address.replace(/\/p2p\/.*/, ""));
-  await probe.network.stop();
+  const listen = await unusedAddresses();
+  const peers = [{ validator: ValidatorIndex.of(1), addresses: listen }];
   const lonely = await startNode({ validators, self: ValidatorIndex.of(0), peers });
   let late: TestNode | undefined;
   t.teardown(() => stopAll([lonely, late]));
@@ -100,9 +100,7 @@ t.test("noPeers: nobody answers, it says so and keeps trying until somebody does
 
 t.test("noPeers: while dialing may still succeed, nothing is said", async (t) => {
   const validators = validatorsOf(2);
-  const probe = await startNode({ validators, self: ValidatorIndex.of(1) });
-  const peers = [addressesOf(probe, 1)];
-  await probe.network.stop();
+  const peers = [{ validator: ValidatorIndex.of(1), addresses: await unusedAddresses() }];
   const limits = { ...TEST_LIMITS, noPeersMs: 600_000, unreachableMs: 600 };
   const lonely = await startNode({ validators, self: ValidatorIndex.of(0), peers, limits });
   t.teardown(() => stopAll([lonely]));

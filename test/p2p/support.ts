@@ -7,6 +7,7 @@ import type { KeyRival, Network, NetworkEvent, NetworkHandlers } from "../../p2p
 import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions, PeerAddresses } from "../../p2p/options.ts";
+import { chooseFreePorts } from "../../testnet/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type ChainId, Epoch, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
@@ -129,6 +130,9 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   });
   return Object.assign(state, { network, messages, events, links, statuses, gone, builders, old, rivals });
 }
+
+/** One that stays free while nobody listens there. A port that the system has drawn may be given to the next process that asks for any. */
+export const unusedAddresses = async (): Promise<string[]> => (await chooseFreePorts(1)).map((port) => `/ip4/127.0.0.1/tcp/${port}`);
 
 export const addressesOf = (node: TestNode, validator: number): PeerAddresses => ({
   validator: ValidatorIndex.of(validator),
