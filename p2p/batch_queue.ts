@@ -31,9 +31,23 @@ export function createBatchQueue(options: {
     turnEnd.flush(flush);
   }
 
+  /** A stream that has been closed for writing stays "open" until the peer has closed its side too. */
+  const isOpen = (): boolean => stream?.status === "open" && stream.writeStatus === "writable";
+
   function flush(): void {
     isFlushDue = false;
-    if (stream === undefined || stream.status !== "open") return;
+    try {
+      if (stream !== undefined && isOpen()) handOn(stream);
+    } catch (error) {
+      // The connection below it has ended. Nobody is there to catch this at the end of a turn.
+      stream?.abort(error instanceof Error ? error : new Error(String(error)));
+    }
+    if (stream === undefined || isOpen()) return;
+    waiting = [];
+    bytes = 0;
+  }
+
+  function handOn(stream: Stream): void {
     let count = 0;
     for (let sent = 0; count < waiting.length && sent < limits.writeBytesMax && !stream.writableNeedsDrain; count++) {
       const frame = waiting[count] as Uint8Array;
@@ -48,7 +62,7 @@ export function createBatchQueue(options: {
 
   return {
     get isOpen() {
-      return stream?.status === "open";
+      return isOpen();
     },
     get bytes() {
       return bytes;

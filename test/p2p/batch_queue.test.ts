@@ -15,6 +15,10 @@ function fixture() {
   const listeners = new Map<string, () => void>();
   const stream = {
     status: "open",
+    writeStatus: "writable",
+    abort() {
+      stream.status = "aborted";
+    },
     writableNeedsDrain: false,
     maxWriteBufferLength: 0,
     send: ([first = 0]: Uint8Array) => void written.push(first),
@@ -51,6 +55,21 @@ t.test("D7: createBatchQueue: a turn hands on so many bytes, the next turns the 
   endTurn();
   t.same(written, [1, 2, 3]);
   t.equal(queue.bytes, 0);
+});
+
+t.test("D7: createBatchQueue: a stream that ends before the turn does is given up, with what waited for it", async (t) => {
+  for (const writeStatus of ["closing", "closed", "writable"]) {
+    const { queue, stream, endTurn, open } = fixture();
+    open();
+    for (const name of [1, 2, 3]) queue.push(frame(name));
+    stream.writeStatus = writeStatus;
+    stream.send = () => {
+      throw new Error("Cannot write to a stream that is closed");
+    };
+    t.doesNotThrow(endTurn, writeStatus);
+    t.same([queue.isOpen, queue.bytes], [false, 0], writeStatus);
+    t.equal(stream.status, writeStatus === "writable" ? "aborted" : "open", "one that ends in good order is left to it");
+  }
 });
 
 t.test("D7: createBatchQueue: a stream that is full gets nothing until it has room; beyond the bound the oldest go", async (t) => {
