@@ -228,6 +228,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
       builder?.agent.onArrival();
     },
     onKeyRival: rivals.onRival,
+    wantsGossip: () => !joining.isFarBehind,
     onBid: (bid) => built.noteBid(bid, performance.now()),
   });
   arrivals.deliverTo(handlers);

@@ -27,12 +27,19 @@ export interface Gossip {
   publishConsensus(body: Uint8Array): void;
   /** Is a full node without a link among the subscribers of the consensus topic? */
   readonly isFullNodeListening: boolean;
+  /** Is this peer a full node that has left the transactions' topic, or not joined it yet? */
+  isDeaf(peer: Peer): boolean;
   /** Do most peers take nothing at the moment? */
   readonly isCongested: boolean;
   /** A frame came over a direct link; if gossip brings it too, it is not handed over again. */
   noteDirectFrame(body: Uint8Array): void;
-  /** Goes with the state of the links: joins or leaves the consensus topic, and says who needs messages passed on. */
-  update(state: { readonly isRelaying: boolean; readonly needsHelp: ReadonlySet<ValidatorIndex>; readonly nowMs: number }): void;
+  /** Goes with the state of the links: joins or leaves the topics, and says who needs messages passed on. */
+  update(state: {
+    readonly isWanted: boolean;
+    readonly isRelaying: boolean;
+    readonly needsHelp: ReadonlySet<ValidatorIndex>;
+    readonly nowMs: number;
+  }): void;
   /** For how long this peer has had no gossip stream from us, in ms. */
   missingStreamMs(peer: Peer, nowMs: number): number;
 }
@@ -64,10 +71,12 @@ export function createGossip(options: {
   let needsHelp: ReadonlySet<ValidatorIndex> = new Set();
   let strangerPublishedMs: number | undefined;
   let isFullNodeListening = false;
+  let takesTransactions: ReadonlySet<string> = new Set();
 
   const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined;
   /** Does it get nothing but by gossip? */
   const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
+  const isDeaf = (peer: Peer): boolean => isUnlinked(peer) && !takesTransactions.has(peer.key);
 
   /** A full node listens, but for a builder that has a link with every validator it is connected with. */
   function isListeningAnyway(): boolean {
@@ -80,7 +89,7 @@ export function createGossip(options: {
   function isForwardNeeded(source: Peer): boolean {
     const author = source.identity.validator;
     for (const peer of peers.all) {
-      if (peer === source) continue;
+      if (peer === source || isDeaf(peer)) continue;
       if (isUnlinked(peer)) return true;
       if (self === undefined) continue;
       if (author === undefined) return true;
@@ -101,6 +110,7 @@ export function createGossip(options: {
   }
 
   function refreshListeners(): void {
+    takesTransactions = new Set(gossip.getSubscribers(topics.transactions).map(String));
     isFullNodeListening = gossip.getSubscribers(topics.consensus).some((peerId) => {
       const peer = peers.get(peerId.toString() as PeerKey);
       return peer !== undefined && isUnlinked(peer);
@@ -166,6 +176,7 @@ export function createGossip(options: {
     get isFullNodeListening() {
       return isFullNodeListening;
     },
+    isDeaf,
     get isCongested() {
       let congested = 0;
       for (const peer of peers.all) {
@@ -180,7 +191,10 @@ export function createGossip(options: {
     },
     update(state) {
       needsHelp = state.needsHelp;
-      setSubscribed(isListeningAnyway() || state.isRelaying);
+      const isWanted = state.isWanted || self !== undefined;
+      if (isWanted) gossip.subscribe(topics.transactions);
+      else gossip.unsubscribe(topics.transactions);
+      setSubscribed(isWanted && (isListeningAnyway() || state.isRelaying));
       refreshDirectPeers(state.nowMs);
       refreshListeners();
     },

@@ -61,6 +61,8 @@ export interface NetworkHandlers {
   isBuilder(account: AccountId): boolean;
   /** Our own status, for peers that ask or that just connected. */
   currentStatus(): PeerStatus;
+  /** E30: false while a full node could do nothing with proposals or transactions. Cheap: asked on every tick. */
+  wantsGossip(): boolean;
   /** For the log: one event with a literal code and details. */
   onEvent(event: NetworkEvent): void;
 }

@@ -88,7 +88,7 @@ export function createStatusExchange(options: {
     // A builder's gap is for its own transactions; validators help each other.
     const needsHelp = self === undefined ? new Set<ValidatorIndex>() : peersWithGap(views);
     const isGap = self !== undefined && (isOwn || needsHelp.size > 0);
-    gossip.update({ isRelaying: anyGap.update(isGap, nowMs), needsHelp, nowMs });
+    gossip.update({ isWanted: handlers.wantsGossip(), isRelaying: anyGap.update(isGap, nowMs), needsHelp, nowMs });
   }
 
   /** Full nodes ask. A peer that does not answer shows in the requests' own accounts. */

@@ -1,4 +1,4 @@
-/** Which way transactions leave. While every peer is a validator or a builder with a direct link and no link is missing between live ones,
+/** Which way transactions leave. While every peer that listens has a direct link and no link is missing between live ones,
  *  they go over the direct links, in the turn's one write, at a fraction of what a gossip message costs
  *  both ends (docs/decisions/0013), and between validators have a stream of their own (D7). As soon as a full node listens, or a message must go around a gap, they go by gossip to all.
  *
@@ -21,7 +21,7 @@ export interface TransactionSpread {
 
 export function createTransactionSpread(options: {
   readonly peers: PeerTable;
-  readonly gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening" | "isCongested">;
+  readonly gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening" | "isDeaf" | "isCongested">;
   readonly statuses: () => Pick<StatusExchange, "isGoingAround">;
   /** Undefined for a full node. */
   readonly self: ValidatorIndex | undefined;
@@ -34,7 +34,7 @@ export function createTransactionSpread(options: {
 
   function isDirectEnough(): boolean {
     if (statuses().isGoingAround || gossip.isFullNodeListening) return false;
-    return [...peers.all].every(({ link }) => link !== undefined);
+    return [...peers.all].every((peer) => peer.link !== undefined || gossip.isDeaf(peer));
   }
 
   function isMostlyFull(): boolean {

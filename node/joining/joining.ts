@@ -20,6 +20,8 @@ export interface Joining {
   /** For the replica, which does not fetch what it will never need. */
   perform(effect: RequestEffect): void;
   readonly progress: JoiningProgress;
+  /** By a certificate, not by what a peer claims: nothing that is proposed now can be of use. */
+  readonly isFarBehind: boolean;
   stop(): void;
 }
 
@@ -143,6 +145,10 @@ export function startJoining(options: {
     },
     get progress() {
       return joiner.progress;
+    },
+    get isFarBehind() {
+      const { progress } = joiner;
+      return progress.phase === "loading" && progress.height > replica.status.executedHeight + options.rules.commonHeightsApart;
     },
     stop() {
       hasStopped = true;

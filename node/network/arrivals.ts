@@ -45,6 +45,7 @@ export function createArrivals(): Arrivals {
       onValidatorLink: (validator, isUp) => tell((to) => to.onValidatorLink(validator, isUp)),
       onOldRelease: (from) => tell((to) => to.onOldRelease(from)),
       onKeyRival: (rival) => tell((to) => to.onKeyRival(rival)),
+      wantsGossip: () => receiver?.wantsGossip() ?? true,
       onEvent: (event) => tell((to) => to.onEvent(event)),
     },
     deliverTo(handlers) {

@@ -26,6 +26,7 @@ export function createNetworkHandlers(parts: {
   readonly onLinkUp: (validator: ValidatorIndex) => void;
   readonly onKeyRival: (rival: KeyRival) => void;
   readonly onBid: (bid: Bid) => void;
+  readonly wantsGossip: () => boolean;
 }): ArrivalHandlers {
   const { submit, ingress, activity } = parts;
   const fromPeer = shareGossip(
@@ -87,6 +88,7 @@ export function createNetworkHandlers(parts: {
     },
     onOldRelease: (from) => submit({ type: "signatures", from, held: undefined }),
     onKeyRival: parts.onKeyRival,
+    wantsGossip: parts.wantsGossip,
     onEvent: (event) => activity.onNetworkEvent(event),
   };
 }

@@ -100,6 +100,7 @@ async function start(self: number, peers: readonly PeerAddresses[], onTransactio
       onValidatorLink: (validator, isUp) => (isUp ? linked.add(validator) : linked.delete(validator)),
       isBuilder: () => false,
       currentStatus: () => status,
+      wantsGossip: () => true,
       onEvent: () => undefined,
       onOldRelease: () => undefined,
       onKeyRival: () => undefined,

@@ -36,7 +36,7 @@ const DEADLINE_MS = 30_000;
 /** Tells "started" when it is connected with all, "loading" when it begins to ask, and "loaded" before it ends. */
 export const watchReader = (plan: ReaderPlan): WatchedNode => watchProcess(import.meta.filename, plan);
 
-async function connect(configFile: string): Promise<Network> {
+async function connect(configFile: string, state: { readonly isLoading: boolean }): Promise<Network> {
   const config = await readConfig(configFile);
   const { chainId, genesis } = await readIdentity(config, TESTNET_PASSPHRASE, createLogger({ level: "error", name: configFile }).log);
   const { epoch, validators } = genesis;
@@ -50,6 +50,7 @@ async function connect(configFile: string): Promise<Network> {
     handlers: {
       ...{ onMessage: drop, onPeerStatus: drop, onPeerGone: drop, onValidatorLink: drop, onOldRelease: drop, onKeyRival: drop },
       ...{ onEvent: drop, onGossipedTransactions: async () => false, isBuilder: () => false, currentStatus: () => status },
+      wantsGossip: () => !state.isLoading,
       onRequest: async () => ({ type: "status", status }),
     },
   });
@@ -60,7 +61,8 @@ async function connect(configFile: string): Promise<Network> {
 }
 
 async function run({ configFile, serverConfigFile, listeningMs }: ReaderPlan): Promise<void> {
-  const network = await connect(configFile);
+  const state = { isLoading: false };
+  const network = await connect(configFile, state);
   tellEvent("started");
   await sleep(listeningMs);
   const left: ChunkName[] = [...offeredNamesOf(serverConfigFile)];
@@ -72,6 +74,7 @@ async function run({ configFile, serverConfigFile, listeningMs }: ReaderPlan): P
       assert(answer.type === "parts" && answer.parts.length === names.length, "each validator has all pages");
     }
   };
+  state.isLoading = true;
   tellEvent("loading");
   await Promise.all(network.peers.flatMap(({ peer }) => Array.from({ length: REQUESTS_PER_PEER }, () => askInTurn(peer))));
   tellEvent("loaded");

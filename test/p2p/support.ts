@@ -76,6 +76,7 @@ export interface TestNode {
   /** Replace to answer differently. */
   respond: (from: Sender, request: SyncRequest) => Promise<SyncResponse>;
   height: number;
+  wantsGossip: boolean;
 }
 
 export const TEST_LIMITS: NetworkLimits = { ...NETWORK_LIMITS, statusIntervalMs: 100, gapDelayMs: 300, gapLingerMs: 2_000 };
@@ -90,7 +91,8 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   const builders = new Set<AccountId>();
   const old: Sender[] = [];
   const rivals: KeyRival[] = [];
-  const state: Pick<TestNode, "judge" | "respond" | "height"> = {
+  const state: Pick<TestNode, "judge" | "respond" | "height" | "wantsGossip"> = {
+    wantsGossip: true,
     judge: async () => true,
     respond: async () => ({ type: "status", status: statusAt(state.height) }),
     height: 0,
@@ -107,6 +109,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     onValidatorLink: (validator, isUp) => links.set(validator, isUp),
     isBuilder: (account) => builders.has(account),
     currentStatus: () => statusAt(state.height),
+    wantsGossip: () => state.wantsGossip,
     onOldRelease: (from) => old.push(from),
     onKeyRival: (rival) => rivals.push(rival),
     onEvent: (event) => events.push(event),
@@ -212,6 +215,7 @@ export function hostOptions(index: number): NetworkOptions {
       onKeyRival: () => undefined,
       isBuilder: () => false,
       currentStatus: () => statusAt(0),
+      wantsGossip: () => true,
       onEvent: () => undefined,
     },
     limits: TEST_LIMITS,

@@ -12,6 +12,7 @@ const QUEUE_BYTES_MAX = 8_000;
 interface FakePeer {
   readonly validator: number | undefined;
   readonly hasLink: boolean;
+  readonly isDeaf?: boolean;
 }
 
 function fixture(options: {
@@ -23,15 +24,16 @@ function fixture(options: {
   const clock = { ms: 0 };
   const queues: FrameQueue[] = [];
   let gossiped = 0;
-  const peers = options.peers.map(({ validator, hasLink }) => {
+  const peers = options.peers.map(({ validator, hasLink, isDeaf = false }) => {
     const queue = createFrameQueue({ bytesMax: QUEUE_BYTES_MAX, framesMax: 100 });
     queues.push(queue);
     const link = hasLink ? { queue, queueFrame: queue.push, batches: { isOpen: false, bytes: 0 } } : undefined;
-    return { identity: { validator: validator === undefined ? undefined : ValidatorIndex.of(validator) }, link };
+    return { identity: { validator: validator === undefined ? undefined : ValidatorIndex.of(validator) }, link, isDeaf };
   });
-  const gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening" | "isCongested"> = {
+  const gossip: Pick<Gossip, "publishTransactions" | "isFullNodeListening" | "isDeaf" | "isCongested"> = {
     publishTransactions: () => void gossiped++,
     isFullNodeListening: options.isFullNodeListening ?? false,
+    isDeaf: (peer) => peers.some((each) => each.isDeaf && (each as unknown) === peer),
     isCongested: false,
   };
   const spread = createTransactionSpread({
@@ -53,6 +55,12 @@ t.test("createTransactionSpread: among linked validators each gets the batch onc
   spread.publish(BATCH);
   t.same(queued(), [1, 1, 1]);
   t.equal(gossiped(), 0);
+});
+
+t.test("E30: createTransactionSpread: a full node that does not listen changes nothing for the validators", async (t) => {
+  const { spread, queued, gossiped } = fixture({ peers: [...LINKED, { validator: undefined, hasLink: false, isDeaf: true }] });
+  spread.publish(BATCH);
+  t.same([queued(), gossiped()], [[1, 1, 1, 0], 0]);
 });
 
 const BY_GOSSIP: readonly (readonly [string, Parameters<typeof fixture>[0]])[] = [

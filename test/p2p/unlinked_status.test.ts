@@ -19,7 +19,7 @@ async function heardOf(names: readonly (keyof typeof PEERS)[], canSetChange = tr
   const exchange = createStatusExchange({
     ...{ limits: NETWORK_LIMITS, self: 0, validatorCount: () => 4, canSetChange, peers: { all }, nowMs: () => 0 },
     gossip: { update: () => undefined },
-    handlers: { currentStatus: () => ({}), onPeerStatus: (peer: string) => void heard.push(peer) },
+    handlers: { wantsGossip: () => true, currentStatus: () => ({}), onPeerStatus: (peer: string) => void heard.push(peer) },
     request: async () => ({ type: "status", status: {} }),
   } as unknown as Parameters<typeof createStatusExchange>[0]);
   exchange.tick(NETWORK_LIMITS.statusIntervalMs);

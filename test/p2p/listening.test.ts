@@ -1,0 +1,40 @@
+/** What a node that does not listen costs the others. Real networks on loopback. */
+
+import t from "tap";
+import { certificateMessage } from "./builder_support.ts";
+import { addressesOf, areLinked, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+
+const sendersOf = (node: TestNode, mark: number): readonly string[] =>
+  node.messages
+    .filter(({ message }) => message.type === "transactions" && message.transactions.some(([first]) => first === mark))
+    .map(({ from }) => from.type);
+
+/** Gossip knows a message by its content, so each certificate is of another view. */
+const VIEWS = 100_000;
+const hasCertificate = (node: TestNode, mark: number): boolean =>
+  node.messages.some(({ message }) => message.type === "certificate" && Math.floor(message.certificate.ballot.view / VIEWS) === mark);
+
+t.test("E30: a full node that wants no gossip gets none, validators keep to their links, and it can listen again", async (t) => {
+  const nodes = await startCluster(2);
+  const [first, second] = nodes as [TestNode, TestNode];
+  const peers = nodes.map((node, index) => addressesOf(node, index));
+  const observer = await startNode({ validators: validatorsOf(2), self: undefined, listen: [], peers });
+  t.teardown(() => stopAll([observer, ...nodes]));
+  await until("all connected", () => areLinked(nodes) && observer.network.peers.length === 2);
+  let count = 0;
+  const untilSpread = (what: string, mark: number, isTrue: () => boolean): Promise<void> =>
+    until(what, () => {
+      first.network.publishTransactions([Uint8Array.of(mark, ++count, count >> 8)]);
+      first.network.broadcast(certificateMessage(mark * VIEWS + count));
+      return isTrue();
+    });
+  await untilSpread("it listens", 1, () => sendersOf(observer, 1).length > 0 && sendersOf(second, 1).includes("relay"));
+  observer.wantsGossip = false;
+  await untilSpread("the link carries them", 2, () => sendersOf(second, 2).includes("validator"));
+  await untilSpread("and goes on to", 3, () => sendersOf(second, 3).length > 0);
+  observer.network.publishTransactions([Uint8Array.of(4)]);
+  await until("it can still send", () => sendersOf(first, 4).length > 0);
+  t.same([sendersOf(observer, 3), hasCertificate(observer, 3), sendersOf(second, 3)[0]], [[], false, "validator"]);
+  observer.wantsGossip = true;
+  await untilSpread("it listens again", 5, () => sendersOf(observer, 5).length > 0 && hasCertificate(observer, 5));
+});
