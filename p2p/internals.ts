@@ -5,11 +5,12 @@
  *    in two or more pieces, yamux adds its own, and one system call takes them all.
  *  - yamux answers every data frame with a window update. A stream that still has half its window sends none; and a window
  *    update on a closed connection ends the stream, not the process.
+ *  - A stream begins with a window of 256 KiB, which takes several round trips to grow. That for a large answer is widened at once.
  *  - noise counts its frames with 32 bits. The frames of each connection are counted, so that it is renewed in time.
  *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here.
  *  - gossipsub's set of direct peers is fixed at construction; ours changes with the handshakes. */
 
-import type { Connection, MessageStream, StreamMuxer, StreamMuxerFactory } from "@libp2p/interface";
+import type { Connection, MessageStream, Stream, StreamMuxer, StreamMuxerFactory } from "@libp2p/interface";
 import type { Uint8ArrayList } from "uint8arraylist";
 import type { TurnEnd } from "./turn_end.ts";
 
@@ -59,7 +60,7 @@ export interface FrameCount {
 
 interface GuardableStream {
   readonly state: number;
-  readonly recvWindow: number;
+  recvWindow: number;
   readonly recvWindowCapacity: number;
   sendWindowUpdate(): void;
   abort(error: Error): void;
@@ -98,6 +99,16 @@ function guardWindowUpdates(stream: unknown): void {
       stream.abort(error instanceof Error ? error : new Error(String(error)));
     }
   };
+}
+
+/** The peer may send so much without waiting for us. Returns false when the stream has no such window. */
+export function widenWindow(stream: Stream, bytes: number): boolean {
+  const found: unknown = stream;
+  if (!isGuardable(found)) return false;
+  if (bytes <= found.recvWindow) return true;
+  found.recvWindow = bytes;
+  found.sendWindowUpdate();
+  return true;
 }
 
 const frameCounts = new WeakMap<object, FrameCount>();

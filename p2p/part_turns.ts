@@ -8,6 +8,8 @@ export type AwaitTurn = (peer: string, parts: number) => Promise<void>;
 
 /** Small requests count as so many, which bounds requests as well as bytes. */
 const PARTS_MIN = 4;
+/** What was not asked for within so long can be made up for: a reader is not always on time for its turn. */
+const SAVED_MS_MAX = 250;
 const READERS_MAX = 4;
 const WAITING_PER_READER_MAX = 2;
 
@@ -17,17 +19,17 @@ export function createPartTurns(options: {
   readonly sleep: (ms: number) => Promise<void>;
 }): AwaitTurn {
   const waiting: string[] = [];
-  let freeFromMs = 0;
+  let freeFromMs = Number.NEGATIVE_INFINITY;
   return async (peer, parts) => {
     const own = waiting.filter((each) => each === peer).length;
     if (own >= WAITING_PER_READER_MAX || new Set([...waiting, peer]).size > READERS_MAX) {
       throw new NetworkError({ code: "refused", detail: "too many wait for parts of a snapshot", cause: undefined });
     }
     const nowMs = options.nowMs();
-    const turnMs = Math.max(nowMs, freeFromMs);
+    const turnMs = Math.max(nowMs - SAVED_MS_MAX, freeFromMs);
     freeFromMs = turnMs + (Math.max(parts, PARTS_MIN) * PIECE_BYTES * 1_000) / options.bytesPerSecond;
     waiting.push(peer);
-    await options.sleep(turnMs - nowMs);
+    await options.sleep(Math.max(0, turnMs - nowMs));
     waiting.splice(waiting.indexOf(peer), 1);
   };
 }

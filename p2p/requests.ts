@@ -23,6 +23,7 @@ import {
 } from "../types/sync.ts";
 import { syncRequestCodec } from "../types/sync_request.ts";
 import { describeError, NetworkError } from "./errors.ts";
+import { widenWindow } from "./internals.ts";
 import type { NetworkLimits } from "./limits.ts";
 import { createPartTurns } from "./part_turns.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
@@ -43,6 +44,8 @@ export interface Requests {
 }
 
 const END_MS = 1_000;
+/** What a line has carried within so long may be under way on it at once: nothing waits behind it for longer. */
+const CARRIED_MS = 1_000;
 
 export function createRequests(options: {
   /** Undefined for a full node. */
@@ -58,6 +61,8 @@ export function createRequests(options: {
 }): Requests {
   const { self, limits, peers, penalize } = options;
   const underWay = new Set<Deadline>();
+  /** By the last answer with pages; 0: it was slow. */
+  const carriedBytes = new WeakMap<Peer, number>();
   let outCount = 0;
   let inCount = 0;
   const noteMoved = createGarbageCount();
@@ -92,10 +97,13 @@ export function createRequests(options: {
       deadline.extend(earnedMs(bytes));
     };
     try {
+      const startMs = options.nowMs();
       const answer = await exchange(peer, wanted, { signal: deadline.signal, onReceived });
+      if (wanted.type === "parts") carriedBytes.set(peer, options.nowMs() - startMs <= CARRIED_MS ? answer.length : 0);
       noteMoved(answer.length);
       return judgeResponse(peer, wanted, answer);
     } catch (error) {
+      carriedBytes.delete(peer);
       throw toNetworkError(error, { signal: deadline.signal, connection: peer.connection, receivedBytes });
     } finally {
       outCount--;
@@ -123,6 +131,8 @@ export function createRequests(options: {
     const protocol = CHAIN_REQUESTS.has(wanted.type) ? CHAIN_PROTOCOL : SYNC_PROTOCOL;
     const stream = await peer.connection.newStream(protocol, { signal, maxOutboundStreams: limits.requestsOutPerPeerMax + 1 });
     try {
+      // Twice, or half of it would be used up and announced anew on the way.
+      if (wanted.type === "parts") widenWindow(stream, Math.min(2 * (carriedBytes.get(peer) ?? 0), limits.streamWindowBytesMax));
       const count = (source: AsyncIterable<Uint8Array | Uint8ArrayList>) => counted(source, onReceived);
       const maxDataLength = Math.min(limits.responseBytesMax, answerBytesMax(wanted.type));
       const answer = pipe(stream, count, (source) => decode(source, { maxDataLength }), firstMessage);

@@ -12,7 +12,7 @@ function turnsOfOneMiB() {
 t.test("E29: createPartTurns: all readers share one rate, and asking for nothing is not free", async (t) => {
   const { waitsMs, awaitTurn } = turnsOfOneMiB();
   await Promise.all([awaitTurn("a", 16), awaitTurn("b", 32), awaitTurn("a", 0), awaitTurn("c", 16)]);
-  t.same(waitsMs, [0, 1_000, 3_000, 3_250]);
+  t.same(waitsMs, [0, 750, 2_750, 3_000], "of a long rest, a quarter of a second is made up for");
 });
 
 t.test("E29: createPartTurns: a fifth reader or a third request of one, is refused until others have had their turn", async (t) => {

@@ -1,8 +1,11 @@
-/** What a node that does not listen costs the others. Real networks on loopback. */
+/** A full node that loads a snapshot: its gossip, and the window of its answers. Real networks on loopback. */
 
 import t from "tap";
+import { createHost } from "../../p2p/host.ts";
+import { widenWindow } from "../../p2p/internals.ts";
+import { assert } from "../../types/assert.ts";
 import { certificateMessage } from "./builder_support.ts";
-import { addressesOf, areLinked, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, areLinked, hostOptions, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 const sendersOf = (node: TestNode, mark: number): readonly string[] =>
   node.messages
@@ -37,4 +40,26 @@ t.test("E30: a full node that wants no gossip gets none, validators keep to thei
   t.same([sendersOf(observer, 3), hasCertificate(observer, 3), sendersOf(second, 3)[0]], [[], false, "validator"]);
   observer.wantsGossip = true;
   await untilSpread("it listens again", 5, () => sendersOf(observer, 5).length > 0 && hasCertificate(observer, 5));
+});
+
+t.test("widenWindow: the peer sends as much without a word from us, and without it no more than the first window", async (t) => {
+  const [left, right] = await Promise.all([0, 1].map((index) => createHost(hostOptions(index), () => false)));
+  assert(left !== undefined && right !== undefined, "two hosts");
+  t.teardown(() => Promise.all([left.stop(), right.stop()]));
+  const taken: number[] = [];
+  await right.handle("/test/answer", (stream) => {
+    stream.addEventListener("message", () => taken.push((stream as unknown as { sendWindowCapacity: number }).sendWindowCapacity));
+  });
+  await Promise.all([left.start(), right.start()]);
+  const connection = await left.dial(right.getMultiaddrs());
+  for (const [index, bytes] of [0, 2 ** 21].entries()) {
+    const stream = await connection.newStream("/test/answer");
+    t.ok(widenWindow(stream, bytes), "the pinned yamux has these fields");
+    stream.send(Uint8Array.of(1));
+    await until("the question has come", () => taken.length > index);
+  }
+  t.same(
+    taken.map((bytes) => Math.round(bytes / 1_024)),
+    [256, 2_048],
+  );
 });
