@@ -83,13 +83,17 @@ export function startJoining(options: {
     store.snapshots.hold(new Set(held.names));
   }
 
-  function keep(writing: Promise<void>): void {
-    const kept = writing
+  function keep({ parts, bytes }: Extract<JoinerEffect, { readonly type: "keep" }>): void {
+    const kept = store.snapshots
+      .keepBlocks(parts)
       .catch((error: unknown) => {
         hasStopped = true;
         options.onFailure(saveFailure(writeError("A part of the snapshot that is being loaded could not be written.", error)));
       })
-      .finally(() => keeping.delete(kept));
+      .finally(() => {
+        keeping.delete(kept);
+        step({ type: "kept", bytes });
+      });
     keeping.add(kept);
   }
 
@@ -118,9 +122,7 @@ export function startJoining(options: {
         void runInSlices(find(effect.names)).then((names) => step({ type: "found", names }));
         return;
       case "keep":
-        return keep(store.snapshots.keepPart(effect.name, effect.bytes));
-      case "keepBlocks":
-        return keep(store.snapshots.keepBlocks(effect.blocks));
+        return keep(effect);
       case "adopt":
         void finish(effect.history);
         return;

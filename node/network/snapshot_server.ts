@@ -22,6 +22,16 @@ type Asked = Extract<SyncRequest, { readonly type: "snapshot" | "parts" | "keyge
 
 const NONE: SyncResponse = { type: "snapshot", headers: [], certificate: undefined, manifest: [] };
 
+/** The answer to a request for pages where promises may be used: the disk is asked off the main thread. */
+export async function servePages({ snapshots }: Pick<Store, "snapshots">, names: readonly string[]): Promise<SyncResponse> {
+  const parts = await snapshots.parts(names);
+  const end = parts.findIndex((part) => !isPage(part));
+  return { type: "parts", parts: end < 0 ? parts : parts.slice(0, end) };
+}
+
+/** E29: each name was counted as a page. */
+const isPage = (part: Uint8Array): boolean => part.length <= PIECE_BYTES;
+
 /** An answer yields after each page: the disk may have to be asked for it. */
 export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedAnswer {
   const headerAt = (height: number): BlockHeader | undefined => store.blockAt(Height.of(height))?.header;
@@ -69,8 +79,7 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
       const parts: Uint8Array[] = [];
       for (const name of request.names) {
         const part = store.snapshots.part(name);
-        // E29: it was counted as a page.
-        if (part === undefined || part.length > PIECE_BYTES) break;
+        if (part === undefined || !isPage(part)) break;
         parts.push(part);
         yield;
       }

@@ -17,7 +17,7 @@ import { openingBytesOf } from "../../types/opening_message.ts";
 import type { Opening } from "../../types/sealing.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/vote.ts";
-import { createSnapshotServer, type SlicedAnswer } from "./snapshot_server.ts";
+import { createSnapshotServer, type SlicedAnswer, servePages } from "./snapshot_server.ts";
 import { runInSlices } from "./time_slices.ts";
 
 export interface SyncServerOptions {
@@ -53,7 +53,7 @@ interface ReadRange {
 /** The server as a node uses it: large ranges are read in slices. */
 export function createSyncServer(options: SyncServerOptions): (request: SyncRequest) => Promise<SyncResponse> {
   const answer = createSlicedSyncServer(options);
-  return (request) => runInSlices(answer(request));
+  return (request) => (request.type === "parts" ? servePages(options.store, request.names) : runInSlices(answer(request)));
 }
 
 /** The server without promises, for drivers with virtual time. */

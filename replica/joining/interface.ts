@@ -17,16 +17,16 @@ export type JoinerInput =
   | { readonly type: "peerGone"; readonly peer: PeerKey }
   | Extract<ReplicaInput, { readonly type: "response" | "requestFailed" }>
   /** Of the parts that were looked for, those that are here. */
-  | { readonly type: "found"; readonly names: ReadonlySet<string> };
+  | { readonly type: "found"; readonly names: ReadonlySet<string> }
+  /** What a `keep` of so many bytes brought is on disk. */
+  | { readonly type: "kept"; readonly bytes: number };
 
 export type JoinerEffect =
   | Extract<ReplicaEffect, { readonly type: "request" | "penalize" }>
   /** What an earlier attempt has left; answered by `found`. */
   | { readonly type: "find"; readonly names: readonly string[] }
-  /** A part that was checked, under its name. */
-  | ({ readonly type: "keep" } & KeptPart)
-  /** Blocks that were checked, encoded, under their hashes. */
-  | { readonly type: "keepBlocks"; readonly blocks: readonly KeptPart[] }
+  /** What one answer brought, checked: parts under their names, or encoded blocks under their hashes. Answered by `kept`. */
+  | { readonly type: "keep"; readonly parts: readonly KeptPart[]; readonly bytes: number }
   /** Everything is there. The node begins anew with it. */
   | { readonly type: "adopt"; readonly history: LoadedHistory };
 

@@ -25,8 +25,10 @@ export interface JoinerOptions extends Omit<OfferRules, "isCertificateValid">, S
 }
 
 const PEERS_ASKED_MAX = 8;
-/** E29: so many may wait for their turn there. */
+/** E29: so many requests for pages may wait for their turn there. One for anything else goes beside them: a turn that is not taken is lost. */
 export const REQUESTS_PER_PEER = 2;
+/** Nothing is asked for while so much waits for the disk. */
+export const UNKEPT_BYTES_MAX = 32 * 1024 * 1024;
 /** Who had nothing is asked again after this. */
 const PAUSE_MS = 1_000;
 /** So long blocks wait for a snapshot to be found. Whoever claims heights without having any gains no more than this. */
@@ -87,6 +89,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
   let [nowMs, timeMs] = [0, 0];
   let isAdopted = false;
   let vain = 0;
+  let unkeptBytes = 0;
   let finalHeight: number = options.finalHeight;
   let effects: JoinerEffect[] = [];
 
@@ -104,10 +107,12 @@ export function createJoiner(options: JoinerOptions): Joiner {
     effects.push({ type: "request", requestId, candidates: [peer], request, deadlineMs: options.requestDeadlineMs });
   }
 
-  /** Peers that may be asked now, those with the fewest open requests first. */
-  function freePeers(nowMs: number, requestsMax: number): PeerKey[] {
+  /** Peers that may be asked now, those with the fewest open requests of this kind first. */
+  function freePeers(nowMs: number, kind: "pages" | "other"): PeerKey[] {
+    const requestsMax = kind === "pages" ? REQUESTS_PER_PEER : 1;
     const counts = new Map<PeerKey, number>();
-    for (const { peer } of open.values()) counts.set(peer, (counts.get(peer) ?? 0) + 1);
+    for (const { peer, request } of open.values())
+      if ((request.type === "parts") === (kind === "pages")) counts.set(peer, (counts.get(peer) ?? 0) + 1);
     const countOf = (peer: PeerKey): number => counts.get(peer) ?? 0;
     return [...sources]
       .filter(([peer, { status, pausedUntilMs }]) => status.finalHeight > finalHeight && pausedUntilMs <= nowMs && !liars.has(peer))
@@ -119,7 +124,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
 
   /** Epochs come first: they say who signs for a snapshot. */
   function seek(nowMs: number): void {
-    for (const peer of freePeers(nowMs, 1)) {
+    for (const peer of freePeers(nowMs, "other")) {
       const source = sources.get(peer);
       if (source !== undefined && source.status.epoch > sets.newest) ask(peer, { type: "boundaries", fromEpoch: sets.newest }, nowMs);
       else if (source !== undefined && source.offersFromMs <= nowMs)
@@ -154,7 +159,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
 
   function load(current: Loading, nowMs: number): void {
     const unsought = current.takeUnsought();
-    if (unsought.length > 0) return void effects.push({ type: "find", names: unsought });
+    if (unsought.length > 0) effects.push({ type: "find", names: unsought });
     const { history } = current;
     // E31: from here on the node is one that is behind.
     if (history !== undefined && !isAdopted) {
@@ -162,9 +167,14 @@ export function createJoiner(options: JoinerOptions): Joiner {
       effects.push({ type: "adopt", history });
       return;
     }
+    if (unkeptBytes >= UNKEPT_BYTES_MAX) return;
+    for (const peer of freePeers(nowMs, "other")) {
+      const request = current.next({ withoutBlocks: (sources.get(peer)?.blocksFromMs ?? 0) > nowMs });
+      if (request !== undefined) ask(peer, request, nowMs);
+    }
     for (let round = 0; round < REQUESTS_PER_PEER; round++) {
-      for (const peer of freePeers(nowMs, REQUESTS_PER_PEER)) {
-        const request = current.next({ withoutBlocks: (sources.get(peer)?.blocksFromMs ?? 0) > nowMs });
+      for (const peer of freePeers(nowMs, "pages")) {
+        const request = current.nextPages();
         if (request !== undefined) ask(peer, request, nowMs);
       }
     }
@@ -248,8 +258,10 @@ export function createJoiner(options: JoinerOptions): Joiner {
     const isHeaders = input.response.type === "headers" && input.response.headers.length > 0;
     if (accepted === undefined || (accepted.length === 0 && !isHeaders)) return fail(asked, nowMs);
     vain = 0;
-    if (asked.request.type === "blocks") effects.push({ type: "keepBlocks", blocks: accepted });
-    else for (const part of accepted) effects.push({ type: "keep", ...part });
+    if (accepted.length === 0) return;
+    const bytes = accepted.reduce((sum, part) => sum + part.bytes.length, 0);
+    unkeptBytes += bytes;
+    effects.push({ type: "keep", parts: accepted, bytes });
   }
 
   function take(input: JoinerInput, nowMs: number): void {
@@ -276,6 +288,9 @@ export function createJoiner(options: JoinerOptions): Joiner {
         open.delete(input.requestId);
         return asked && fail(asked, nowMs);
       }
+      case "kept":
+        unkeptBytes -= input.bytes;
+        return;
       case "found":
         return loading?.noteFound(input.names);
     }

@@ -26,9 +26,11 @@ const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
 export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
 
 export interface Loading {
-  /** The next portion that nobody was asked for; undefined: there is none now. `withoutBlocks`: for a peer that gives no blocks at the moment. */
+  /** The next portion of pages that nobody was asked for; undefined: there is none now. */
+  nextPages(): SyncRequest | undefined;
+  /** The same of all else. `withoutBlocks`: for a peer that gives no blocks at the moment. */
   next(wanted?: { readonly withoutBlocks: boolean }): SyncRequest | undefined;
-  /** An answer to one of them. What is missing of it comes again with `next`. */
+  /** An answer to one of them. What is missing of it comes again. */
   accept(request: SyncRequest, response: SyncResponse): Accepted;
   /** Nobody answered. */
   putBack(request: SyncRequest): void;
@@ -61,11 +63,13 @@ export function createLoading(
   const missing = new Set<string>([...parts.keys(), snapshot.keygenName]);
   const asked = new Set<string>();
   let unsought: readonly string[] = [...missing];
-  let isSeeking = false;
+  /** What is looked for, or will be, may be here. */
+  const uncertain = new Set(unsought);
+  let sought: readonly string[] | undefined;
   let isHeadersAsked = false;
   const isClimbed = (): boolean => lowest === targetHeight;
 
-  const isFree = (name: string): boolean => missing.has(name) && !asked.has(name);
+  const isFree = (name: string): boolean => missing.has(name) && !asked.has(name) && !uncertain.has(name);
 
   function takeParts(): string[] {
     const taken: string[] = [];
@@ -106,7 +110,7 @@ export function createLoading(
     }
     if (!isClimbed()) return [];
     for (const entry of descending.toReversed()) blocks.set(entry.blockHash, entry);
-    for (const name of blocks.keys()) missing.add(name);
+    for (const name of blocks.keys()) for (const set of [missing, uncertain]) set.add(name);
     unsought = [...unsought, ...blocks.keys()];
     return [];
   }
@@ -156,35 +160,35 @@ export function createLoading(
   }
 
   return {
+    nextPages() {
+      const names = takeParts() as (typeof plan.names)[number][];
+      return names.length === 0 ? undefined : { type: "parts", names };
+    },
     next({ withoutBlocks } = { withoutBlocks: false }) {
-      // What is looked for may be here.
-      if (isSeeking || unsought.length > 0) return undefined;
-      if (!isClimbed() && !isHeadersAsked) {
-        isHeadersAsked = true;
-        return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
-      }
       const { keygenName: name } = snapshot;
       if (isFree(name)) {
         asked.add(name);
         return { type: "keygen", name };
       }
+      if (!isClimbed() && !isHeadersAsked) {
+        isHeadersAsked = true;
+        return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
+      }
       const hashes = withoutBlocks ? [] : takeBlocks();
       const first = blocks.get(hashes[0] ?? "");
-      if (first !== undefined) return { type: "blocks", fromHeight: first.header.height, hashes, openingsFrom: 0 };
-      const names = takeParts() as (typeof plan.names)[number][];
-      return names.length === 0 ? undefined : { type: "parts", names };
+      return first && { type: "blocks", fromHeight: first.header.height, hashes, openingsFrom: 0 };
     },
     accept,
     putBack,
     takeUnsought() {
-      if (isSeeking || unsought.length === 0) return [];
-      const names = unsought;
+      if (sought !== undefined || unsought.length === 0) return [];
+      sought = unsought;
       unsought = [];
-      isSeeking = true;
-      return names;
+      return sought;
     },
     noteFound(names) {
-      isSeeking = false;
+      for (const name of sought ?? []) uncertain.delete(name);
+      sought = undefined;
       for (const name of names) noteHere(name);
     },
     get history() {

@@ -121,11 +121,8 @@ function startSimulatedJoining(options: {
       case "find":
         return step({ type: "found", names: new Set(effect.names.filter((name) => snapshots.part(name) !== undefined)) });
       case "keep":
-        void snapshots.keepPart(effect.name, effect.bytes);
-        return;
-      case "keepBlocks":
-        void snapshots.keepBlocks(effect.blocks);
-        return;
+        void snapshots.keepBlocks(effect.parts);
+        return step({ type: "kept", bytes: effect.bytes });
       case "adopt":
         return adopt(effect.history);
     }

@@ -3,7 +3,8 @@
 import t from "tap";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import type { JoinerEffect } from "../../../replica/joining/interface.ts";
-import { createJoiner, type JoinerOptions } from "../../../replica/joining/joiner.ts";
+import { createJoiner, type JoinerOptions, REQUESTS_PER_PEER, UNKEPT_BYTES_MAX } from "../../../replica/joining/joiner.ts";
+import { PORTION_PARTS } from "../../../replica/joining/loading.ts";
 import type { ChunkName, SnapshotPlan } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/block.ts";
@@ -11,6 +12,7 @@ import type { BoundaryProof } from "../../../types/boundary.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { JOINING_BLOCKS } from "../../../types/limits.ts";
+import { PIECE_BYTES } from "../../../types/pieces.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { BlsSuite } from "../../../types/suites.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
@@ -59,7 +61,7 @@ function offerIn(epoch: number, { mark, part = PART }: { readonly mark: number; 
 }
 
 /** A joiner at genesis, and peers that answer as they are told. */
-function meet(options: Partial<JoinerOptions>, answers: Readonly<Record<string, (request: SyncRequest) => SyncResponse>>) {
+function meet(options: Partial<JoinerOptions>, answers: Readonly<Record<string, (request: SyncRequest) => SyncResponse | undefined>>) {
   const joiner = createJoiner({
     ...{ chainId: CHAIN_ID, bls, validators: validatorSetContext(setOf(0, 1)), planOf: () => plan, commonHeightsApart: APART },
     ...{ vouchersWanted: 2, validatorOf: () => undefined, leadMin: 8, requestDeadlineMs: 1_000, finalHeight: Height.ZERO },
@@ -69,10 +71,12 @@ function meet(options: Partial<JoinerOptions>, answers: Readonly<Record<string, 
   const blamed: PeerKey[] = [];
   const asked: string[] = [];
   let nowMs = 0;
+  let unkeptBytes = 0;
   const perform = (effects: readonly JoinerEffect[]): void => {
     for (const effect of effects) {
       if (effect.type === "penalize" && effect.sender.type === "relay") blamed.push(effect.sender.peer);
       if (effect.type === "find") perform(joiner.step({ type: "found", names: new Set() }, nowMs));
+      if (effect.type === "keep") unkeptBytes += effect.bytes;
       if (effect.type !== "request") continue;
       const [from] = effect.candidates;
       const { requestId, request } = effect;
@@ -90,6 +94,11 @@ function meet(options: Partial<JoinerOptions>, answers: Readonly<Record<string, 
       const place = { epoch: Epoch.of(epoch), view: View.of(90), finalHeight: Height.of(90) };
       const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
       perform(joiner.step({ type: "peerStatus", peer: peer as PeerKey, status }, nowMs));
+    },
+    keepAll() {
+      const bytes = unkeptBytes;
+      unkeptBytes = 0;
+      perform(joiner.step({ type: "kept", bytes }, nowMs));
     },
     pass(timeMs: number) {
       nowMs += 2_000;
@@ -211,7 +220,7 @@ t.test(
     t.match(joiner.progress, { partsLoaded: 64 + 1, parts: 64 + 1 + 640 });
     t.equal(blockCounts.length, 1);
     pass(ENDED_MS);
-    t.equal(blockCounts.length, 1 + 2, "two requests at a time");
+    t.equal(blockCounts.length, 2);
   },
 );
 
@@ -255,6 +264,24 @@ t.test("E30: createJoiner: whoever has offered the snapshot, before it was chose
   for (const [requestId, from] of peers.entries()) joiner.step({ type: "response", requestId, from, response: offerIn(0, { mark: 1 }) }, 0);
   const asked = joiner
     .step({ type: "found", names: new Set() }, 0)
-    .flatMap((effect) => (effect.type === "request" ? effect.candidates : []));
+    .flatMap((effect) => (effect.type === "request" && effect.request.type === "parts" ? effect.candidates : []));
   t.same(asked, [...peers, ...peers]);
+});
+
+t.test("E30: createJoiner: pages come while headers are awaited, and no faster than the disk takes them", async (t) => {
+  const names = Array.from({ length: 1_024 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page, page >> 8))));
+  const page = new Uint8Array(PIECE_BYTES);
+  const answer = (request: SyncRequest): SyncResponse | undefined => {
+    if (request.type === "parts") return { type: "parts", parts: request.names.map(() => page) };
+    return request.type === "snapshot" ? offerIn(0, { mark: 1 }) : undefined;
+  };
+  const { joiner, hear, pass, keepAll } = meet({ planOf: () => ({ ...plan, names }) }, { a: answer });
+  const loadedBytes = (): number => (joiner.progress.phase === "loading" ? joiner.progress.partsLoaded * PIECE_BYTES : 0);
+  hear("a", 0);
+  pass(ENDED_MS);
+  const underWayBytes = REQUESTS_PER_PEER * PORTION_PARTS * PIECE_BYTES;
+  t.ok(loadedBytes() >= UNKEPT_BYTES_MAX && loadedBytes() <= UNKEPT_BYTES_MAX + underWayBytes, `${loadedBytes()} bytes wait`);
+  pass(ENDED_MS);
+  keepAll();
+  t.equal(loadedBytes(), names.length * PIECE_BYTES);
 });

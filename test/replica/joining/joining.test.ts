@@ -66,7 +66,7 @@ t.test("E25: createLoading: the checkpoint is on the chain or the snapshot is fo
   const answer = (checkpoint: Checkpoint | undefined) => {
     const loading = createLoading(offer, { checkpoint, ends: [] });
     loading.noteFound(new Set(loading.takeUnsought()));
-    const request = loading.next();
+    const request = [loading.next(), loading.next()].find((each) => each?.type === "headers");
     return request === undefined ? "nothing asked" : loading.accept(request, headers);
   };
   const last = headers.headers.at(-1);
