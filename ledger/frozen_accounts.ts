@@ -14,7 +14,7 @@ import { rootOfMetaSide } from "./state_root.ts";
 
 export interface FrozenAccounts {
   readonly height: Height;
-  /** Records in the table: what is written later is copied, 96 KiB for each 512 records. */
+  /** Records in the table. */
   readonly count: number;
   readonly root: StateRoot;
   /** Undefined: the chain had no markets. */

@@ -4,6 +4,7 @@
 
 import { assert } from "../types/assert.ts";
 import { copyNodes, type HashBatch, NODE_WORDS, type NodeHeap, NodeList } from "./hash_batch.ts";
+import { PagePast } from "./page_past.ts";
 import { ZERO_ROOTS } from "./pair_hasher.ts";
 import { RECORD_BYTES, RECORD_WORDS } from "./record_layout.ts";
 import { depthOf, listRoot } from "./state_root.ts";
@@ -25,10 +26,10 @@ const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
 export const BEFORE_WORDS = 24;
 
 interface Page extends NodeHeap {
-  nodes: Uint32Array;
   words: Uint32Array;
   isShared: boolean;
-  areNodesShared: boolean;
+  /** Undefined: no frozen table depends on it. */
+  past: PagePast | undefined;
   dirtyCount: number;
 }
 
@@ -139,26 +140,31 @@ export class RecordTable {
 
   /** Sibling nodes from the record up to the smallest full tree over `count` records; above that, siblings are ZERO_ROOTS. */
   siblings(slot: number): Uint8Array[] {
-    return siblingsIn(this.#pages, { slot, count: this.count, top: this.#top.nodes, topDepth: this.#topDepth });
+    const { nodes } = this.#pages[slot >>> PAGE_DEPTH] as Page;
+    return siblingsIn((node) => nodeBytes(nodes, node), { slot, count: this.count, top: this.#top.nodes, topDepth: this.#topDepth });
   }
 
-  /** The table as of the last `root()`. Copies the top of the tree; each page is copied when it is next written. */
+  /** The table as of the last `root()`. Copies the top of the tree; what is written to a page later is noted in its past. */
   freeze(): FrozenTable {
     assert(this.dirty.count === 0, "a table is frozen when its tree is up to date");
     const { count } = this;
     const top = { top: this.#top.nodes.slice(), topDepth: this.#topDepth };
-    const pages = this.#pages.map((page) => {
-      page.isShared = true;
-      page.areNodesShared = true;
-      return { words: page.words, nodes: page.nodes };
+    const pasts = this.#pages.map((page) => {
+      page.past ??= new PagePast(page, PAGE_DEPTH);
+      return page.past;
     });
+    const notes = pasts.map((past) => past.count);
     return {
       count,
       record(slot) {
-        const at = recordOffset(slot);
-        return (pages[slot >>> PAGE_DEPTH] as { readonly words: Uint32Array }).words.slice(at, at + RECORD_WORDS);
+        const page = slot >>> PAGE_DEPTH;
+        return (pasts[page] as PagePast).record(FIRST_LEAF + (slot & SLOT_MASK), notes[page] as number);
       },
-      siblings: (slot) => siblingsIn(pages, { slot, count, ...top }),
+      siblings(slot) {
+        const page = slot >>> PAGE_DEPTH;
+        const nodeAt = (node: number) => new Uint8Array((pasts[page] as PagePast).node(node, notes[page] as number).buffer);
+        return siblingsIn(nodeAt, { slot, count, ...top });
+      },
     };
   }
 
@@ -185,6 +191,7 @@ export class RecordTable {
   }
 
   #markDirty(page: Page, leaf: number, slot: number): void {
+    if (page.past !== undefined && !page.past.note(leaf)) page.past = undefined;
     page.flags[leaf] = 1;
     page.dirtyCount++;
     if (this.before !== undefined) {
@@ -206,7 +213,7 @@ export class RecordTable {
       flags,
       words: new Uint32Array(PAGE_RECORDS * RECORD_WORDS),
       isShared: false,
-      areNodesShared: false,
+      past: undefined,
       dirtyCount: 0,
     });
     if (this.#pages.length <= 2 ** this.#topDepth) return;
@@ -227,7 +234,6 @@ export class RecordTable {
     for (let index = 0; index < dirty.count; index++) {
       const slot = dirty.items[index] as number;
       const page = this.#pages[slot >>> PAGE_DEPTH] as Page;
-      if (page.areNodesShared) unshareNodes(page);
       if (page.dirtyCount >= DENSE_RECORDS_MIN && (slot | SLOT_MASK) < this.count) {
         this.#batch.hashHeap(page.words, page.nodes);
         page.flags.fill(0);
@@ -287,20 +293,15 @@ function unshare(page: Page): void {
   page.isShared = false;
 }
 
-function unshareNodes(page: Page): void {
-  page.nodes = page.nodes.slice();
-  page.areNodesShared = false;
-}
-
+/** `nodeAt`: of the page of `slot`. */
 function siblingsIn(
-  pages: readonly { readonly nodes: Uint32Array }[],
+  nodeAt: (node: number) => Uint8Array,
   { slot, count, top, topDepth }: { readonly slot: number; readonly count: number; readonly top: Uint32Array; readonly topDepth: number },
 ): Uint8Array[] {
-  const { nodes } = pages[slot >>> PAGE_DEPTH] as { readonly nodes: Uint32Array };
   const siblings: Uint8Array[] = [];
   const levels = depthOf(count);
   let node = PAGE_RECORDS + (slot & SLOT_MASK);
-  for (; siblings.length < levels && node > 1; node >>>= 1) siblings.push(nodeBytes(nodes, node ^ 1));
+  for (; siblings.length < levels && node > 1; node >>>= 1) siblings.push(nodeAt(node ^ 1));
   node = 2 ** topDepth + (slot >>> PAGE_DEPTH);
   for (; siblings.length < levels; node >>>= 1) siblings.push(nodeBytes(top, node ^ 1));
   return siblings;

@@ -21,8 +21,8 @@ export interface CertifiedAccounts {
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
 }
 
-/** Freezing has whatever is written next copied by pages of so many records, each in some 20 µs: after this rest for each page it costs at most
- *  a fiftieth of the time, and a proof from a chain with a million accounts is two seconds old. */
+/** Freezing has pages of so many records copied where much of them is written next, each in some 20 µs: after this rest for each page it costs at
+ *  most a fiftieth of the time, and a proof from a chain with a million accounts is two seconds old. */
 const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 

@@ -7,7 +7,7 @@ import { HashBatch } from "../../ledger/hash_batch.ts";
 import type { PairHasher } from "../../ledger/pair_hasher.ts";
 import { nativePairHasher } from "../../ledger/pair_hasher_native.ts";
 import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
-import { RecordTable, recordOffset } from "../../ledger/record_table.ts";
+import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/record_table.ts";
 import { toHex } from "../../types/bytes.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, operation, transfer } from "./ledger_world.ts";
@@ -85,6 +85,38 @@ t.test("L9 L12: RecordTable.root: pages of which much has changed, beside others
   t.equal(toHex(table.root()), oracle(table), "a page that lacks its last record");
   t.strictSame(frozen.siblings(600), siblings);
 });
+
+t.test(
+  "L10: RecordTable.freeze: each of many frozen tables keeps its records and siblings, whatever is written, shared or taken back",
+  async (t) => {
+    // Few slots, so that records are written again and are each other's siblings; enough of them for a page to be copied.
+    const slot = fc.oneof(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 505, max: 518 }));
+    const step = fc.oneof(
+      { weight: 12, arbitrary: fc.array(slot, { minLength: 1, maxLength: 5 }) },
+      { weight: 6, arbitrary: fc.constantFrom("root", "freeze", "freeze", "share", "append", "remove") },
+    );
+    const textOf = (record: Uint8Array, siblings: readonly Uint8Array[]): string => [record, ...siblings].map((each) => toHex(each)).join();
+    const property = fc.property(fc.array(step, { minLength: 40, maxLength: 120 }), (steps) => {
+      const table = newTable(12, nativePairHasher);
+      while (table.count < 520) write(table, table.append(), table.count);
+      const frozen: { readonly table: FrozenTable; readonly slots: readonly number[]; readonly texts: readonly string[] }[] = [];
+      for (const [index, each] of steps.entries()) {
+        if (typeof each !== "string") for (const at of each) write(table, at, 1_000 + index);
+        else if (each === "append") write(table, table.append(), index);
+        else if (each === "remove" && table.count > 519) table.removeNewest();
+        else table.root();
+        if (each === "share") table.share();
+        if (each !== "freeze") continue;
+        const slots = [0, 1, 4, 7, 300, 506, 511, 512, 517, table.count - 1];
+        frozen.push({ table: table.freeze(), slots, texts: slots.map((at) => textOf(table.record(at), table.siblings(at))) });
+      }
+      return frozen.every(({ table, slots, texts }) =>
+        slots.every((at, index) => textOf(new Uint8Array(table.record(at).buffer), table.siblings(at)) === texts[index]),
+      );
+    });
+    holds(t, property, 60);
+  },
+);
 
 t.test("L9: createLedger, genesis and a block: the root equals @chainsafe/ssz over the model's records", async (t) => {
   const world = new LedgerWorld();
