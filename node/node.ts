@@ -14,6 +14,7 @@ import { RANGE_BYTES_MAX } from "../types/limits.ts";
 import { createBuiltBlocks } from "./builder/built_blocks.ts";
 import { type BuilderParts, createBuilderParts } from "./builder/setup.ts";
 import { addDashboard } from "./dashboard/routes.ts";
+import { createBusyShare } from "./driver/busy_share.ts";
 import { createClock, systemClockSource } from "./driver/clock.ts";
 import { createDriver } from "./driver/driver.ts";
 import { createEffects } from "./driver/effects.ts";
@@ -162,6 +163,7 @@ function createRecords() {
     built: createBuiltBlocks(),
     latest: createLatestMessages(),
     views: createViewLog(),
+    busy: createBusyShare(),
     summaries: createRecentSummaries(RECENT_SUMMARIES_MAX),
   };
 }
@@ -229,6 +231,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     },
     onKeyRival: rivals.onRival,
     wantsGossip: () => !joining.isFarBehind,
+    busyShare: () => base.busy.at(performance.now()),
     onBid: (bid) => built.noteBid(bid, performance.now()),
   });
   arrivals.deliverTo(handlers);
@@ -324,7 +327,10 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
     now,
     inputs,
     perform: base.wrapPerform?.(perform) ?? perform,
-    onTurn: pacing.noteBusy,
+    onTurn(ms) {
+      pacing.noteBusy(ms);
+      base.busy.note(ms, performance.now());
+    },
     onHalt: ending.end,
   });
   driver.start();

@@ -63,6 +63,8 @@ export interface NetworkHandlers {
   currentStatus(): PeerStatus;
   /** E30: false while a full node could do nothing with proposals or transactions. Cheap: asked on every tick. */
   wantsGossip(): boolean;
+  /** E29: for what share of the time consensus and execution have lately kept the main thread busy. */
+  busyShare(): number;
   /** For the log: one event with a literal code and details. */
   onEvent(event: NetworkEvent): void;
 }

@@ -99,8 +99,8 @@ class LibP2pNetwork implements Network {
       onPublishFailed: (detail) => this.#report("frameDropped", `gossip: ${detail}`, undefined),
     });
     this.#requests = createRequests({
-      ...shared,
-      penalize,
+      ...{ ...shared, penalize },
+      busyShare: () => options.handlers.busyShare(),
       onRequest: (peer, request) => options.handlers.onRequest(peer.sender, request),
       onUnanswered: (peer, detail) => this.#report("frameDropped", `request of peer not answered: ${detail}`, peer.key),
     });

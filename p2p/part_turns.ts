@@ -13,8 +13,19 @@ const SAVED_MS_MAX = 250;
 const READERS_MAX = 4;
 const WAITING_PER_READER_MAX = 2;
 
+/** Shares of the time: up to the first a validator serves at its whole rate, from the second on at `BUSY_RATE` of it. */
+const [CALM_SHARE, BUSY_SHARE] = [0.2, 0.4];
+/** Not nothing: a chain under full load has to be able to replace a validator. The last who waits is still served within four seconds. */
+const BUSY_RATE = 1 / 8;
+
+/** Finality comes first: of its rate a validator gives less, the busier it is. */
+export function rateWhenBusy(bytesPerSecond: number, busyShare: number): number {
+  const room = Math.min(1, Math.max(0, (BUSY_SHARE - busyShare) / (BUSY_SHARE - CALM_SHARE)));
+  return bytesPerSecond * BUSY_RATE ** (1 - room);
+}
+
 export function createPartTurns(options: {
-  readonly bytesPerSecond: number;
+  readonly bytesPerSecond: () => number;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }): AwaitTurn {
@@ -27,7 +38,7 @@ export function createPartTurns(options: {
     }
     const nowMs = options.nowMs();
     const turnMs = Math.max(nowMs - SAVED_MS_MAX, freeFromMs);
-    freeFromMs = turnMs + (Math.max(parts, PARTS_MIN) * PIECE_BYTES * 1_000) / options.bytesPerSecond;
+    freeFromMs = turnMs + (Math.max(parts, PARTS_MIN) * PIECE_BYTES * 1_000) / options.bytesPerSecond();
     waiting.push(peer);
     await options.sleep(Math.max(0, turnMs - nowMs));
     waiting.splice(waiting.indexOf(peer), 1);

@@ -25,7 +25,7 @@ import { syncRequestCodec } from "../types/sync_request.ts";
 import { describeError, NetworkError } from "./errors.ts";
 import { widenWindow } from "./internals.ts";
 import type { NetworkLimits } from "./limits.ts";
-import { createPartTurns } from "./part_turns.ts";
+import { createPartTurns, rateWhenBusy } from "./part_turns.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
 import { createDeadline, type Deadline, endStream, isOversizeError, orAborted, writeMessage } from "./stream_io.ts";
 import { CHAIN_PROTOCOL, SYNC_PROTOCOL } from "./wire.ts";
@@ -53,6 +53,7 @@ export function createRequests(options: {
   readonly limits: NetworkLimits;
   readonly peers: PeerTable;
   readonly nowMs: () => number;
+  readonly busyShare: () => number;
   readonly isPoor: (peer: PeerKey) => boolean;
   readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
   readonly onRequest: (peer: Peer, request: SyncRequest) => Promise<SyncResponse>;
@@ -67,7 +68,8 @@ export function createRequests(options: {
   let inCount = 0;
   const noteMoved = createGarbageCount();
   const awaitTurn = createPartTurns({
-    bytesPerSecond: self === undefined ? limits.fullNodePartBytesPerSecond : limits.validatorPartBytesPerSecond,
+    bytesPerSecond: () =>
+      self === undefined ? limits.fullNodePartBytesPerSecond : rateWhenBusy(limits.validatorPartBytesPerSecond, options.busyShare()),
     nowMs: options.nowMs,
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
   });

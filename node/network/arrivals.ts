@@ -46,6 +46,7 @@ export function createArrivals(): Arrivals {
       onOldRelease: (from) => tell((to) => to.onOldRelease(from)),
       onKeyRival: (rival) => tell((to) => to.onKeyRival(rival)),
       wantsGossip: () => receiver?.wantsGossip() ?? true,
+      busyShare: () => receiver?.busyShare() ?? 0,
       onEvent: (event) => tell((to) => to.onEvent(event)),
     },
     deliverTo(handlers) {

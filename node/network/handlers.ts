@@ -27,6 +27,7 @@ export function createNetworkHandlers(parts: {
   readonly onKeyRival: (rival: KeyRival) => void;
   readonly onBid: (bid: Bid) => void;
   readonly wantsGossip: () => boolean;
+  readonly busyShare: () => number;
 }): ArrivalHandlers {
   const { submit, ingress, activity } = parts;
   const fromPeer = shareGossip(
@@ -89,6 +90,7 @@ export function createNetworkHandlers(parts: {
     onOldRelease: (from) => submit({ type: "signatures", from, held: undefined }),
     onKeyRival: parts.onKeyRival,
     wantsGossip: parts.wantsGossip,
+    busyShare: parts.busyShare,
     onEvent: (event) => activity.onNetworkEvent(event),
   };
 }

@@ -101,6 +101,7 @@ async function start(self: number, peers: readonly PeerAddresses[], onTransactio
       isBuilder: () => false,
       currentStatus: () => status,
       wantsGossip: () => true,
+      busyShare: () => 0,
       onEvent: () => undefined,
       onOldRelease: () => undefined,
       onKeyRival: () => undefined,

@@ -51,6 +51,7 @@ async function connect(configFile: string, state: { readonly isLoading: boolean 
       ...{ onMessage: drop, onPeerStatus: drop, onPeerGone: drop, onValidatorLink: drop, onOldRelease: drop, onKeyRival: drop },
       ...{ onEvent: drop, onGossipedTransactions: async () => false, isBuilder: () => false, currentStatus: () => status },
       wantsGossip: () => !state.isLoading,
+      busyShare: () => 0,
       onRequest: async () => ({ type: "status", status }),
     },
   });

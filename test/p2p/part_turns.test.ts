@@ -1,11 +1,11 @@
 /** E29: how fast, and for how many, a node serves snapshots. The clock stands still here. */
 
 import t from "tap";
-import { createPartTurns } from "../../p2p/part_turns.ts";
+import { createPartTurns, rateWhenBusy } from "../../p2p/part_turns.ts";
 
 function turnsOfOneMiB() {
   const waitsMs: number[] = [];
-  const awaitTurn = createPartTurns({ bytesPerSecond: 2 ** 20, nowMs: () => 5_000, sleep: async (ms) => void waitsMs.push(ms) });
+  const awaitTurn = createPartTurns({ bytesPerSecond: () => 2 ** 20, nowMs: () => 5_000, sleep: async (ms) => void waitsMs.push(ms) });
   return { waitsMs, awaitTurn };
 }
 
@@ -23,4 +23,11 @@ t.test("E29: createPartTurns: a fifth reader or a third request of one, is refus
     [2, 6],
   );
   await t.resolves(awaitTurn("e", 16));
+});
+
+t.test("E29: rateWhenBusy: a calm validator gives all, a busy one an eighth and never less", async (t) => {
+  t.same(
+    [0, 0.2, 0.3, 0.4, 1.5].map((share) => Math.round(rateWhenBusy(800, share))),
+    [800, 800, 283, 100, 100],
+  );
 });
