@@ -16,6 +16,7 @@ import { encodeEpochPart } from "../epochs/snapshot_part.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import type { Outbox } from "../outbox.ts";
 import { type AppliedBlock, applyBlock, type ExecutionParts } from "./apply_block.ts";
+import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 
 /** How far back roots are remembered: enough for any header within the execution lag of any block of the tree. */
 export const ROOTS_KEPT = 4 * EXECUTION_LAG_MAX;
@@ -69,11 +70,12 @@ export function createExecution(options: {
   readonly final: FinalPosition;
   /** Roots of recent heights, ascending, up to and including the application's own height. */
   readonly roots: readonly ExecutedHeight[];
-  /** A snapshot is taken every so many heights. */
+  /** A snapshot may be taken every so many heights. */
   readonly snapshotBlocks: number;
   readonly commonHeightsApart: number;
 }): Execution {
-  const { parts, snapshotBlocks, commonHeightsApart } = options;
+  const { parts, commonHeightsApart } = options;
+  const schedule = createSnapshotSchedule(options);
   const { application } = parts;
   assert(application.height === options.final.height, "the application stands at the final head");
   const roots = new Map<Height, StateRoot>(options.roots.map(({ height, root }) => [height, root]));
@@ -96,8 +98,9 @@ export function createExecution(options: {
     forgetRoot(Height.of(Math.max(0, height - ROOTS_KEPT)));
     outbox.durable.finality.push({ height, blockHash, view, certificate });
     outbox.durable.operations.push({ height, blockHash, stateRoot, receipts, bundleReceipts, openings: next.openings });
-    if (height % snapshotBlocks === 0) {
+    if (schedule.isDueAfter(height, header.bodyBytes + (next.bid?.bundle.length ?? 0))) {
       const snapshot = { ...application.snapshot(), keygen: derivedPartOf(parts) };
+      schedule.noteTaken(snapshot.chunks.reduce((sum, { length }) => sum + length, 0));
       outbox.effects.push({ type: "snapshotDue", height, snapshot });
     }
     return { finalized: { blockHash, header, certificate, stateRoot, receipts, built, bundle }, applied };

@@ -34,7 +34,7 @@ const TICK_MS = 20;
 const DEADLINE_MS = 30_000;
 const REST_MS = 4_000;
 /** Nobody begins to load closer to the next snapshot: the two would meet, and neither be counted. */
-const VISIT_HEIGHTS = 300;
+const VISIT_HEIGHTS = 800;
 
 export async function statusOf(url: string): Promise<Status> {
   return (await (await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(DEADLINE_MS) })).json()) as Status;
@@ -105,8 +105,8 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
   note();
   for (let turn = 0, endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
     await sleep(REST_MS);
-    const { snapshotBlocks } = HEIGHT_DISTANCES;
-    const heightsLeft = snapshotBlocks - ((await statusOf(cluster.urls[0] ?? "")).executedHeight % snapshotBlocks);
+    const { commonHeightsApart } = HEIGHT_DISTANCES;
+    const heightsLeft = commonHeightsApart - ((await statusOf(cluster.urls[0] ?? "")).executedHeight % commonHeightsApart);
     if (writing.size > 0 || heightsLeft < VISIT_HEIGHTS) continue;
     note("mixed");
     const configFile = await cluster.newConfigFile();
