@@ -42,12 +42,11 @@ interface Pending {
 
 const END_MS = 1_000;
 
-/** Refusals after which dialing again soon is of no use. */
+/** Refusals after which dialing again soon is of no use. Not `unexpectedValidator`: a newcomer answers as a full node until it has executed the cut too. */
 const HOPELESS: ReadonlySet<HandshakeRefusal> = new Set<HandshakeRefusal>([
   "wrongChain",
   "wrongValidatorSet",
   "wrongProof",
-  "unexpectedValidator",
   "twoNodesOneKey",
   "banned",
 ]);

@@ -194,12 +194,13 @@ t.test("handshake: wrong chain, wrong set and wrong key, refused with an event a
   t.equal(node.links.size, 0);
 });
 
-t.test("handshake: another validator answers than was dialed, refused", async (t) => {
+t.test("handshake: another validator answers than was dialed, refused, and soon dialed again: it may be a newcomer", async (t) => {
   const validators = validatorsOf(3);
   const node = await startNode({ validators, self: ValidatorIndex.of(0) });
-  const confused = await startNode({ validators, self: ValidatorIndex.of(2), peers: [addressesOf(node, 1)] });
+  const limits = { ...TEST_LIMITS, dialRetryMsMax: 600_000 };
+  const confused = await startNode({ validators, self: ValidatorIndex.of(2), peers: [addressesOf(node, 1)], limits });
   t.teardown(() => stopAll([node, confused]));
-  await until("the refusal", () => confused.events.some(({ detail }) => detail.startsWith("unexpectedValidator")));
+  await until("two refusals", () => confused.events.filter(({ detail }) => detail.startsWith("unexpectedValidator")).length >= 2);
   t.equal(confused.network.peers.length, 0);
 });
 
