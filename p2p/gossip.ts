@@ -47,6 +47,10 @@ export interface Gossip {
 /** Full nodes that publish need their messages passed on to everybody; that ends this long after their last message. */
 const STRANGER_PUBLISHES_MS = 10_000;
 
+const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined;
+/** Does it get nothing but by gossip? */
+const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
+
 export function createGossip(options: {
   readonly host: Host;
   readonly chainId: ChainId;
@@ -73,9 +77,6 @@ export function createGossip(options: {
   let isFullNodeListening = false;
   let takesTransactions: ReadonlySet<string> = new Set();
 
-  const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined;
-  /** Does it get nothing but by gossip? */
-  const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
   const isDeaf = (peer: Peer): boolean => isUnlinked(peer) && !takesTransactions.has(peer.key);
 
   /** A full node listens, but for a builder that has a link with every validator it is connected with. */

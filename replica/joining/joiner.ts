@@ -88,8 +88,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
   let seekingSinceMs = 0;
   let [nowMs, timeMs] = [0, 0];
   let isAdopted = false;
-  let vain = 0;
-  let unkeptBytes = 0;
+  let [vain, unkeptBytes] = [0, 0];
   let finalHeight: number = options.finalHeight;
   let effects: JoinerEffect[] = [];
 

@@ -28,6 +28,8 @@ t.test("onValidatorLink: a link that comes up is told, one that goes down is not
     onLinkUp: (validator) => told.push(validator),
     onKeyRival: () => undefined,
     onBid: () => t.fail("no bid here"),
+    wantsGossip: () => true,
+    busyShare: () => 0,
   });
   handlers.onValidatorLink(ValidatorIndex.of(2), true);
   handlers.onValidatorLink(ValidatorIndex.of(2), false);

@@ -32,6 +32,8 @@ function receiver(): { readonly told: string[]; readonly handlers: ArrivalHandle
       onOldRelease: note("old release"),
       onKeyRival: note("rival"),
       onEvent: note("event"),
+      wantsGossip: () => false,
+      busyShare: () => 0.5,
     },
   };
 }
@@ -45,8 +47,9 @@ t.test("createArrivals: what comes before there is a receiver, reaches it in ord
   handlers.onMessage(from, numbered(1));
   const answer = handlers.onRequest(from, { type: "transactions", hashes: [] });
   handlers.onPeerGone(peer);
-  t.same(told, []);
+  t.same([told, handlers.wantsGossip(), handlers.busyShare()], [[], true, 0]);
   deliverTo(to);
+  t.same([handlers.wantsGossip(), handlers.busyShare()], [false, 0.5]);
   handlers.onMessage(from, numbered(2));
   t.same(told, ["event", "link", "gossip", "message 1", "request transactions", "gone", "message 2"]);
   t.equal(await gossip, true);
