@@ -174,7 +174,7 @@ export function createLoading(
         isHeadersAsked = true;
         return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
       }
-      const hashes = withoutBlocks ? [] : takeBlocks();
+      const hashes = withoutBlocks || missing.size === missingParts.size ? [] : takeBlocks();
       const first = blocks.get(hashes[0] ?? "");
       return first && { type: "blocks", fromHeight: first.header.height, hashes, openingsFrom: 0 };
     },
