@@ -3,19 +3,21 @@
 import { PIECE_BYTES } from "../types/pieces.ts";
 import { NetworkError } from "./errors.ts";
 
-/** Resolves when `peer` may be sent so many parts. Rejects with NetworkError "refused" while too many wait. */
-export type AwaitTurn = (peer: string, parts: number) => Promise<void>;
+/** Resolves when it is the turn of `peer`, to how many of these parts it may be sent. Rejects with NetworkError "refused" while too many wait. */
+export type AwaitTurn = (peer: string, parts: number) => Promise<number>;
 
 /** Small requests count as so many, which bounds requests as well as bytes. */
 const PARTS_MIN = 4;
 /** What was not asked for within so long can be made up for: a reader is not always on time for its turn. */
 const SAVED_MS_MAX = 250;
+/** Whatever the others ask for, the last who waits is served within four seconds, before its request is late. */
+const TURN_MS_MAX = 500;
 const READERS_MAX = 4;
 const WAITING_PER_READER_MAX = 2;
 
 /** Shares of the time: up to the first a validator serves at its whole rate, from the second on at `BUSY_RATE` of it. */
 const [CALM_SHARE, BUSY_SHARE] = [0.2, 0.4];
-/** Not nothing: a chain under full load has to be able to replace a validator. The last who waits is still served within four seconds. */
+/** Not nothing: a chain under full load has to be able to replace a validator. */
 const BUSY_RATE = 1 / 8;
 
 /** Finality comes first: of its rate a validator gives less, the busier it is. */
@@ -38,9 +40,12 @@ export function createPartTurns(options: {
     }
     const nowMs = options.nowMs();
     const turnMs = Math.max(nowMs - SAVED_MS_MAX, freeFromMs);
-    freeFromMs = turnMs + (Math.max(parts, PARTS_MIN) * PIECE_BYTES * 1_000) / options.bytesPerSecond();
+    const partMs = (PIECE_BYTES * 1_000) / options.bytesPerSecond();
+    const granted = Math.min(parts, Math.max(PARTS_MIN, Math.floor(TURN_MS_MAX / partMs)));
+    freeFromMs = turnMs + Math.max(granted, PARTS_MIN) * partMs;
     waiting.push(peer);
     await options.sleep(Math.max(0, turnMs - nowMs));
     waiting.splice(waiting.indexOf(peer), 1);
+    return granted;
   };
 }

@@ -210,14 +210,15 @@ export function createRequests(options: {
       penalize(peer, "malformedMessage");
       throw new NetworkError({ code: "invalid", detail: "request does not decode", cause: undefined });
     }
-    if (decoded.value.type === "parts") {
-      await orAborted(awaitTurn(peer.key, decoded.value.names.length), signal);
+    let wanted = decoded.value;
+    if (wanted.type === "parts") {
+      wanted = { ...wanted, names: wanted.names.slice(0, await orAborted(awaitTurn(peer.key, wanted.names.length), signal)) };
       // E29: the rate for all stands in place of the peer's own, so it gets this request back.
       requestLimiterOf(peer).take(-1, options.nowMs());
     }
-    const response = await orAborted(options.onRequest(peer, decoded.value), signal);
-    if (!isAnswerTo(decoded.value, response)) {
-      throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${decoded.value.type} request`, cause: undefined });
+    const response = await orAborted(options.onRequest(peer, wanted), signal);
+    if (!isAnswerTo(wanted, response)) {
+      throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${wanted.type} request`, cause: undefined });
     }
     const encoded = new Uint8ArrayList(...encodeResponseInPlace(response));
     if (response.type !== "parts") await checkSize(peer, encoded.length);

@@ -1,11 +1,24 @@
-/** A full node that loads a snapshot: its gossip, and the window of its answers. Real networks on loopback. */
+/** A full node that loads a snapshot: its gossip, and the size and window of its answers. Real networks on loopback. */
 
 import t from "tap";
 import { createHost } from "../../p2p/host.ts";
 import { widenWindow } from "../../p2p/internals.ts";
+import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
 import { certificateMessage } from "./builder_support.ts";
-import { addressesOf, areLinked, hostOptions, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+import {
+  addressesOf,
+  areLinked,
+  hostOptions,
+  startCluster,
+  startNode,
+  statusAt,
+  stopAll,
+  type TestNode,
+  until,
+  validatorsOf,
+} from "./support.ts";
 
 const sendersOf = (node: TestNode, mark: number): readonly string[] =>
   node.messages
@@ -40,6 +53,30 @@ t.test("E30: a full node that wants no gossip gets none, validators keep to thei
   t.same([sendersOf(observer, 3), hasCertificate(observer, 3), sendersOf(second, 3)[0]], [[], false, "validator"]);
   observer.wantsGossip = true;
   await untilSpread("it listens again", 5, () => sendersOf(observer, 5).length > 0 && hasCertificate(observer, 5));
+});
+
+t.test("E29: a calm validator answers with all pages that were asked for, a busy one with the first sixteen", async (t) => {
+  const [server] = (await startCluster(1)) as [TestNode];
+  const reader = await startNode({ validators: validatorsOf(1), self: undefined, listen: [], peers: [addressesOf(server, 0)] });
+  t.teardown(() => stopAll([reader, server]));
+  server.respond = async (_from, request) =>
+    request.type === "parts"
+      ? { type: "parts", parts: request.names.map((name) => fromHex(name)) }
+      : { type: "status", status: statusAt(0) };
+  await until("connected", () => reader.network.peers.length === 1 && server.network.peers.length === 1);
+  const names = Array.from({ length: 64 }, (_, page) => toHex<ChunkName>(new Uint8Array(32).fill(page)));
+  for (const [busyShare, count] of [
+    [0, 64],
+    [1, 16],
+  ] as const) {
+    server.busyShare = busyShare;
+    const answer = await reader.network.request(
+      server.network.self,
+      { type: "parts", names },
+      { deadlineMs: 15_000, signal: new AbortController().signal },
+    );
+    t.same(answer.type === "parts" && answer.parts.map((part) => toHex(part)), names.slice(0, count));
+  }
 });
 
 t.test("widenWindow: the peer sends as much without a word from us, and without it no more than the first window", async (t) => {

@@ -11,8 +11,9 @@ function turnsOfOneMiB() {
 
 t.test("E29: createPartTurns: all readers share one rate, and asking for nothing is not free", async (t) => {
   const { waitsMs, awaitTurn } = turnsOfOneMiB();
-  await Promise.all([awaitTurn("a", 16), awaitTurn("b", 32), awaitTurn("a", 0), awaitTurn("c", 16)]);
-  t.same(waitsMs, [0, 750, 2_750, 3_000], "of a long rest, a quarter of a second is made up for");
+  const granted = await Promise.all([awaitTurn("a", 6), awaitTurn("b", 64), awaitTurn("a", 0), awaitTurn("c", 16)]);
+  t.same(granted, [6, 8, 0, 8], "no turn is longer than half a second");
+  t.same(waitsMs, [0, 125, 625, 875], "of a long rest, a quarter of a second is made up for");
 });
 
 t.test("E29: createPartTurns: a fifth reader or a third request of one, is refused until others have had their turn", async (t) => {

@@ -77,6 +77,7 @@ export interface TestNode {
   respond: (from: Sender, request: SyncRequest) => Promise<SyncResponse>;
   height: number;
   wantsGossip: boolean;
+  busyShare: number;
 }
 
 export const TEST_LIMITS: NetworkLimits = { ...NETWORK_LIMITS, statusIntervalMs: 100, gapDelayMs: 300, gapLingerMs: 2_000 };
@@ -91,7 +92,8 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   const builders = new Set<AccountId>();
   const old: Sender[] = [];
   const rivals: KeyRival[] = [];
-  const state: Pick<TestNode, "judge" | "respond" | "height" | "wantsGossip"> = {
+  const state: Pick<TestNode, "judge" | "respond" | "height" | "wantsGossip" | "busyShare"> = {
+    busyShare: 0,
     wantsGossip: true,
     judge: async () => true,
     respond: async () => ({ type: "status", status: statusAt(state.height) }),
@@ -110,7 +112,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     isBuilder: (account) => builders.has(account),
     currentStatus: () => statusAt(state.height),
     wantsGossip: () => state.wantsGossip,
-    busyShare: () => 0,
+    busyShare: () => state.busyShare,
     onOldRelease: (from) => old.push(from),
     onKeyRival: (rival) => rivals.push(rival),
     onEvent: (event) => events.push(event),
