@@ -63,7 +63,7 @@ export interface StoredSnapshots {
   /** The caller has checked that it is the part of this name. Durable once a history that it belongs to is adopted. */
   keepPart(name: string, bytes: Uint8Array): Promise<void>;
   /** The same for many, which then share files: pages, or encoded blocks under their hashes. */
-  keepBlocks(blocks: readonly NamedPart[]): Promise<void>;
+  keepParts(blocks: readonly NamedPart[]): Promise<void>;
 }
 
 /** E30: a state that others have executed, and the blocks up to it, ascending. All of it is there as parts; blocks, encoded, under their hashes. */

@@ -193,7 +193,7 @@ class MemoryStoreTwin implements MemoryStore {
       // No part is ever removed here before a history is adopted.
       hold: () => undefined,
       keepPart: async (name, bytes) => void parts.set(name, bytes),
-      keepBlocks: async (blocks) => {
+      keepParts: async (blocks) => {
         for (const { name, bytes } of blocks) parts.set(name, bytes);
       },
     };

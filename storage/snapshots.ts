@@ -55,7 +55,7 @@ export class Snapshots implements StoredSnapshots {
     this.#notice();
     const steps = this.#missingInPacks(parts).map((group) => ({
       bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
-      run: () => this.keepBlocks(group),
+      run: () => this.keepParts(group),
     }));
     await spreadOver(steps, { ...this.#pace, withinMs: (1 - SWEEPING_SHARE) * withinMs });
     await this.list({ ...snapshot, keygenName });
@@ -82,10 +82,10 @@ export class Snapshots implements StoredSnapshots {
   }
 
   keepPart(name: string, bytes: Uint8Array): Promise<void> {
-    return this.keepBlocks([{ name, bytes }]);
+    return this.keepParts([{ name, bytes }]);
   }
 
-  async keepBlocks(parts: readonly NamedPart[]): Promise<void> {
+  async keepParts(parts: readonly NamedPart[]): Promise<void> {
     const begun = new Set(parts.flatMap(({ name }) => this.#writing.get(name) ?? []));
     const others = parts.filter(({ name }) => !this.#writing.has(name));
     await allEnded([...begun, ...this.#missingInPacks(others).map((group) => this.#write(group))]);

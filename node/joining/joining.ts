@@ -85,7 +85,7 @@ export function startJoining(options: {
 
   function keep({ parts, bytes }: Extract<JoinerEffect, { readonly type: "keep" }>): void {
     const kept = store.snapshots
-      .keepBlocks(parts)
+      .keepParts(parts)
       .catch((error: unknown) => {
         hasStopped = true;
         options.onFailure(saveFailure(writeError("A part of the snapshot that is being loaded could not be written.", error)));

@@ -66,11 +66,11 @@ async function benchLoading(accounts: number, open: (name: string) => Snapshots)
     });
   const write = await costOf(() => server.save(snapshot));
   const read = await costOfAll(served);
-  const keep = await costOfAll((answer) => keeper.keepBlocks(answer));
+  const keep = await costOfAll((answer) => keeper.keepParts(answer));
   const loading = await costOfAll(async (answer) => {
     const parts = await served(answer);
     if (!parts.every(({ index, bytes }) => plan.isChunk(index, bytes))) throw new Error("a part is wrong");
-    await newcomer.keepBlocks(parts);
+    await newcomer.keepParts(parts);
   });
 
   // Adds the manifest: all pages are there.

@@ -121,7 +121,7 @@ function startSimulatedJoining(options: {
       case "find":
         return step({ type: "found", names: new Set(effect.names.filter((name) => snapshots.part(name) !== undefined)) });
       case "keep":
-        void snapshots.keepBlocks(effect.parts);
+        void snapshots.keepParts(effect.parts);
         return step({ type: "kept", bytes: effect.bytes });
       case "adopt":
         return adopt(effect.history);

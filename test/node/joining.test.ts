@@ -41,7 +41,7 @@ const busyStore =
 
 const openFullStore: OpenStore = async (options) => {
   const store = await openStore(options);
-  store.snapshots.keepBlocks = () => Promise.reject(Object.assign(new Error("no space left"), { code: "ENOSPC", path: options.directory }));
+  store.snapshots.keepParts = () => Promise.reject(Object.assign(new Error("no space left"), { code: "ENOSPC", path: options.directory }));
   return store;
 };
 

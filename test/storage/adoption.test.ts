@@ -45,7 +45,7 @@ async function load(store: Store): Promise<void> {
   await store.snapshots.keepPart(nameOfBytes(keygen), keygen);
   const blocks = HEIGHTS.map((height) => ({ name: blockHashOf(height), bytes: blockCodec.encode(blockOf(height)) }));
   for (const { name, bytes } of blocks.slice(0, 2)) await store.snapshots.keepPart(name, bytes);
-  await store.snapshots.keepBlocks(blocks.slice(2));
+  await store.snapshots.keepParts(blocks.slice(2));
 }
 
 const describe = (store: Store): string => `${describeRecovered(store.recovered)}\n${describeStore(store, LAST + 3)}`;

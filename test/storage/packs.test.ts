@@ -77,7 +77,7 @@ t.test("E29: parts: ends before the first that is missing, damaged, cut short or
     t.same(await snapshots.parts([...NAMES.slice(0, 2), "0".repeat(64), ...NAMES]), PAGES.slice(0, 2));
     harm(directory);
     t.same(await Promise.all([snapshots.parts(NAMES), snapshots.parts(NAMES)]), [PAGES.slice(0, whole), PAGES.slice(0, whole)]);
-    await snapshots.keepBlocks(NAMES.map((name, page) => ({ name, bytes: PAGES[page] as Uint8Array })));
+    await snapshots.keepParts(NAMES.map((name, page) => ({ name, bytes: PAGES[page] as Uint8Array })));
     t.same(await snapshotsOn(files, directory).parts(NAMES), PAGES);
   }
 });
@@ -87,7 +87,7 @@ t.test("E29: parts: many large ones are asked for, no more is read than an answe
   const parts = large.map((bytes) => ({ name: nameOfBytes(bytes), bytes }));
   const { counts, files } = counted(new FaultyDisk().files());
   for (const snapshots of [snapshotsOn(files), createMemoryStore({ identity: IDENTITY }).snapshots]) {
-    await snapshots.keepBlocks(parts);
+    await snapshots.keepParts(parts);
     t.same(
       (await snapshots.parts(parts.map(({ name }) => name))).map(([fill]) => fill),
       [1, 2],

@@ -68,7 +68,7 @@ class Model {
     const pages = Array.from({ length: count }, (_, page) => (page % 3 === 2 ? (this.#pages[page] as Uint8Array) : this.#newPage()));
     this.#held = pages.map(nameOfBytes);
     this.#snapshots.hold(new Set(this.#held));
-    await this.#snapshots.keepBlocks(pages.map((bytes) => ({ name: nameOfBytes(bytes), bytes })));
+    await this.#snapshots.keepParts(pages.map((bytes) => ({ name: nameOfBytes(bytes), bytes })));
   }
 
   damage(): void {

@@ -86,7 +86,7 @@ t.test("E28: save: one page cannot be written, it fails when the others have end
   await t.rejects(snapshots.save(largeAt(1)), /the disk is full/);
   t.same([underWay, snapshots.heights], [0, []]);
   const answer = chunks.slice(16, 80).map((bytes) => ({ name: nameOfBytes(bytes), bytes }));
-  await t.rejects(snapshots.keepBlocks(answer), /the disk is full/);
+  await t.rejects(snapshots.keepParts(answer), /the disk is full/);
   t.same([underWay, snapshots.part(names[20] as string)], [0, undefined], "the same for pages from a peer");
 });
 
@@ -113,26 +113,26 @@ const blocksIn = (snapshots: Snapshots) => blocks.map(({ name }) => snapshots.pa
 const BLOCK_BYTES = blocks.map(({ bytes }) => bytes);
 const CHUNKS = "/data/snapshots/chunks";
 
-t.test("E30: keepBlocks: those of an answer take one file, also when two peers send them, and a restart finds each", async (t) => {
+t.test("E30: keepParts: those of an answer take one file, also when two peers send them, and a restart finds each", async (t) => {
   const disk = new FaultyDisk();
   const snapshots = snapshotsOn(disk.files());
-  await Promise.all([snapshots.keepBlocks(blocks), snapshots.keepBlocks(blocks)]);
-  await snapshots.keepBlocks(blocks.slice(1));
+  await Promise.all([snapshots.keepParts(blocks), snapshots.keepParts(blocks)]);
+  await snapshots.keepParts(blocks.slice(1));
   t.same([blocksIn(snapshots), disk.files().list(CHUNKS).length], [BLOCK_BYTES, 1]);
   const again = snapshotsOn(disk.crash("kill").files());
   again.load(() => true);
   t.same(blocksIn(again), BLOCK_BYTES);
 });
 
-t.test("E30: keepBlocks: any byte of the file is damaged, no block comes back wrong, and what is missing can be kept again", async (t) => {
+t.test("E30: keepParts: any byte of the file is damaged, no block comes back wrong, and what is missing can be kept again", async (t) => {
   const wrong: number[] = [];
   for (let at = 0; at < packBytesOf(BLOCK_BYTES); at += 3) {
     const files = new FaultyDisk().files();
-    await snapshotsOn(files).keepBlocks(blocks);
+    await snapshotsOn(files).keepParts(blocks);
     damageByte(files, `${CHUNKS}/${files.list(CHUNKS)[0]}`, at);
     const snapshots = snapshotsOn(files);
     const missing = blocks.filter(({ name }) => snapshots.part(name) === undefined);
-    await snapshots.keepBlocks(missing);
+    await snapshots.keepParts(missing);
     if (missing.length === 0 || blocksIn(snapshots).join() !== BLOCK_BYTES.join()) wrong.push(at);
   }
   t.same(wrong, []);
@@ -142,7 +142,7 @@ t.test("E30: save: loaded blocks stay while they are held, and go with the first
   const files = new FaultyDisk().files();
   const snapshots = snapshotsOn(files);
   snapshots.hold(new Set(blocks.map(({ name }) => name)));
-  await snapshots.keepBlocks(blocks);
+  await snapshots.keepParts(blocks);
   await snapshots.save(snapshotOf(1));
   t.same(blocksIn(snapshots), BLOCK_BYTES);
   snapshots.hold(new Set());

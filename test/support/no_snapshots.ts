@@ -9,5 +9,5 @@ export const NO_SNAPSHOTS: StoredSnapshots = {
   parts: async () => [],
   hold: () => undefined,
   keepPart: async () => undefined,
-  keepBlocks: async () => undefined,
+  keepParts: async () => undefined,
 };
