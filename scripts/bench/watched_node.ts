@@ -1,7 +1,7 @@
 /** A node in a process of its own that tells when it has started, loads a snapshot, and writes one. It is the product's node with the product's limits.
  *  It ends with its standard input. */
 
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
 import os from "node:os";
@@ -71,10 +71,13 @@ export function tellEvent(type: NodeEvent["type"], rpcUrl = ""): void {
   process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
 }
 
-/** On Linux each thread has a priority of its own, which those that it starts inherit. */
+/** On Linux each thread has a priority of its own, which those that it starts inherit. A thread of the lowest one still ends its time slice
+ *  before a validator that wakes gets the core; one of the idle class does not. */
 export function takeLowestPriority(): void {
   const threads = fs.existsSync("/proc/self/task") ? fs.readdirSync("/proc/self/task").map(Number) : [0];
   for (const thread of threads) os.setPriority(thread, os.constants.priority.PRIORITY_LOW);
+  // Where there is no such program, the priority has to do.
+  spawnSync("chrt", ["--idle", "--all-tasks", "--pid", "0", String(process.pid)], { stdio: "ignore" });
 }
 
 async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void> {
