@@ -46,7 +46,7 @@ export function startJoining(options: {
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
-  /** A part could not be written. The next start goes on with what is there. */
+  /** A part could not be written or read. The next start goes on with what is there. */
   readonly onFailure: (error: unknown) => void;
 }): Joining {
   const { store, replica, network, log } = options;
@@ -83,13 +83,15 @@ export function startJoining(options: {
     store.snapshots.hold(new Set(held.names));
   }
 
+  const failBecause = (what: string) => (error: unknown) => {
+    hasStopped = true;
+    options.onFailure(saveFailure(writeError(what, error)));
+  };
+
   function keep({ parts, bytes }: Extract<JoinerEffect, { readonly type: "keep" }>): void {
     const kept = store.snapshots
       .keepParts(parts)
-      .catch((error: unknown) => {
-        hasStopped = true;
-        options.onFailure(saveFailure(writeError("A part of the snapshot that is being loaded could not be written.", error)));
-      })
+      .catch(failBecause("A part of the snapshot that is being loaded could not be written."))
       .finally(() => {
         keeping.delete(kept);
         step({ type: "kept", bytes });
@@ -119,7 +121,10 @@ export function startJoining(options: {
         return network.penalize(effect.sender, effect.reason);
       case "find":
         hold(effect.names);
-        void runInSlices(find(effect.names)).then((names) => step({ type: "found", names }));
+        void runInSlices(find(effect.names)).then(
+          (names) => step({ type: "found", names }),
+          failBecause("What was loaded of a snapshot could not be read."),
+        );
         return;
       case "keep":
         return keep(effect);

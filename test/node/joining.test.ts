@@ -11,6 +11,7 @@ import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { readConfig } from "../../node/operator/config.ts";
 import { DEFAULT_PARAMETERS } from "../../node/operator/genesis_file.ts";
+import { createNetwork } from "../../p2p/network.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Snapshots } from "../../storage/snapshots.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
@@ -45,8 +46,22 @@ const openFullStore: OpenStore = async (options) => {
   return store;
 };
 
+/** What a node told its network whenever it asked for pages. */
+const told: { readonly wantsGossip: boolean; readonly busyShare: number }[] = [];
+
+const openNetwork: typeof createNetwork = async (options) => {
+  const network = await createNetwork(options);
+  const { request } = network;
+  const { wantsGossip, busyShare } = options.handlers;
+  const noting: typeof request = (peer, wanted, bounds) => {
+    if (wanted.type === "parts") told.push({ wantsGossip: wantsGossip(), busyShare: busyShare() });
+    return request(peer, wanted, bounds);
+  };
+  return Object.assign(network, { request: noting });
+};
+
 async function start(configPath: string, distances = DISTANCES, open = openStore): Promise<RunningNode> {
-  const parts = { ...PRODUCTION_PARTS, openStore: open };
+  const parts = { ...PRODUCTION_PARTS, openStore: open, openNetwork };
   const options = { passphrase: TESTNET_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   return startNode(await readConfig(configPath), { ...options, ...parts, distances });
 }
@@ -107,6 +122,9 @@ async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
   const first: RunningNode = await start(guest, DISTANCES, busyStore(expectSilence));
   const end = await first.ended;
   t.match(end, { exitCode: 0, startsAgain: true, reason: /^the state after height \d+ was loaded from peers$/ });
+  const last = told.splice(0).at(-1);
+  t.equal(last?.wantsGossip, false, "it takes no gossip while it loads");
+  t.ok((last?.busyShare ?? 0) > 0, "E29: its network knows of the turns of its machine");
   const again = await start(guest, { ...DISTANCES, joiningLeadMin: 10_000 });
   t.teardown(() => again.stop());
   t.ok(again.height >= 48 && again.height % 16 === 0, `it starts at height ${again.height}`);
