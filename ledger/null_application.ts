@@ -19,6 +19,7 @@ import type {
 } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
+import { bytesOfChunk } from "../types/chunk.ts";
 import { createRecentHashes } from "../types/hash_list.ts";
 import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
@@ -74,7 +75,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
   }
 
   function restore(from: StateSnapshot): boolean {
-    const state = from.chunks[0];
+    const [state] = from.chunks.map(bytesOfChunk);
     if (state === undefined || from.chunks.length !== 1 || state.length !== SNAPSHOT_BYTES) return false;
     const isListed = toHex(sha256(state)) === toHex(from.manifest);
     const isWanted = toHex(state.subarray(0, 32)) === from.root && toHex(state.subarray(32)) === toHex(uint64(from.height));

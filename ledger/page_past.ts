@@ -10,8 +10,9 @@ export interface PageContent {
   readonly nodes: Uint32Array;
 }
 
-/** They take a seventh of the room of their page. */
-const NOTES_MAX = 32;
+/** They take a tenth to a fifth of the room of their page. Pages differ in it, or those that are written in turn would all be copied at once. */
+const [NOTES_MIN, NOTES_MAX] = [24, 40];
+const NOTES_ADDED = 8;
 
 export class PagePast {
   /** Of the notes so far. Those from here on lead back to the page as it is now. */
@@ -20,10 +21,12 @@ export class PagePast {
   #content: PageContent;
   readonly #firstLeaf: number;
   readonly #noteWords: number;
+  readonly #countMax: number;
   /** Each: the leaf, its record, and the nodes from that leaf up to the root. */
   #notes = new Uint32Array(0);
 
-  constructor(page: PageContent, depth: number) {
+  constructor(page: PageContent, { depth, number }: { readonly depth: number; readonly number: number }) {
+    this.#countMax = NOTES_MIN + (number % (NOTES_MAX - NOTES_MIN));
     this.#content = page;
     this.#firstLeaf = 2 ** depth;
     this.#noteWords = 1 + RECORD_WORDS + (depth + 1) * NODE_WORDS;
@@ -32,13 +35,13 @@ export class PagePast {
   /** Call before the first change of a record since the last root. False: the page was copied instead, and no later change matters. */
   note(leaf: number): boolean {
     const { words, nodes } = this.#content;
-    if (this.count === NOTES_MAX) {
+    if (this.count === this.#countMax) {
       this.#content = { words: words.slice(), nodes: nodes.slice() };
       return false;
     }
     let at = this.count++ * this.#noteWords;
     if (at === this.#notes.length) {
-      const larger = new Uint32Array(Math.max(4 * this.#noteWords, 2 * at));
+      const larger = new Uint32Array(at + NOTES_ADDED * this.#noteWords);
       larger.set(this.#notes);
       this.#notes = larger;
     }
@@ -56,6 +59,16 @@ export class PagePast {
     }
     const at = (leaf - this.#firstLeaf) * RECORD_WORDS;
     return this.#content.words.slice(at, at + RECORD_WORDS);
+  }
+
+  /** The same for the first so many records. */
+  records(records: number, count: number): Uint32Array {
+    const words = this.#content.words.slice(0, records * RECORD_WORDS);
+    for (let at = (this.count - 1) * this.#noteWords; at >= count * this.#noteWords; at -= this.#noteWords) {
+      const record = (this.#notes[at] as number) - this.#firstLeaf;
+      if (record < records) copyNodes(words, record * RECORD_WORDS, this.#notes, at + 1, RECORD_WORDS);
+    }
+    return words;
   }
 
   /** The same for a node of the heap. */

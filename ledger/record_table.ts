@@ -1,8 +1,9 @@
 /** A table of 128-byte records in pages of 64 KiB, with its SSZ Merkle tree (L9): the root equals hash_tree_root of
- *  List[ByteVector[128], 2^depth]. Only what changed since the last root is hashed again, in batches. A page that a snapshot
- *  shares is copied before it is written, so that taking a snapshot copies nothing (L12). */
+ *  List[ByteVector[128], 2^depth]. Only what changed since the last root is hashed again, in batches. Snapshots and frozen tables
+ *  read through the past of each page, so that taking them copies nothing (L12). */
 
 import { assert } from "../types/assert.ts";
+import type { DeferredChunk } from "../types/chunk.ts";
 import { copyNodes, type HashBatch, NODE_WORDS, type NodeHeap, NodeList } from "./hash_batch.ts";
 import { PagePast } from "./page_past.ts";
 import { ZERO_ROOTS } from "./pair_hasher.ts";
@@ -26,9 +27,8 @@ const DENSE_RECORDS_MIN = PAGE_RECORDS / 2;
 export const BEFORE_WORDS = 24;
 
 interface Page extends NodeHeap {
-  words: Uint32Array;
-  isShared: boolean;
-  /** Undefined: no frozen table depends on it. */
+  readonly words: Uint32Array;
+  /** Undefined: no snapshot or frozen table depends on it. */
   past: PagePast | undefined;
   dirtyCount: number;
 }
@@ -68,7 +68,7 @@ export class RecordTable {
     this.append();
   }
 
-  /** The page that holds `slot`, for reading; invalid after the next write to the table. */
+  /** The page that holds `slot`, for reading. */
   words(slot: number): Uint32Array {
     return (this.#pages[slot >>> SLOT_BITS] as Page).words;
   }
@@ -88,7 +88,6 @@ export class RecordTable {
   /** Call before each change of a record; returns the page to write to. */
   prepare(slot: number): Uint32Array {
     const page = this.#pages[slot >>> SLOT_BITS] as Page;
-    if (page.isShared) unshare(page);
     const leaf = FIRST_LEAF + (slot & SLOT_MASK);
     if (page.flags[leaf] === 0) this.#markDirty(page, leaf, slot);
     return page.words;
@@ -146,13 +145,9 @@ export class RecordTable {
 
   /** The table as of the last `root()`. Copies the top of the tree; what is written to a page later is noted in its past. */
   freeze(): FrozenTable {
-    assert(this.dirty.count === 0, "a table is frozen when its tree is up to date");
     const { count } = this;
     const top = { top: this.#top.nodes.slice(), topDepth: this.#topDepth };
-    const pasts = this.#pages.map((page) => {
-      page.past ??= new PagePast(page, PAGE_DEPTH);
-      return page.past;
-    });
+    const pasts = this.#pasts();
     const notes = pasts.map((past) => past.count);
     return {
       count,
@@ -173,12 +168,12 @@ export class RecordTable {
     return new Uint8Array(this.words(slot).buffer, at, RECORD_BYTES).slice();
   }
 
-  /** The pages as bytes, the last one cut behind its last record. They are shared, not copied: never write or transfer them. */
-  share(): Uint8Array[] {
-    return this.#pages.slice(0, Math.ceil(this.count / PAGE_RECORDS)).map((page, index) => {
-      page.isShared = true;
-      const records = Math.min(PAGE_RECORDS, this.count - index * PAGE_RECORDS);
-      return new Uint8Array(page.words.buffer, 0, records * RECORD_BYTES);
+  /** The pages as of the last `root()`, the last one cut behind its last record. Each is copied when it is read. */
+  chunks(): DeferredChunk[] {
+    const pasts = this.#pasts().slice(0, Math.ceil(this.count / PAGE_RECORDS));
+    return pasts.map((past, index) => {
+      const [records, notes] = [Math.min(PAGE_RECORDS, this.count - index * PAGE_RECORDS), past.count];
+      return { length: records * RECORD_BYTES, read: () => new Uint8Array(past.records(records, notes).buffer) };
     });
   }
 
@@ -188,6 +183,14 @@ export class RecordTable {
     this.prepare(0);
     while (this.count < count) this.append();
     for (const [index, bytes] of pages.entries()) new Uint8Array((this.#pages[index] as Page).words.buffer).set(bytes);
+  }
+
+  #pasts(): readonly PagePast[] {
+    assert(this.dirty.count === 0, "a table is frozen when its tree is up to date");
+    return this.#pages.map((page, number) => {
+      page.past ??= new PagePast(page, { depth: PAGE_DEPTH, number });
+      return page.past;
+    });
   }
 
   #markDirty(page: Page, leaf: number, slot: number): void {
@@ -212,7 +215,6 @@ export class RecordTable {
       nodes,
       flags,
       words: new Uint32Array(PAGE_RECORDS * RECORD_WORDS),
-      isShared: false,
       past: undefined,
       dirtyCount: 0,
     });
@@ -286,11 +288,6 @@ export class RecordTable {
     }
     return parents;
   }
-}
-
-function unshare(page: Page): void {
-  page.words = page.words.slice();
-  page.isShared = false;
 }
 
 /** `nodeAt`: of the page of `slot`. */

@@ -1,11 +1,12 @@
 /** Snapshots (L12): the tables' pages are the chunks, addressed by the roots of their subtrees; the manifest lists those roots, so
  *  its own Merkle root is the state root. A manifest is proved by `root` before any chunk is there, and each chunk by the manifest.
- *  Taking one copies nothing: pages are shared and copied by the ledger when it next writes to them. */
+ *  Taking one copies nothing: a page is put together when it is read. */
 
 import { sha256 } from "../crypto/hashes.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../types/bytes.ts";
+import { bytesOfChunk } from "../types/chunk.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { readInteger } from "./amounts.ts";
@@ -80,14 +81,16 @@ function decodeManifest(bytes: Uint8Array): ReturnType<typeof plainManifestCodec
   return (bytes[0] === marketsManifestCodec.version ? marketsManifestCodec : plainManifestCodec).decode(bytes);
 }
 
-/** The state as it stands after `root()`. Chunks are live memory: read them, never write or transfer them. */
+/** Call between blocks: the state's root is `root`. */
 export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot {
+  // A simulation leaves records as they were, and their leaves to be hashed again.
+  state.root();
   const listing = state.markets && { meta: state.markets.meta.bytes, edge: state.markets.history.edge() };
   const codec = listing === undefined ? plainManifestCodec : marketsManifestCodec;
   const tables = state.tables.map(listTable);
   const manifest = codec.encode({ meta: state.meta.bytes, tables, markets: listing });
   const names = tables.flatMap(({ pageRoots }) => pageRoots.map((pageRoot) => toHex<ChunkName>(pageRoot)));
-  return { height: Height.of(state.meta.height), root, manifest, chunks: state.tables.flatMap((table) => table.share()), names };
+  return { height: Height.of(state.meta.height), root, manifest, chunks: state.tables.flatMap((table) => table.chunks()), names };
 }
 
 /** A new state from a snapshot; undefined unless manifest and chunks are complete and reach the snapshot's root. */
@@ -105,7 +108,7 @@ export function restoreState(snapshot: Omit<StateSnapshot, "names">, options: St
     const pages = snapshot.chunks.slice(taken, taken + listing.pageRoots.length);
     if (!pages.every((page, at) => page.length === pageBytes(listing.count, at))) return undefined;
     if (pages.length !== listing.pageRoots.length) return undefined;
-    table.load(pages, listing.count);
+    table.load(pages.map(bytesOfChunk), listing.count);
     taken += pages.length;
   }
   if (taken !== snapshot.chunks.length || toHex(state.root()) !== snapshot.root) return undefined;

@@ -7,6 +7,7 @@ import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredSha
 import type { ChunkName } from "../types/application.ts";
 import { type Block, blockCodec } from "../types/block.ts";
 import type { BoundaryProof } from "../types/boundary.ts";
+import { bytesOfChunk } from "../types/chunk.ts";
 import type { Evidence } from "../types/evidence.ts";
 import { type BlockHash, type Epoch, Height, type StoreId, type TransactionHash } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/safety_record.ts";
@@ -166,8 +167,8 @@ class MemoryStoreTwin implements MemoryStore {
     const { snapshots, parts } = this.#disk;
     const find = (name: string): Uint8Array | undefined => {
       for (const { names, chunks, keygen } of snapshots.values()) {
-        const index = names.indexOf(name as ChunkName);
-        if (index >= 0) return chunks[index];
+        const chunk = chunks[names.indexOf(name as ChunkName)];
+        if (chunk !== undefined) return bytesOfChunk(chunk);
         if (nameOfBytes(keygen) === name) return keygen;
       }
       return undefined;
@@ -233,8 +234,9 @@ class MemoryStoreTwin implements MemoryStore {
     this.#refusal = new StoreError({ code: "closed", message: "The store has begun anew. Open it again to use it." });
   }
 
-  saveSnapshotNow(snapshot: ReplicaSnapshot): void {
+  saveSnapshotNow(given: ReplicaSnapshot): void {
     this.#requireOpen();
+    const snapshot = { ...given, chunks: given.chunks.map(bytesOfChunk) };
     const { origin, snapshots } = this.#disk;
     checkSnapshot(snapshot, (height) => (height === origin?.height ? origin.root : this.operation(height)?.stateRoot));
     snapshots.set(snapshot.height, snapshot);

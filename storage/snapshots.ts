@@ -6,6 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
+import { bytesOfChunk, type Chunk } from "../types/chunk.ts";
 import { isCommon } from "../types/common_heights.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
@@ -51,11 +52,11 @@ export class Snapshots implements StoredSnapshots {
   async save(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
     const { chunks, names, keygen } = snapshot;
     const keygenName = nameOfBytes(keygen);
-    const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Uint8Array })), { name: keygenName, bytes: keygen }];
+    const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Chunk })), { name: keygenName, bytes: keygen }];
     this.#notice();
     const steps = this.#missingInPacks(parts).map((group) => ({
       bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
-      run: () => this.keepParts(group),
+      run: () => this.keepParts(group.map(({ name, bytes }) => ({ name, bytes: bytesOfChunk(bytes) }))),
     }));
     await spreadOver(steps, { ...this.#pace, withinMs: (1 - SWEEPING_SHARE) * withinMs });
     await this.list({ ...snapshot, keygenName });
@@ -167,7 +168,7 @@ export class Snapshots implements StoredSnapshots {
   }
 
   /** Each once: two pages may be equal. */
-  #missingInPacks(parts: readonly NamedPart[]): readonly (readonly NamedPart[])[] {
+  #missingInPacks<Part extends { readonly name: string; readonly bytes: Chunk }>(parts: readonly Part[]): readonly (readonly Part[])[] {
     const missing = new Map(parts.filter(({ name }) => !this.#has(name)).map((part) => [part.name, part]));
     return inPacks([...missing.values()], this.#limits.packBytes, ({ bytes }) => bytes.length);
   }

@@ -4,6 +4,7 @@
 import type { BlockHeader } from "./block.ts";
 import type { Brand } from "./brand.ts";
 import type { Builder, BuiltBlock } from "./builder.ts";
+import type { Chunk } from "./chunk.ts";
 import type { SealedEnvelope } from "./envelope.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { SignedKeygenMessage } from "./keygen.ts";
@@ -205,7 +206,7 @@ export interface StateSnapshot {
   readonly height: Height;
   readonly root: StateRoot;
   readonly manifest: Uint8Array;
-  readonly chunks: readonly Uint8Array[];
+  readonly chunks: readonly Chunk[];
   /** One for each chunk, 64 hex digits: chunks of the same name are the same, in whatever snapshot. */
   readonly names: readonly ChunkName[];
 }

@@ -6,6 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { Inheritance } from "../../ledger/inherited_state.ts";
 import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { membersCodec } from "../../types/members.ts";
 
 const FORMAT = asciiBytes("sealstone state 1\n");
@@ -16,7 +17,10 @@ const PART_BYTES_MAX = 256 * 1024 * 1024;
 export const stateFileOf = (genesisFile: string): string => `${genesisFile}.state`;
 
 export async function writeStateFile(path: string, { members = membersCodec.encode([]), manifest, chunks }: Inheritance): Promise<void> {
-  const framed = [members, manifest, ...chunks].flatMap((part) => [new Uint8Array(Uint32Array.of(part.length).buffer), part]);
+  const framed = [members, manifest, ...chunks.map(bytesOfChunk)].flatMap((part) => [
+    new Uint8Array(Uint32Array.of(part.length).buffer),
+    part,
+  ]);
   try {
     await writeFile(path, [FORMAT, ...framed]);
   } catch (cause) {

@@ -9,6 +9,7 @@ import { createLedger } from "../../ledger/ledger.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { createRealFiles } from "../../storage/real_files.ts";
 import { Snapshots } from "../../storage/snapshots.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
 
 /** Processor time, but for `wallMs`. */
@@ -51,7 +52,8 @@ async function benchLoading(accounts: number, open: (name: string) => Snapshots)
   const plan = ledger.planOf(snapshot.manifest, snapshot.root);
   if (plan === undefined) throw new Error("the manifest does not reach its root");
   const [server, keeper, newcomer] = [open("server"), open("keeper"), open("newcomer")];
-  const pages = plan.names.map((name, index) => ({ index, name, bytes: snapshot.chunks[index] as Uint8Array }));
+  const chunks = snapshot.chunks.map(bytesOfChunk);
+  const pages = plan.names.map((name, index) => ({ index, name, bytes: chunks[index] as Uint8Array }));
   const answers = Array.from({ length: Math.ceil(pages.length / PARTS_ASKED) }, (_, at) =>
     pages.slice(at * PARTS_ASKED, (at + 1) * PARTS_ASKED),
   );

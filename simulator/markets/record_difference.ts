@@ -2,6 +2,7 @@
 
 import type { StateSnapshot } from "../../types/application.ts";
 import { concatBytes } from "../../types/bytes.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import type { MarketsModel } from "./model.ts";
 import { recordsOfMarkets } from "./model_root.ts";
 
@@ -15,7 +16,7 @@ export function recordDifference({ chunks }: Pick<StateSnapshot, "chunks">, mode
   // The markets' tables stand behind the ledger's own.
   let next = chunks.length - Object.values(tables).reduce((sum, records) => sum + pagesOf(records), 0);
   for (const [name, records] of Object.entries(tables)) {
-    const pages = chunks.slice(next, next + pagesOf(records));
+    const pages = chunks.slice(next, next + pagesOf(records)).map(bytesOfChunk);
     next += pages.length;
     const bytes = concatBytes(pages);
     for (const [slot, record] of records.entries()) {

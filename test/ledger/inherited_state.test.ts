@@ -4,6 +4,7 @@ import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../types/transaction.ts";
 import { ALICE, BOB, FEE_ASSET } from "./ledger_world.ts";
@@ -36,7 +37,9 @@ t.test("E16, X26: createLedger: two heights were left to a silent trader, its or
 });
 
 t.test("E16: createLedger: one bit of the state is another, is refused", async (t) => {
-  const changed = snapshot.chunks.map((chunk, page) => chunk.map((byte, at) => (page === 0 && at === 240 ? byte ^ 1 : byte)));
+  const changed = snapshot.chunks
+    .map(bytesOfChunk)
+    .map((chunk, page) => chunk.map((byte, at) => (page === 0 && at === 240 ? byte ^ 1 : byte)));
   t.throws(() => inherit(changed), WrongInheritance);
 });
 

@@ -6,6 +6,7 @@ import t from "tap";
 import { verifyAccountProof } from "../../ledger/account_proof.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/result_codes.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transaction.ts";
@@ -199,7 +200,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
         TEST_LIMITS,
       );
       const snapshot = world.ledger.snapshot();
-      const before = snapshot.chunks.map((chunk) => chunk.slice());
+      const before = snapshot.chunks.map((chunk) => bytesOfChunk(chunk).slice());
       if (!twin.restore(snapshot) || twin.root !== world.ledger.root || twin.height !== world.ledger.height)
         throw new Error("not restored");
       for (const { afterMs, plans } of second) {
@@ -216,7 +217,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
         if (again.stateRoot !== stateRoot || JSON.stringify(again.receipts) !== JSON.stringify(receipts))
           throw new Error("restored ledger went elsewhere");
       }
-      const isFrozen = before.every((bytes, index) => Buffer.compare(bytes, snapshot.chunks[index] as Uint8Array) === 0);
+      const isFrozen = snapshot.chunks.every((chunk, index) => Buffer.compare(bytesOfChunk(chunk), before[index] as Uint8Array) === 0);
       if (!isFrozen) throw new Error("a later block changed a snapshot");
     });
     holds(t, property, 60);

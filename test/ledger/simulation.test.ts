@@ -9,6 +9,7 @@ import { createNullApplication } from "../../ledger/null_application.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
 import type { ExecutableBlock, ParsedTransaction, SimulatedGroup, Simulation } from "../../types/application.ts";
 import { bytesEqual } from "../../types/bytes.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { FEE_ACCOUNT, type TransactionPayload } from "../../types/transaction.ts";
 import { holds } from "../support/property.ts";
@@ -184,7 +185,7 @@ function copyOf(ledger: Ledger) {
     root: ledger.root,
     height: ledger.height,
     manifest: manifest.slice(),
-    chunks: chunks.map((chunk) => chunk.slice()),
+    chunks: chunks.map((chunk) => bytesOfChunk(chunk).slice()),
     answers,
     builders,
   };

@@ -5,6 +5,7 @@ import t from "tap";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { StateSnapshot } from "../../types/application.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { Height, type StateRoot } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { holds } from "../support/property.ts";
@@ -57,7 +58,7 @@ t.test("L12: restore: a changed byte, length, order, root or height is refused a
 
 function damage(snapshot: StateSnapshot, what: string, at: number, change: number): StateSnapshot {
   const flip = (bytes: Uint8Array): Uint8Array => bytes.map((byte, index) => (index === at % bytes.length ? byte ^ change : byte));
-  const chunks = [...snapshot.chunks];
+  const chunks = snapshot.chunks.map(bytesOfChunk);
   const pick = at % chunks.length;
   const chunk = chunks[pick] as Uint8Array;
   if (what === "manifest") return { ...snapshot, manifest: flip(snapshot.manifest) };
@@ -83,7 +84,7 @@ t.test("L12: planOf: each chunk is proved by the manifest alone, at its place on
   const { manifest, chunks, names, root } = ledger.snapshot();
   const plan = ledger.planOf(manifest, root);
   t.same(plan?.names, names);
-  for (const [index, chunk] of chunks.entries()) {
+  for (const [index, chunk] of chunks.map(bytesOfChunk).entries()) {
     t.ok(plan?.isChunk(index, chunk));
     t.notOk(
       plan?.isChunk(
@@ -101,10 +102,10 @@ t.test("L12: planOf: each chunk is proved by the manifest alone, at its place on
 t.test("L12: snapshot: later blocks leave its bytes alone, and a later snapshot shares the pages that did not change", async (t) => {
   const world = busyWorld(1_200);
   const first = world.ledger.snapshot();
-  const copies = first.chunks.map((chunk) => chunk.slice());
+  const copies = first.chunks.map((chunk) => bytesOfChunk(chunk).slice());
   world.run([world.payload(ALICE, [transfer(BOB, 5n)])]);
-  t.ok(first.chunks.every((chunk, index) => Buffer.compare(chunk, copies[index] as Uint8Array) === 0));
+  t.ok(first.chunks.every((chunk, index) => Buffer.compare(bytesOfChunk(chunk), copies[index] as Uint8Array) === 0));
   const second = world.ledger.snapshot();
-  const shared = second.chunks.filter((chunk, index) => chunk.buffer === first.chunks[index]?.buffer);
-  t.ok(shared.length >= 2, "pages of accounts that were not touched are the same memory");
+  const shared = second.names.filter((name, index) => name === first.names[index]);
+  t.ok(shared.length >= 2 && shared.length < second.names.length, "pages of accounts that were not touched keep their names");
 });

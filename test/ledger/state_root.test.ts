@@ -8,7 +8,8 @@ import type { PairHasher } from "../../ledger/pair_hasher.ts";
 import { nativePairHasher } from "../../ledger/pair_hasher_native.ts";
 import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
 import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/record_table.ts";
-import { toHex } from "../../types/bytes.ts";
+import { concatBytes, toHex } from "../../types/bytes.ts";
+import type { DeferredChunk } from "../../types/chunk.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, operation, transfer } from "./ledger_world.ts";
 
@@ -21,6 +22,14 @@ const newTable = (depth: number, hasher: PairHasher): RecordTable =>
 function write(table: RecordTable, slot: number, value: number): void {
   const words = table.prepare(slot);
   words[recordOffset(slot) + (value % 32)] = value;
+}
+
+/** Each beside its records as they are now. */
+function chunksOf(table: RecordTable): { readonly live: DeferredChunk; readonly copy: Uint8Array }[] {
+  return table.chunks().map((live, page) => ({
+    live,
+    copy: concatBytes(Array.from({ length: live.length / 128 }, (_, index) => table.record(page * 512 + index))),
+  }));
 }
 
 function oracle(table: RecordTable): string {
@@ -50,15 +59,15 @@ t.test(
     const property = fc.property(fc.array(step, { maxLength: 60 }), fc.integer({ min: 0, max: 520 }), (steps, first) => {
       const table = newTable(16, wasmPairHasher);
       while (table.count < first) write(table, table.append(), table.count);
-      const shared: { readonly live: Uint8Array; readonly copy: Uint8Array }[] = [];
+      const shared: { readonly live: DeferredChunk; readonly copy: Uint8Array }[] = [];
       for (const { what, value } of steps) {
         if (what === "write") write(table, value % table.count, value);
         else if (what === "append") write(table, table.append(), value);
         else if (what === "remove" && table.count > 1) table.removeNewest();
-        else if (what === "root") table.root();
-        else if (what === "share") for (const live of table.share()) shared.push({ live, copy: live.slice() });
+        else table.root();
+        if (what === "share") shared.push(...chunksOf(table));
       }
-      return toHex(table.root()) === oracle(table) && shared.every(({ live, copy }) => toHex(live) === toHex(copy));
+      return toHex(table.root()) === oracle(table) && shared.every(({ live, copy }) => toHex(live.read()) === toHex(copy));
     });
     holds(t, property, 60);
   },
@@ -100,16 +109,18 @@ t.test(
       const table = newTable(12, nativePairHasher);
       while (table.count < 520) write(table, table.append(), table.count);
       const frozen: { readonly table: FrozenTable; readonly slots: readonly number[]; readonly texts: readonly string[] }[] = [];
+      const shared: ReturnType<typeof chunksOf> = [];
       for (const [index, each] of steps.entries()) {
         if (typeof each !== "string") for (const at of each) write(table, at, 1_000 + index);
         else if (each === "append") write(table, table.append(), index);
         else if (each === "remove" && table.count > 519) table.removeNewest();
         else table.root();
-        if (each === "share") table.share();
+        if (each === "share") shared.push(...chunksOf(table));
         if (each !== "freeze") continue;
         const slots = [0, 1, 4, 7, 300, 506, 511, 512, 517, table.count - 1];
         frozen.push({ table: table.freeze(), slots, texts: slots.map((at) => textOf(table.record(at), table.siblings(at))) });
       }
+      if (!shared.every(({ live, copy }) => Buffer.compare(live.read(), copy) === 0)) return false;
       return frozen.every(({ table, slots, texts }) =>
         slots.every((at, index) => textOf(new Uint8Array(table.record(at).buffer), table.siblings(at)) === texts[index]),
       );

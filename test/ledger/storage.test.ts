@@ -11,6 +11,7 @@ import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/res
 import { depthOf, recordRoot } from "../../ledger/state_root.ts";
 import type { BuiltBlock } from "../../types/builder.ts";
 import { concatBytes } from "../../types/bytes.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
 import {
@@ -169,7 +170,7 @@ t.test("L10 L24: the record of a closed account: proves nothing about accounts t
   const { root } = world.ledger;
   const absent = world.ledger.queryAccount({ account: ALICE, asset: 9 });
   t.strictSame(verifyAccountProof({ root, account: ALICE, asset: 9, proof: absent.proof }), { ok: true, record: undefined });
-  const { chunks } = world.ledger.snapshot();
+  const chunks = world.ledger.snapshot().chunks.map(bytesOfChunk);
   const record = (chunks[0] as Uint8Array).slice(slot * 128, slot * 128 + 128);
   const honest = accountProofCodec.decode(world.ledger.queryAccount({ account: BOB, asset: FEE_ASSET }).proof);
   if (!honest.ok) throw new Error("the ledger's own proof decodes");

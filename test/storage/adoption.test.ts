@@ -7,6 +7,7 @@ import type { AdoptedHistory, Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { nameOfBytes } from "../../storage/snapshots.ts";
 import { blockCodec } from "../../types/block.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import {
@@ -41,7 +42,7 @@ function historyOf(): AdoptedHistory {
 
 async function load(store: Store): Promise<void> {
   const { chunks, names, keygen } = snapshotOf(LAST);
-  for (const [index, chunk] of chunks.entries()) await store.snapshots.keepPart(names[index] as string, chunk);
+  for (const [index, chunk] of chunks.map(bytesOfChunk).entries()) await store.snapshots.keepPart(names[index] as string, chunk);
   await store.snapshots.keepPart(nameOfBytes(keygen), keygen);
   const blocks = HEIGHTS.map((height) => ({ name: blockHashOf(height), bytes: blockCodec.encode(blockOf(height)) }));
   for (const { name, bytes } of blocks.slice(0, 2)) await store.snapshots.keepPart(name, bytes);

@@ -8,6 +8,7 @@ import type { Files } from "../../storage/files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { packBytesOf } from "../../storage/snapshot_packs.ts";
 import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
+import { bytesOfChunk } from "../../types/chunk.ts";
 import { snapshotOf } from "./fixtures.ts";
 import { damageByte, packedParts } from "./pack_contents.ts";
 
@@ -18,7 +19,11 @@ const chunks = Array.from({ length: PAGES }, (_, page) => MEMORY.subarray(page, 
 const names = chunks.map(nameOfBytes);
 /** The state of key generation is equal to a page, so there are just PAGES parts. */
 const largeAt = (height: number) => ({ ...snapshotOf(height), chunks, names, keygen: chunks[0] as Uint8Array });
-const namesLoaded = (snapshots: Snapshots) => snapshots.load(() => true).snapshot?.chunks.map(nameOfBytes);
+const namesLoaded = (snapshots: Snapshots) =>
+  snapshots
+    .load(() => true)
+    .snapshot?.chunks.map(bytesOfChunk)
+    .map(nameOfBytes);
 const snapshotsOn = (files: Files): Snapshots => new Snapshots(files, { directory: "/data", limits: STORE_LIMITS });
 
 async function turnsOf(work: Promise<void>): Promise<number> {

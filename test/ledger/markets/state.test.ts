@@ -8,6 +8,7 @@ import { MARKET_DEPTHS } from "../../../ledger/markets/market_limits.ts";
 import { outcomeOf } from "../../../ledger/markets/merkle_list.ts";
 import type { BlockEvents, StateSnapshot, TransactionReceipt } from "../../../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { bytesOfChunk } from "../../../types/chunk.ts";
 import type { MarketOperation } from "../../../types/market_operation.ts";
 import { createPrng, type Prng } from "../../support/prng.ts";
 import { ALICE, BOB, CAROL, GENESIS_TIME_MS, transfer } from "../ledger_world.ts";
@@ -43,7 +44,9 @@ const tables = [28, 28, 28, 16, 16].map(list);
 
 /** X59: root of the whole state from the snapshot's records and the entries of all heights. Each table of this world fits one chunk. */
 function rootBySsz({ manifest, chunks }: StateSnapshot, entries: readonly Uint8Array[]): string {
-  const rows = chunks.map((chunk) => Array.from({ length: chunk.length / 128 }, (_, index) => chunk.slice(index * 128, index * 128 + 128)));
+  const rows = chunks
+    .map(bytesOfChunk)
+    .map((chunk) => Array.from({ length: chunk.length / 128 }, (_, index) => chunk.slice(index * 128, index * 128 + 128)));
   const [accounts, senders, pendings, registered, builders] = tables.map((type, index) => type.hashTreeRoot(rows[index] ?? []));
   const names = ["assets", "markets", "subaccounts", "holdings", "orders", "agents"];
   const ofMarkets = Object.fromEntries(names.map((name, index) => [name, rows[tables.length + index] ?? []]));
