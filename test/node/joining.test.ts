@@ -46,15 +46,19 @@ const openFullStore: OpenStore = async (options) => {
   return store;
 };
 
-/** What a node told its network whenever it asked for pages. */
-const told: { readonly wantsGossip: boolean; readonly busyShare: number }[] = [];
+/** Whether a node wanted gossip whenever it asked for pages, and how busy one was whenever it was asked for them. */
+const told = { wantsGossip: [] as boolean[], busyShares: [] as number[] };
 
 const openNetwork: typeof createNetwork = async (options) => {
-  const network = await createNetwork(options);
+  const { handlers } = options;
+  const onRequest: typeof handlers.onRequest = (from, wanted) => {
+    if (wanted.type === "parts") told.busyShares.push(handlers.busyShare());
+    return handlers.onRequest(from, wanted);
+  };
+  const network = await createNetwork({ ...options, handlers: { ...handlers, onRequest } });
   const { request } = network;
-  const { wantsGossip, busyShare } = options.handlers;
   const noting: typeof request = (peer, wanted, bounds) => {
-    if (wanted.type === "parts") told.push({ wantsGossip: wantsGossip(), busyShare: busyShare() });
+    if (wanted.type === "parts") told.wantsGossip.push(handlers.wantsGossip());
     return request(peer, wanted, bounds);
   };
   return Object.assign(network, { request: noting });
@@ -122,9 +126,8 @@ async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
   const first: RunningNode = await start(guest, DISTANCES, busyStore(expectSilence));
   const end = await first.ended;
   t.match(end, { exitCode: 0, startsAgain: true, reason: /^the state after height \d+ was loaded from peers$/ });
-  const last = told.splice(0).at(-1);
-  t.equal(last?.wantsGossip, false, "it takes no gossip while it loads");
-  t.ok((last?.busyShare ?? 0) > 0, "E29: its network knows of the turns of its machine");
+  t.equal(told.wantsGossip.splice(0).at(-1), false, "it takes no gossip while it loads");
+  t.ok((told.busyShares.splice(0).at(-1) ?? 0) > 0, "E29: the validator's network knows of the turns of its machine");
   const again = await start(guest, { ...DISTANCES, joiningLeadMin: 10_000 });
   t.teardown(() => again.stop());
   t.ok(again.height >= 48 && again.height % 16 === 0, `it starts at height ${again.height}`);
