@@ -12,7 +12,7 @@ export interface PageContent {
 
 /** They take a tenth to a fifth of the room of their page. Pages differ in it, or those that are written in turn would all be copied at once. */
 const [NOTES_MIN, NOTES_MAX] = [24, 40];
-const NOTES_ADDED = 8;
+const NO_NOTES = new Uint32Array(0);
 
 export class PagePast {
   /** Of the notes so far. Those from here on lead back to the page as it is now. */
@@ -23,7 +23,7 @@ export class PagePast {
   readonly #noteWords: number;
   readonly #countMax: number;
   /** Each: the leaf, its record, and the nodes from that leaf up to the root. */
-  #notes = new Uint32Array(0);
+  #notes = NO_NOTES;
 
   constructor(page: PageContent, { depth, number }: { readonly depth: number; readonly number: number }) {
     this.#countMax = NOTES_MIN + (number % (NOTES_MAX - NOTES_MIN));
@@ -40,11 +40,7 @@ export class PagePast {
       return false;
     }
     let at = this.count++ * this.#noteWords;
-    if (at === this.#notes.length) {
-      const larger = new Uint32Array(at + NOTES_ADDED * this.#noteWords);
-      larger.set(this.#notes);
-      this.#notes = larger;
-    }
+    if (at === 0) this.#notes = new Uint32Array(this.#countMax * this.#noteWords);
     this.#notes[at++] = leaf;
     copyNodes(this.#notes, at, words, (leaf - this.#firstLeaf) * RECORD_WORDS, RECORD_WORDS);
     at += RECORD_WORDS;
@@ -61,14 +57,14 @@ export class PagePast {
     return this.#content.words.slice(at, at + RECORD_WORDS);
   }
 
-  /** The same for the first so many records. */
-  records(records: number, count: number): Uint32Array {
-    const words = this.#content.words.slice(0, records * RECORD_WORDS);
+  /** The same for as many records, from the first on, as fill `words`. */
+  copyRecords(words: Uint32Array, count: number): void {
+    const records = words.length / RECORD_WORDS;
+    words.set(this.#content.words.subarray(0, words.length));
     for (let at = (this.count - 1) * this.#noteWords; at >= count * this.#noteWords; at -= this.#noteWords) {
       const record = (this.#notes[at] as number) - this.#firstLeaf;
       if (record < records) copyNodes(words, record * RECORD_WORDS, this.#notes, at + 1, RECORD_WORDS);
     }
-    return words;
   }
 
   /** The same for a node of the heap. */

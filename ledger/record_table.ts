@@ -173,7 +173,10 @@ export class RecordTable {
     const pasts = this.#pasts().slice(0, Math.ceil(this.count / PAGE_RECORDS));
     return pasts.map((past, index) => {
       const [records, notes] = [Math.min(PAGE_RECORDS, this.count - index * PAGE_RECORDS), past.count];
-      return { length: records * RECORD_BYTES, read: () => new Uint8Array(past.records(records, notes).buffer) };
+      return {
+        length: records * RECORD_BYTES,
+        copyTo: ({ buffer, byteOffset }) => past.copyRecords(new Uint32Array(buffer, byteOffset, records * RECORD_WORDS), notes),
+      };
     });
   }
 

@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
-import { bytesOfChunk, type Chunk } from "../types/chunk.ts";
+import { type Chunk, createChunkReader } from "../types/chunk.ts";
 import { isCommon } from "../types/common_heights.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
@@ -54,9 +54,14 @@ export class Snapshots implements StoredSnapshots {
     const keygenName = nameOfBytes(keygen);
     const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Chunk })), { name: keygenName, bytes: keygen }];
     this.#notice();
+    // Fresh memory for each pack would outlive its write just long enough to need a collection of the whole heap.
+    const readChunks = createChunkReader();
     const steps = this.#missingInPacks(parts).map((group) => ({
       bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
-      run: () => this.keepParts(group.map(({ name, bytes }) => ({ name, bytes: bytesOfChunk(bytes) }))),
+      run: () => {
+        const read = readChunks(group.map(({ bytes }) => bytes));
+        return this.keepParts(group.map(({ name }, index) => ({ name, bytes: read[index] as Uint8Array })));
+      },
     }));
     await spreadOver(steps, { ...this.#pace, withinMs: (1 - SWEEPING_SHARE) * withinMs });
     await this.list({ ...snapshot, keygenName });

@@ -9,7 +9,7 @@ import { nativePairHasher } from "../../ledger/pair_hasher_native.ts";
 import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
 import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/record_table.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import type { DeferredChunk } from "../../types/chunk.ts";
+import { bytesOfChunk, type DeferredChunk } from "../../types/chunk.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, operation, transfer } from "./ledger_world.ts";
 
@@ -67,7 +67,7 @@ t.test(
         else table.root();
         if (what === "share") shared.push(...chunksOf(table));
       }
-      return toHex(table.root()) === oracle(table) && shared.every(({ live, copy }) => toHex(live.read()) === toHex(copy));
+      return toHex(table.root()) === oracle(table) && shared.every(({ live, copy }) => toHex(bytesOfChunk(live)) === toHex(copy));
     });
     holds(t, property, 60);
   },
@@ -120,7 +120,7 @@ t.test(
         const slots = [0, 1, 4, 7, 300, 506, 511, 512, 517, table.count - 1];
         frozen.push({ table: table.freeze(), slots, texts: slots.map((at) => textOf(table.record(at), table.siblings(at))) });
       }
-      if (!shared.every(({ live, copy }) => Buffer.compare(live.read(), copy) === 0)) return false;
+      if (!shared.every(({ live, copy }) => Buffer.compare(bytesOfChunk(live), copy) === 0)) return false;
       return frozen.every(({ table, slots, texts }) =>
         slots.every((at, index) => textOf(new Uint8Array(table.record(at).buffer), table.siblings(at)) === texts[index]),
       );
