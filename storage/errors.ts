@@ -84,6 +84,18 @@ export function unreadableError({ name, next }: { readonly name: string; readonl
   return new StoreError({ code: "corrupt", message });
 }
 
+/** The device fails to read the only snapshot from which the state could be made. */
+export function unreadableSnapshotError(snapshot: {
+  readonly directory: string;
+  readonly height: number;
+  readonly reason: string;
+}): StoreError {
+  const message =
+    `Of the snapshot of height ${snapshot.height} in ${snapshot.directory}, ${snapshot.reason}. The history is pruned and no other snapshot serves, so the store does not open. ` +
+    `Nothing was removed. It is the operator's move: check the disk and its mount, and try again. If the error stays, ${BEGIN_AGAIN}`;
+  return new StoreError({ code: "corrupt", message });
+}
+
 /** A format that this release does not know (failure 3: never read with permissive defaults). */
 export function versionError(what: string): StoreError {
   const message =

@@ -38,7 +38,7 @@ export async function openFileStore(options: FileStoreOptions): Promise<Store> {
   try {
     const parts = openParts(recovery);
     index = openIndex({ files, directory, limits, parts });
-    const snapshots = new Snapshots(files, { directory, limits });
+    const snapshots = new Snapshots(files, { directory, limits, beginning: parts.journal.live.beginning });
     return new FileStore({ parts, index, snapshots, limits, locks });
   } catch (error) {
     index?.close();

@@ -93,7 +93,7 @@ function inspect(given: Files, directory: string, checksAll: boolean): StoreSumm
 function checkSnapshots(files: Files, directory: string, { journal, operations }: StoreParts): readonly string[] {
   const { beginning } = journal.live;
   const executed = Math.max(operations.lastHeight, beginning?.origin?.height ?? 0);
-  const { snapshot, repairs } = new Snapshots(files, { directory, limits: STORE_LIMITS }).load(() => true, executed);
+  const { snapshot, repairs } = new Snapshots(files, { directory, limits: STORE_LIMITS, beginning }).load(() => true, executed);
   if (beginning === undefined || (snapshot !== undefined && snapshot.height >= beginning.height - 1)) return repairs;
   throw corruptError(`The history begins with height ${beginning.height}, and no snapshot is whole from which the state could be made.`);
 }

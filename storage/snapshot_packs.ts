@@ -1,5 +1,6 @@
 /** E28, E30: the packs of a store, and where in them each part lies. That is known from their tables and kept in memory. Of two copies of a part the later
- *  one counts. A pack in which damage was found says so in its name, so that no restart takes its parts on trust. */
+ *  one serves, until it is found damaged. A pack in which damage was found says so in its name, so that no restart takes its parts on trust.
+ *  What the device cannot read (EIO) is damage too, but may be readable after a restart, so it is remembered where that was. */
 
 import type { FileRange, Files } from "./files.ts";
 import type { NamedPart } from "./interface.ts";
@@ -19,7 +20,10 @@ import {
 export interface Pack {
   readonly file: string;
   readonly bytes: number;
+  /** Those that are not known to be damaged. */
   readonly entries: readonly PackEntry[];
+  /** What the device could not read: the names of parts, or the table, and then any part may be in it. */
+  readonly unreadable: readonly string[] | "table";
 }
 
 interface Place {
@@ -33,12 +37,19 @@ interface Run extends FileRange {
   readonly entries: readonly PackEntry[];
 }
 
+/** How far one call has come. A copy that fails gives way to the next, which may be the same one under the new name of its pack. */
+interface Reading {
+  readonly whole: Map<string, Uint8Array>;
+  readonly failed: Set<string>;
+}
+
 export class Packs {
   readonly #files: Files;
   readonly #directory: string;
   /** By the name of the file. */
   readonly #packs = new Map<string, Pack>();
-  readonly #places = new Map<string, Place>();
+  /** By the name of a part, the latest copy first. Never empty. */
+  readonly #places = new Map<string, readonly Place[]>();
   /** Files, which may be there a moment before their writer hears of it. */
   readonly #unfinished = new Set<string>();
   #lastNumber = 0;
@@ -63,26 +74,41 @@ export class Packs {
 
   /** Undefined: it is in no pack. */
   lengthOf(name: string): number | undefined {
-    return this.#places.get(name)?.entry.length;
+    return this.#placeOf(name)?.entry.length;
   }
 
   /** Those that are not known to be damaged, and of which there is no later copy. */
   partsOf(pack: Pack): readonly PackEntry[] {
-    return pack.entries.filter((entry) => this.#places.get(entry.name)?.entry === entry);
+    return pack.entries.filter((entry) => this.#placeOf(entry.name)?.entry === entry);
+  }
+
+  /** The latest copies of parts that are in more than one pack. */
+  get doubled(): readonly PackEntry[] {
+    return [...this.#places.values()].flatMap((places) => (places.length > 1 ? [(places[0] as Place).entry] : []));
+  }
+
+  /** Of a part that a read has not given: may it be there all the same? */
+  mayHave(name: string): boolean {
+    return this.#places.has(name) || this.all.some(({ unreadable }) => unreadable === "table" || unreadable.includes(name));
   }
 
   /** Those that are there and whole. */
   readNow(names: readonly string[]): ReadonlyMap<string, Uint8Array> {
-    const runs = this.#runsOf(names);
-    return new Map(runs.flatMap((run) => this.#checked(run, this.#files.readRange(this.#pathOf(run.pack.file), run))));
+    const reading: Reading = { whole: new Map(), failed: new Set() };
+    for (let runs = this.#runsOf(names, reading); runs.length > 0; runs = this.#runsOf(names, reading)) {
+      for (const run of runs) this.#check(run, this.#readRange(run.pack.file, run), reading);
+    }
+    return reading.whole;
   }
 
   /** The same off the main thread. What is there when this is called is read, even if its pack goes meanwhile. */
   async read(names: readonly string[]): Promise<ReadonlyMap<string, Uint8Array>> {
-    const reading = this.#runsOf(names).map(async (run) =>
-      this.#checked(run, await this.#files.readRangeLater(this.#pathOf(run.pack.file), run)),
-    );
-    return new Map((await Promise.all(reading)).flat());
+    const reading: Reading = { whole: new Map(), failed: new Set() };
+    for (let runs = this.#runsOf(names, reading); runs.length > 0; runs = this.#runsOf(names, reading)) {
+      const reads = runs.map((run) => this.#files.readRangeLater(this.#pathOf(run.pack.file), run).catch(unlessUnreadable));
+      for (const [index, read] of (await Promise.all(reads)).entries()) this.#check(runs[index] as Run, read, reading);
+    }
+    return reading.whole;
   }
 
   /** As one pack. Its content is on the device when this resolves; the directory is synced by the caller. */
@@ -94,13 +120,13 @@ export class Packs {
     } finally {
       this.#unfinished.delete(file);
     }
-    this.#add({ file, entries, bytes: packBytesOf(entries) });
+    this.#add({ file, entries, bytes: packBytesOf(entries), unreadable: [] });
   }
 
   /** Judges the pack as it is now: it may have been found damaged, or be gone. */
-  async discardUnless({ file }: Pack, isNeeded: (part: PackEntry) => boolean): Promise<void> {
+  async discardUnless({ file }: Pack, isNeeded: (pack: Pack) => boolean): Promise<void> {
     const pack = this.#packs.get(file) ?? this.#packs.get(markedDamaged(file));
-    if (pack === undefined || this.partsOf(pack).some(isNeeded)) return;
+    if (pack === undefined || isNeeded(pack)) return;
     this.#forget(pack);
     const path = this.#pathOf(pack.file);
     if (this.#files.exists(path)) await this.#files.discard(path);
@@ -110,35 +136,61 @@ export class Packs {
     return `${this.#directory}/${file}`;
   }
 
+  #placeOf(name: string): Place | undefined {
+    return this.#places.get(name)?.[0];
+  }
+
   #isKnown(pack: Pack): boolean {
     return this.#packs.get(pack.file) === pack;
   }
 
+  /** Undefined: the device cannot read it. */
+  #readRange(file: string, range: FileRange): Uint8Array | undefined {
+    return ifReadable(() => this.#files.readRange(this.#pathOf(file), range));
+  }
+
   #open(file: string): void {
-    const path = this.#pathOf(file);
-    const entries = readEntries(this.#files, path);
-    const bytes = packBytesOf(entries);
-    const read = isMarkedDamaged(file) ? this.#files.readRange(path, { position: 0, length: bytes }) : undefined;
-    this.#add({ file, bytes, entries: read === undefined ? entries : entries.filter((entry) => partIn(read, 0, entry) !== undefined) });
+    const entries = ifReadable(() => readEntries(this.#files, this.#pathOf(file)));
+    const bytes = packBytesOf(entries ?? []);
+    if (entries === undefined) this.#add({ file, bytes, entries: [], unreadable: "table" });
+    else this.#add({ file, bytes, ...(isMarkedDamaged(file) ? this.#sifted(file, entries) : { entries, unreadable: [] }) });
+  }
+
+  /** Reads each part by itself, so that a bad sector costs only those that lie on it. */
+  #sifted(file: string, listed: readonly PackEntry[]): Pick<Pack, "entries" | "unreadable"> {
+    const entries: PackEntry[] = [];
+    const unreadable: string[] = [];
+    for (const entry of listed) {
+      const read = this.#readRange(file, entry);
+      if (read === undefined) unreadable.push(entry.name);
+      else if (partIn(read, entry.position, entry) !== undefined) entries.push(entry);
+    }
+    return { entries, unreadable };
   }
 
   #add(pack: Pack): void {
-    const number = numberOfPack(pack.file);
-    this.#lastNumber = Math.max(this.#lastNumber, number);
+    this.#lastNumber = Math.max(this.#lastNumber, numberOfPack(pack.file));
     this.#packs.set(pack.file, pack);
     for (const entry of pack.entries) {
-      const other = this.#places.get(entry.name);
-      if (other === undefined || numberOfPack(other.pack.file) <= number) this.#places.set(entry.name, { pack, entry });
+      const places = [{ pack, entry }, ...(this.#places.get(entry.name) ?? [])];
+      places.sort((left, right) => numberOfPack(right.pack.file) - numberOfPack(left.pack.file));
+      this.#places.set(entry.name, places);
     }
   }
 
   #forget(pack: Pack): void {
-    for (const { name } of this.partsOf(pack)) this.#places.delete(name);
+    for (const { name } of pack.entries) {
+      const others = this.#places.get(name)?.filter((place) => place.pack !== pack) ?? [];
+      if (others.length > 0) this.#places.set(name, others);
+      else this.#places.delete(name);
+    }
     this.#packs.delete(pack.file);
   }
 
-  #runsOf(names: readonly string[]): readonly Run[] {
-    const places = [...new Set(names)].flatMap((name) => this.#places.get(name) ?? []);
+  /** What is left to try. */
+  #runsOf(names: readonly string[], { whole, failed }: Reading): readonly Run[] {
+    const missing = [...new Set(names)].filter((name) => !whole.has(name));
+    const places = missing.flatMap((name) => this.#places.get(name)?.find((place) => !failed.has(copyNameOf(place))) ?? []);
     return [...Map.groupBy(places, ({ pack }) => pack)].flatMap(([pack, inPack]) => {
       const runs: { readonly pack: Pack; readonly position: number; length: number; readonly entries: PackEntry[] }[] = [];
       for (const { entry } of inPack.sort((left, right) => left.entry.position - right.entry.position)) {
@@ -152,14 +204,16 @@ export class Packs {
     });
   }
 
-  #checked({ pack, position, entries }: Run, read: Uint8Array): [name: string, bytes: Uint8Array][] {
-    const whole: [string, Uint8Array][] = [];
+  #check({ pack, position, entries }: Run, read: Uint8Array | undefined, reading: Reading): void {
+    let isWhole = true;
     for (const entry of entries) {
-      const bytes = partIn(read, position, entry);
-      if (bytes !== undefined) whole.push([entry.name, bytes]);
+      const bytes = read && partIn(read, position, entry);
+      if (bytes === undefined) {
+        reading.failed.add(copyNameOf({ pack, entry }));
+        isWhole = false;
+      } else reading.whole.set(entry.name, bytes);
     }
-    if (whole.length < entries.length && this.#isKnown(pack)) this.#distrust(pack);
-    return whole;
+    if (!isWhole && this.#isKnown(pack)) this.#distrust(pack);
   }
 
   /** What is damaged in it is unknown from here on, so that it is written, or fetched, again. The rest still serves. */
@@ -194,3 +248,18 @@ export function inPacks<Part>(parts: readonly Part[], packBytes: number, lengthO
 
 /** A pack is written with one call of the system, which takes 1,024 pieces at most. */
 const PACK_PARTS_MAX = 256;
+
+const copyNameOf = ({ pack, entry }: Place): string => `${pack.file} ${entry.name}`;
+
+/** Other errors, such as too many open files or a missing right, say nothing about the pack. */
+function unlessUnreadable(error: unknown): undefined {
+  if (!(error instanceof Error && "code" in error && error.code === "EIO")) throw error;
+}
+
+function ifReadable<Read>(read: () => Read): Read | undefined {
+  try {
+    return read();
+  } catch (error) {
+    return unlessUnreadable(error);
+  }
+}

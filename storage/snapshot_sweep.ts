@@ -20,33 +20,51 @@ export interface Sweep {
   readonly syncDirectory: () => void;
 }
 
-/** What only gives room comes first: the disk may be nearly full. */
+/** To be run before the sweep is planned. A crash or a backup may leave a part in two packs, and the earlier one must not go for a copy that is damaged. */
+export function checkSteps({ packs, packBytes, named, isHeld }: Sweep): readonly Step[] {
+  const doubled = packs.doubled.filter(({ name }) => named.has(name) || isHeld(name));
+  return inPacks(doubled, packBytes, ({ length }) => length).map((group) => ({
+    bytes: packBytesOf(group),
+    run: async () => void (await packs.read(group.map(({ name }) => name))),
+  }));
+}
+
+/** The disk may be nearly full: what only gives room comes first, and the packs that a copy has emptied go before the next copy. */
 export function sweepSteps(sweep: Sweep): readonly Step[] {
   const { packs, named, isHeld } = sweep;
-  const isNeeded = ({ name }: PackEntry): boolean => named.has(name) || isHeld(name);
+  const neededOf = (pack: Pack): readonly PackEntry[] => packs.partsOf(pack).filter(({ name }) => named.has(name) || isHeld(name));
+  const isNeeded = (pack: Pack): boolean => neededOf(pack).length > 0 || mayHideOnlyCopy(sweep, pack);
   const removal = (pack: Pack): Step => ({ bytes: pack.bytes, run: () => packs.discardUnless(pack, isNeeded) });
-  const judged = packs.all.map((pack) => ({ pack, needed: packs.partsOf(pack).filter(isNeeded) }));
+  const judged = packs.all.map((pack) => ({ pack, needed: neededOf(pack) }));
   const dead = judged.filter(({ needed }) => needed.length === 0);
   const sparse = judged.filter(
     ({ pack, needed }) => needed.length > 0 && (2 * packBytesOf(needed) < pack.bytes || isMarkedDamaged(pack.file)),
   );
+  const byLastPart = new Map(sparse.map(({ pack, needed }) => [needed.at(-1), pack]));
   const moved = sparse.flatMap(({ needed }) => needed);
-  const copies = inPacks(moved, sweep.packBytes, ({ length }) => length).map(
-    (group): Step => ({
-      bytes: packBytesOf(group),
-      async run() {
-        const whole = await packs.read(group.map(({ name }) => name));
-        if (whole.size > 0) await packs.write(Array.from(whole, ([name, bytes]) => ({ name, bytes })));
-      },
-    }),
-  );
-  return [
-    ...looseRemovals(sweep),
-    ...dead.map(({ pack }) => removal(pack)),
-    ...copies,
-    ...(copies.length > 0 ? [{ bytes: 0, run: sweep.syncDirectory }] : []),
-    ...sparse.map(({ pack }) => removal(pack)),
-  ];
+  const moves = inPacks(moved, sweep.packBytes, ({ length }) => length).flatMap((group) => [
+    copyOf(sweep, group),
+    ...group.flatMap((part) => byLastPart.get(part) ?? []).map(removal),
+  ]);
+  return [...looseRemovals(sweep), ...dead.map(({ pack }) => removal(pack)), ...moves];
+}
+
+/** The new pack is durable under its name when this step ends. */
+function copyOf({ packs, syncDirectory }: Sweep, parts: readonly PackEntry[]): Step {
+  return {
+    bytes: packBytesOf(parts),
+    async run() {
+      const whole = await packs.read(parts.map(({ name }) => name));
+      if (whole.size > 0) await packs.write(Array.from(whole, ([name, bytes]) => ({ name, bytes })));
+      syncDirectory();
+    },
+  };
+}
+
+/** What the device could not read may be readable after a restart. Parts that are being loaded do not count: peers have them. */
+function mayHideOnlyCopy({ packs, loose, named }: Sweep, pack: Pack): boolean {
+  const suspected = pack.unreadable === "table" ? [...named] : pack.unreadable;
+  return suspected.some((name) => named.has(name) && packs.lengthOf(name) === undefined && !loose.has(name));
 }
 
 /** Taking their names away holds up the event loop. */

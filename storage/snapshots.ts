@@ -1,7 +1,8 @@
 /** State snapshots: parts under their names, in packs, listed by a manifest. A part that two snapshots share is there once, and one that is there
  *  costs the next snapshot nothing (E28). Every file is written beside, synced and renamed; the manifest comes last, so that a manifest never names a part
  *  that is not there. The newest few are kept, and the newest few of common heights, which others load (E26).
- *  A snapshot only shortens a restart: a damaged one is set aside and reported, and the one before it, or genesis, serves. */
+ *  A snapshot only shortens a restart: a damaged one is set aside and reported, and the one before it, or genesis, serves.
+ *  Where neither can, one that is merely unreadable stays, and the store does not open. */
 
 import { setImmediate } from "node:timers/promises";
 import type { ReplicaSnapshot } from "../replica/interface.ts";
@@ -10,20 +11,36 @@ import { type Chunk, createChunkReader } from "../types/chunk.ts";
 import { isCommon } from "../types/common_heights.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { ByteReader, ByteWriter } from "./byte_io.ts";
-import { corruptError, invalidCall, versionError } from "./errors.ts";
+import { corruptError, invalidCall, unreadableSnapshotError, versionError } from "./errors.ts";
 import type { Files } from "./files.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES, frameHeader } from "./frame.ts";
 import type { NamedPart, StoredSnapshot, StoredSnapshots } from "./interface.ts";
 import { PARTS_READ_BYTES, type StoreLimits } from "./limits.ts";
+import type { Beginning } from "./live_state.ts";
 import { LOOSE_NAME, LooseParts, nameOfBytes, nameOfLoose } from "./loose_parts.ts";
 import { PACK_NAME } from "./pack_file.ts";
 import { allEnded, type Clock, REAL_CLOCK, spreadOver } from "./snapshot_pace.ts";
 import { inPacks, Packs } from "./snapshot_packs.ts";
-import { sweepSteps } from "./snapshot_sweep.ts";
+import { checkSteps, type Sweep, sweepSteps } from "./snapshot_sweep.ts";
 
 export { nameOfBytes };
 
 type SnapshotLimits = Pick<StoreLimits, "snapshotsKept" | "commonSnapshotsKept" | "commonHeightsApart" | "packBytes">;
+
+interface SnapshotOptions {
+  readonly directory: string;
+  readonly limits: SnapshotLimits;
+  readonly clock?: Clock;
+  /** Of the history when the store was opened. Undefined: it can be replayed from genesis. */
+  readonly beginning?: Beginning | undefined;
+}
+
+/** Why a snapshot cannot be used. */
+interface Fault {
+  readonly reason: string;
+  /** The device has failed to read, and may not fail the next time. */
+  readonly mayPass?: boolean;
+}
 
 export class Snapshots implements StoredSnapshots {
   readonly #files: Files;
@@ -34,16 +51,19 @@ export class Snapshots implements StoredSnapshots {
   readonly #pace: { readonly clock: Clock; readonly isHurried: () => boolean };
   readonly #packs: Packs;
   readonly #loose: LooseParts;
+  /** From an earlier state the history does not lead on. */
+  readonly #usefulHeightMin: number;
   #held: ReadonlySet<string> = new Set();
   #isHurried = false;
 
-  constructor(files: Files, options: { readonly directory: string; readonly limits: SnapshotLimits; readonly clock?: Clock }) {
+  constructor(files: Files, options: SnapshotOptions) {
     this.#files = files;
     this.#directory = `${options.directory}/snapshots`;
     this.#limits = options.limits;
     this.#pace = { clock: options.clock ?? REAL_CLOCK, isHurried: () => this.#isHurried };
     this.#packs = new Packs(files, this.#parts);
     this.#loose = new LooseParts(files, this.#parts);
+    this.#usefulHeightMin = Math.max((options.beginning?.height ?? 1) - 1, options.beginning?.origin?.height ?? 0);
     files.makeDirectory(this.#parts);
     this.#notice();
   }
@@ -123,7 +143,8 @@ export class Snapshots implements StoredSnapshots {
     return parts;
   }
 
-  /** The newest snapshot that is whole and not above `upTo`. `isAcceptable` compares its height and root with what the store knows. */
+  /** The newest snapshot that is whole and not above `upTo`. `isAcceptable` compares its height and root with what the store knows.
+   *  Throws StoreError "corrupt", and sets nothing aside, when the store cannot do without one that the device fails to read. */
   load(
     isAcceptable: (height: Height, root: StateRoot) => boolean,
     upTo: number = Number.POSITIVE_INFINITY,
@@ -132,16 +153,26 @@ export class Snapshots implements StoredSnapshots {
     readonly repairs: readonly string[];
   } {
     this.#removeUnfinished();
-    const repairs: string[] = [];
+    const faults: (Fault & { readonly height: Height })[] = [];
+    let snapshot: ReplicaSnapshot | undefined;
     for (const height of this.heights.toReversed()) {
       if (height > upTo) continue;
-      const snapshot = this.#read(height);
-      if (typeof snapshot !== "string" && isAcceptable(snapshot.height, snapshot.root)) return { snapshot, repairs };
-      const reason = typeof snapshot === "string" ? snapshot : "its state root is not the one that was logged";
-      this.#files.remove(this.#pathOf(height));
-      repairs.push(`Snapshot of height ${height} was set aside: ${reason}. The state is replayed from an earlier one.`);
+      const read = this.#read(height);
+      if ("reason" in read) faults.push({ ...read, height });
+      else if (!isAcceptable(height, read.root)) faults.push({ reason: "its state root is not the one that was logged", height });
+      else {
+        snapshot = read;
+        break;
+      }
     }
-    return { snapshot: undefined, repairs };
+    const unreadable = faults.find(({ mayPass }) => mayPass);
+    if (unreadable !== undefined && (snapshot?.height ?? 0) < this.#usefulHeightMin)
+      throw unreadableSnapshotError({ ...unreadable, directory: this.#directory });
+    for (const { height } of faults) this.#files.remove(this.#pathOf(height));
+    const repairs = faults.map(
+      ({ height, reason }) => `Snapshot of height ${height} was set aside: ${reason}. The state is replayed from an earlier one.`,
+    );
+    return { snapshot, repairs };
   }
 
   get heights(): readonly Height[] {
@@ -191,17 +222,19 @@ export class Snapshots implements StoredSnapshots {
     return manifest?.height === height ? manifest : undefined;
   }
 
-  /** The snapshot, or why it cannot be used. */
-  #read(height: Height): ReplicaSnapshot | string {
+  #read(height: Height): ReplicaSnapshot | Fault {
     const manifest = this.#manifestAt(height);
-    if (manifest === undefined) return "its manifest is damaged";
+    if (manifest === undefined) return { reason: "its manifest is damaged" };
     const { names, keygenName } = manifest;
     const isOld = manifest.version === OLD_VERSION;
     const packed = this.#packs.readNow(isOld ? [] : [...names, keygenName]);
     const chunks: Uint8Array[] = [];
     for (const name of [...names, keygenName]) {
       const chunk = isOld ? this.#loose.bareChunk(name) : (packed.get(name) ?? this.#partAnywhere(name));
-      if (chunk === undefined) return `part ${name} is missing or damaged`;
+      if (chunk === undefined) {
+        const mayPass = !isOld && this.#packs.mayHave(name);
+        return { reason: `part ${name} ${mayPass ? "cannot be read (EIO)" : "is missing or damaged"}`, mayPass };
+      }
       chunks.push(chunk);
     }
     const keygen = chunks.pop() as Uint8Array;
@@ -228,13 +261,14 @@ export class Snapshots implements StoredSnapshots {
       if (manifest === undefined) continue;
       for (const name of [...manifest.names, manifest.keygenName]) (manifest.version === OLD_VERSION ? bare : named).add(name);
     }
-    const steps = sweepSteps({
+    const sweep: Sweep = {
       ...{ packs: this.#packs, loose: this.#loose, packBytes: this.#limits.packBytes, named },
       isNamedFile: (file) => (file.endsWith(".part") ? named : bare).has(nameOfLoose(file)),
       isHeld: (name) => this.#held.has(name),
       syncDirectory: () => this.#files.syncDirectory(this.#parts),
-    });
-    await spreadOver(steps, { ...this.#pace, withinMs });
+    };
+    await spreadOver(checkSteps(sweep), { ...this.#pace, withinMs: 0 });
+    await spreadOver(sweepSteps(sweep), { ...this.#pace, withinMs });
   }
 
   /** What a crash left half written has no final name. Loaded blocks of format 4 go too, and are fetched again. */
