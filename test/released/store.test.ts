@@ -1,4 +1,4 @@
-/** A store of format 4, with a file for each part of its snapshots, and a backup of it: both open whole and go on. */
+/** Stores of formats 3 and 4, with a file for each part of their snapshots, and backups of them: all open whole and go on. */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,6 +10,7 @@ import { inspectStore } from "../../storage/inspection.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { createRealFiles } from "../../storage/real_files.ts";
 import { nameOfBytes } from "../../storage/snapshots.ts";
+import { Height } from "../../types/ids.ts";
 import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
 import { packedParts } from "../storage/pack_contents.ts";
 import { unpack } from "./archive.ts";
@@ -19,10 +20,10 @@ const [SHARED, OWN] = snapshotOf(HEIGHTS).names as readonly string[] as readonly
 /** Of a snapshot that was being loaded. */
 const LOADED = snapshotOf(36).names[1] as string;
 
-function unpacked(t: Test): string {
+function unpacked(t: Test, archive = "store_9be944e.tar.br"): string {
   const root = mkdtempSync(join(tmpdir(), "sealstone-released-store-"));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
-  unpack("store_9be944e.tar.br", root);
+  unpack(archive, root);
   return root;
 }
 
@@ -73,9 +74,56 @@ t.test("recovered: format 4: the file of a part is damaged, the snapshot before 
   writeFileSync(fileOf(OWN), readFileSync(fileOf(LOADED)));
   const store = await open(directory);
   t.match(store.recovered, { snapshot: { height: 6 }, repairs: [/Snapshot of height 8 was set aside/] });
+  t.equal(store.recovered.repairs.length, 1);
   await store.saveSnapshot(snapshotOf(HEIGHTS));
   await store.close();
   const again = await open(directory);
   t.same(again.recovered.snapshot, snapshotOf(HEIGHTS));
   await again.close();
+});
+
+const bareIn = (directory: string): string[] =>
+  readdirSync(join(directory, "snapshots", "chunks"))
+    .filter((file) => /^[0-9a-f]{64}$/.test(file))
+    .sort();
+
+async function recoveredIn(directory: string): Promise<unknown> {
+  const store = await open(directory);
+  const { snapshot, repairs } = store.recovered;
+  await store.close();
+  return { snapshot, repairs };
+}
+
+t.test("E39: format 3: a snapshot loads, also from a backup, stays whole beside a new one, and is swept after the next", async (t) => {
+  const root = unpacked(t, "store_35ac78c.tar.br");
+  const directory = join(root, "data");
+  t.same([formatOf(directory), bareIn(directory).length], ["3", 5]);
+  await copyStore(directory, join(root, "backup"));
+  await restoreStore(join(root, "backup"), join(root, "restored"));
+  for (const name of ["data", "restored"])
+    t.strictSame(await recoveredIn(join(root, name)), { snapshot: snapshotOf(HEIGHTS), repairs: [] });
+
+  const store = await open(directory);
+  for (const save of scriptedSaves(14).slice(scriptedSaves(HEIGHTS).length)) await store.save(save);
+  await store.saveSnapshot(snapshotOf(12));
+  await store.close();
+  t.strictSame(bareIn(directory), [SHARED, OWN, nameOfBytes(snapshotOf(HEIGHTS).keygen)].sort(), "those of height 6 alone went");
+
+  const again = await open(directory);
+  t.strictSame(again.recovered.snapshot, snapshotOf(12));
+  again.recoverBelow(Height.of(HEIGHTS));
+  t.strictSame([again.recovered.snapshot, again.recovered.repairs], [snapshotOf(HEIGHTS), []]);
+  await again.saveSnapshot(snapshotOf(14));
+  await again.close();
+  t.strictSame(bareIn(directory), []);
+  t.strictSame(await recoveredIn(directory), { snapshot: snapshotOf(14), repairs: [] });
+});
+
+t.test("recovered: format 3: a chunk is damaged, the snapshot before serves", async (t) => {
+  const directory = join(unpacked(t, "store_35ac78c.tar.br"), "data");
+  writeFileSync(join(directory, "snapshots", "chunks", OWN), "other bytes");
+  t.strictSame(await recoveredIn(directory), {
+    snapshot: snapshotOf(6),
+    repairs: [`Snapshot of height 8 was set aside: part ${OWN} is missing or damaged. The state is replayed from an earlier one.`],
+  });
 });
