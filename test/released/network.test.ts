@@ -53,7 +53,8 @@ t.test("X8: release 35ac78c: its network opens with equal roots, goes on for a p
   for (const name of VALIDATORS) {
     const store = join(directory, name, "data");
     t.match(readFileSync(join(store, "identity"), "utf8"), /^sealstone store format 5\n/, `E39: the store of ${name} is of our format`);
-    t.match(inspectStore(store, { checksAll: true }), { oldestHeight: 1, repairs: [] });
+    const { oldestHeight, repairs } = inspectStore(store, { checksAll: true });
+    t.strictSame({ oldestHeight, repairs }, { oldestHeight: 1, repairs: [] });
   }
 });
 
@@ -196,6 +197,9 @@ async function checkChain(
   }
   const shown = await Promise.all(accounts.map(({ account }) => jsonAt(`${rpc}/v1/accounts/${account}?asset=${FEE_ASSET}`)));
   t.match(shown, accounts, `${name}: what each account holds`);
+  // A list in a pattern matches every longer one.
+  const usedOf = (account: unknown): unknown => (account as { readonly nonces?: { readonly used: unknown } }).nonces?.used;
+  t.strictSame(shown.map(usedOf), accounts.map(usedOf), `${name}: and the nonces that it has used`);
 }
 
 async function blockAt(rpc: string, height: number): Promise<object> {

@@ -213,7 +213,9 @@ t.test("inspectStore: a damaged snapshot is a repair where all blocks are there,
   for (const save of SAVES) await store.save(save);
   await store.saveSnapshot(snapshotOf(HEIGHTS));
   damagePart(createRealFiles(), directory, snapshotOf(HEIGHTS).names[1]);
-  t.match(inspectStore(directory, { checksAll: true }).repairs, [/Snapshot of height 12 was set aside/]);
+  const { repairs } = inspectStore(directory, { checksAll: true });
+  t.match(repairs, [/Snapshot of height 12 was set aside/]);
+  t.equal(repairs.length, 1);
   t.ok(await store.prune(0));
   t.throws(() => inspectStore(directory, { checksAll: true }), { code: "corrupt", message: /no snapshot is whole/ });
   await store.close();
@@ -238,6 +240,7 @@ t.test("E35: inspectStore: the node prunes while the blocks are read, that is no
     }
     return file;
   };
-  t.match(inspectStore(directory, { checksAll: true, files: { ...real, open } }), { oldestHeight: 1, repairs: [] });
+  const { oldestHeight, repairs } = inspectStore(directory, { checksAll: true, files: { ...real, open } });
+  t.strictSame({ oldestHeight, repairs }, { oldestHeight: 1, repairs: [] });
   t.notOk(fs.existsSync(pruned));
 });

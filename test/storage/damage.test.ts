@@ -249,7 +249,8 @@ t.test("V4: a torn save whose block holds what looks like a record of the journa
     identity: IDENTITY,
     files: new FaultyDisk(changed(image, { [journal]: bytes })).files(),
   });
-  t.match(again.recovered.repairs, [/never acknowledged/]);
+  t.match(again.recovered.repairs, [/^journal.*never acknowledged/, /^blocks.*never acknowledged/]);
+  t.equal(again.recovered.repairs.length, 2);
 });
 
 t.test("openFileStore: a segment in the middle is missing, is refused by name", async (t) => {

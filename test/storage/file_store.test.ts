@@ -273,6 +273,7 @@ t.test("recovered: the newest snapshot is damaged, the one before serves and the
   const second = await opened(t, { directory });
   t.equal(second.recovered.snapshot?.height, 6);
   t.match(second.recovered.repairs, [/Snapshot of height 8 was set aside: part [0-9a-f]+ is missing or damaged/]);
+  t.equal(second.recovered.repairs.length, 1);
   await second.saveSnapshot(snapshotOf(8));
   await second.close();
   t.equal((await opened(t, { directory })).recovered.snapshot?.height, 8, "the chunk was written again");

@@ -95,7 +95,7 @@ t.test("copyStore: history is pruned meanwhile, the copy is whole and begins whe
   while ((await store.prune(0)) !== undefined) await new Promise((resolve) => setImmediate(resolve));
   await copying;
   const copied = inspectStore(path.join(root, "copy"), { checksAll: true });
-  t.match(copied, { oldestHeight: store.oldestHeight, finalHeight: HEIGHTS, repairs: [] });
+  t.strictSame([copied.oldestHeight, copied.finalHeight, copied.repairs], [store.oldestHeight, HEIGHTS, []]);
   await copyStore(directory, path.join(root, "later"));
   await restoreStore(path.join(root, "later"), path.join(root, "again"));
   const restored = await openFileStore({ directory: path.join(root, "again"), identity: IDENTITY });
