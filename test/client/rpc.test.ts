@@ -82,7 +82,10 @@ t.test("createRpc: sealing: the key with its proof, or how far its generation is
 t.test("createRpc: account, status and genesis are read, unknown fields ignored", async (t) => {
   const { node, rpc } = start();
   const chainId = chainIdOf(node.genesis);
-  t.match(await rpc.account({ account: to, asset: FEE_ASSET }), { ok: true, value: { available: 10_000n, nonces: { base: 0, used: [] } } });
+  t.match(await rpc.account({ account: to, asset: FEE_ASSET }), {
+    ok: true,
+    value: { available: 10_000n, nonces: { base: 0, used: { length: 0 } } },
+  });
   const unsaid = { isCatchingUp: undefined, isValidator: undefined, peers: undefined };
   const heights = { chainId, finalHeight: 0, executedHeight: 0 };
   t.strictSame(await rpc.status(), { ok: true, value: { ...heights, ...unsaid } });

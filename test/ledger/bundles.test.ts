@@ -65,14 +65,14 @@ t.test("L21: a group that fails: leaves no fee, nonce, record or receipt, and sa
   ];
   const { bundle } = world.runBundle({ groups: failing, built: builtBy(BOB) });
   t.match(bundle, [
-    { isIncluded: false, position: 1, failed: { code: TX.insufficientForFee, operationCodes: [] } },
+    { isIncluded: false, position: 1, failed: { code: TX.insufficientForFee, operationCodes: { length: 0 } } },
     {
       isIncluded: false,
       position: 2,
       failed: { code: TX.operationsFailed, operationCodes: [OP.ok, OP.insufficientFunds, OP.sameAccount] },
     },
-    { isIncluded: false, position: 0, failed: { code: TX.feeTooLow, operationCodes: [] } },
-    { isIncluded: false, position: 1, failed: { code: TX.nonceTooFar, operationCodes: [] } },
+    { isIncluded: false, position: 0, failed: { code: TX.feeTooLow, operationCodes: { length: 0 } } },
+    { isIncluded: false, position: 1, failed: { code: TX.nonceTooFar, operationCodes: { length: 0 } } },
   ]);
   t.equal(twin.run([], 10, [], builtBy(BOB)).stateRoot, world.ledger.root, "the root of a block without them");
   const again = world.runBundle({ groups: [broke], built: builtBy(BOB) });

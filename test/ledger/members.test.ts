@@ -112,7 +112,7 @@ t.test("E14: a voice counts once for each member; a new seat ends the voices, an
   t.match(alice(), { isSeated: false, admitting: [{ member: VALIDATOR_ACCOUNT }] });
   t.equal(alice()?.admitting.length, 1);
   world.ask([[VALIDATOR_ACCOUNT, { type: "leave" }]], { seated: [ALICE] });
-  t.match(alice(), { isSeated: true, admitting: [] });
+  t.match(alice(), { isSeated: true, admitting: { length: 0 } });
   t.same(
     world.members.all.map(({ id }) => id),
     [ALICE],

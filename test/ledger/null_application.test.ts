@@ -33,7 +33,7 @@ t.test("NA1: parse: 1 to TRANSACTION_BYTES_MAX bytes, no sender, no signature, n
   t.match(application.parse(new Uint8Array(0)), { ok: false, refusal: { code: "empty", canRetry: false } });
   t.match(application.parse(new Uint8Array(TRANSACTION_BYTES_MAX + 1)), { ok: false, refusal: { code: "oversize" } });
   const parsed = application.parse(new Uint8Array(TRANSACTION_BYTES_MAX));
-  t.match(parsed, { ok: true, transaction: { sender: "", nonce: 0, operationCount: 1, expiryHeight: Number.MAX_SAFE_INTEGER } });
+  t.match(parsed, { ok: true, transaction: { sender: /^$/, nonce: 0, operationCount: 1, expiryHeight: Number.MAX_SAFE_INTEGER } });
   t.equal(parsed.ok && parsed.signature, undefined);
 });
 

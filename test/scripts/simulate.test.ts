@@ -29,7 +29,7 @@ t.test("simulate: seeds that pass, exit code 0 and the summary last", async (t) 
     ["run", "run", "run", "summary"],
   );
   const summary = lines.at(-1);
-  t.match(summary, { seeds: 3, passed: 3, failed: [], simulatedSeconds: Number, wallSeconds: Number, eventsPerSecond: Number });
+  t.match(summary, { seeds: 3, passed: 3, failed: { length: 0 }, simulatedSeconds: Number, wallSeconds: Number, eventsPerSecond: Number });
   t.match(summary?.traceHash, /^[0-9a-f]{32}$/);
   t.match(readFileSync(join(folder, "junit.xml"), "utf8"), /tests="3" failures="0"/);
 });

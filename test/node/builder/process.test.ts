@@ -59,7 +59,14 @@ t.test("builder: registers, builds blocks, includes a bundle, shows who was paid
     const own = { ...CONFIG, keyFile: "keys.json", dataDirectory: "data", peers: [{ validator: 0, addresses }] };
     writeJson("builder.json", { ...own, builder: { strategy: "aggressive", endpoint } });
     const check = await runBuilderScript(["--config", file("builder.json"), "--check"]);
-    t.match(JSON.parse(check.output), { ok: true, builder: account, strategy: "aggressive", bondMin: "1000", peers: 1, warnings: [] });
+    t.match(JSON.parse(check.output), {
+      ok: true,
+      builder: account,
+      strategy: "aggressive",
+      bondMin: "1000",
+      peers: 1,
+      warnings: { length: 0 },
+    });
     for (const [peers, warnings] of [
       [[], [/"peers" is empty: this builder connects with nobody; list all validators/]],
       [[{ validator: 3, addresses }], [/"peers" lacks validators 0: they never get/, /names validators 3, and the genesis has only 1/]],

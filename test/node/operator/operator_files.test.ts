@@ -80,7 +80,7 @@ t.test("readConfig: a minimal file, paths relative to it and defaults filled in"
   t.match(config, {
     passphraseEnv: "SEALSTONE_PASSPHRASE",
     rpc: { host: "127.0.0.1", port: 0 },
-    peers: [],
+    peers: { length: 0 },
     observer: false,
     log: { level: "info" },
   });

@@ -157,7 +157,7 @@ t.test("GET /v1/blocks/:heightOrHash: by height and by hash the same; missing an
     stateRoot: ROOT,
     transactions: [/^[0-9a-f]{64}$/],
     receipts: [{ hash: HASH, code: 7, codeName: "code7", lane: "open", position: 0 }],
-    bundleReceipts: [],
+    bundleReceipts: { length: 0 },
     builder: null,
     paid: "0",
   });

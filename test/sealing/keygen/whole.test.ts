@@ -79,7 +79,7 @@ t.test("KG7: a cheat that reveals nothing, its deal leaves the key when the wind
   t.match(network.observer.status, { phase: "revealing", missing: [0, 1] });
   network.block([], { away, afterMs: WINDOW_MS });
   comeBack();
-  t.match(network.observer.status, { phase: "live", barred: [], revealed: [5, 6], round: 0 });
+  t.match(network.observer.status, { phase: "live", barred: { length: 0 }, revealed: [5, 6], round: 0 });
   opensWithoutDealers(t, network);
 });
 
@@ -98,7 +98,7 @@ t.test("KG7: nobody silent, nothing is revealed; the key is whole at once", asyn
   const network = createNetwork({ suite: fast, count: 4 });
   network.block(dueOf(network.keygens));
   network.block(dueOf(network.keygens));
-  t.match(network.observer.status, { phase: "live", revealed: [] });
+  t.match(network.observer.status, { phase: "live", revealed: { length: 0 } });
   t.equal(network.observer.live?.isWhole, true);
 });
 
@@ -158,7 +158,7 @@ t.test(
     t.same(network.block([network.messageOf(2, reveal)]), ["wrongPhase"]);
     network.block(dueOf(network.keygens));
     t.same(network.block([network.messageOf(2, reveal)]), ["groundless"]);
-    t.match(network.observer.status, { phase: "answering", answers: 1, barred: [] });
+    t.match(network.observer.status, { phase: "answering", answers: 1, barred: { length: 0 } });
   },
 );
 

@@ -56,7 +56,7 @@ byzantine: [{ validator: 1, strategy: amnesia }]
   t.same(scenario.workload.mix, { transfer: 0, linked: 2, pend: 0, invalid: 0, duplicate: 0, replay: 0, lie: 0, promised: 0, dear: 0 });
   t.same(scenario.phases, { faultsMs: 9_000, coreHeights: 4, viewsMax: 82, settleMsMax: 60_000 });
   t.same(scenario.faults[0]?.when, { on: "leader", validator: 2, nth: 1 });
-  t.match(scenario.faults[0]?.action, { kinds: [], loss: 0.5, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] });
+  t.match(scenario.faults[0]?.action, { kinds: { length: 0 }, loss: 0.5, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] });
   t.notOk("forMs" in (scenario.faults[0] ?? {}), "what is left out is absent");
   t.match(scenario.faults[1]?.action, { type: "crash", unsynced: "lost" });
   t.same(scenario.byzantine, [{ validator: 1, strategy: "amnesia", chance: 1 }]);

@@ -23,7 +23,7 @@ const lastLine = (text: string): Record<string, unknown> => JSON.parse(text.trim
 t.test("npm run twins: a run that passes, 0 and a summary line", async (t) => {
   const { status, stdout, stderr } = twins("--rounds", "1", "--phases", "1", "--exhaustive", "--json");
   t.equal(status, 0, stderr);
-  t.match(lastLine(stdout), { type: "summary", scenarios: 42, total: "42", violations: [] });
+  t.match(lastLine(stdout), { type: "summary", scenarios: 42, total: "42", violations: { length: 0 } });
   t.match(stderr, /passed: all honest instances agree/);
 });
 

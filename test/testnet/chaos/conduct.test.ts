@@ -20,7 +20,7 @@ t.test("createConduct: much has piled up, it is judged during the run, a slice a
   let slices = 0;
   for (; readdirSync(directory).length > 1; slices++) conduct.catchUp();
   t.ok(slices > 1, "faults are due in between");
-  t.match(conduct.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: [] });
+  t.match(conduct.conclude(Number.POSITIVE_INFINITY), { facts: 120_000, findings: { length: 0 } });
 });
 
 t.test("createConduct: a run of which validators told more than anybody read has not passed", async (t) => {

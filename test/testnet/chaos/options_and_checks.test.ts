@@ -39,7 +39,7 @@ t.test("parseChaosOptions: defaults, several scenarios, and each option", async 
   });
   t.same(parse("--list", "--json"), { type: "list", json: true });
   t.same(parse("--help"), { type: "help" });
-  t.match(parse("--soak"), { options: { scenarios: [], soak: { minutes: 30, validators: 4 } } });
+  t.match(parse("--soak"), { options: { scenarios: { length: 0 }, soak: { minutes: 30, validators: 4 } } });
   t.match(parse("--soak", "--minutes", "2", "--validators", "7"), { options: { soak: { minutes: 2, validators: 7 } } });
 });
 

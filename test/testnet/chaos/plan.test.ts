@@ -48,9 +48,9 @@ t.test("planProcesses: faults, begun and ended by the commands of a live testnet
       lastsMs: 700,
       process: undefined,
       begin: [{ type: "fault", actions: [{ type: "partition" }] }],
-      end: [{ type: "fault", actions: [] }],
+      end: [{ type: "fault", actions: { length: 0 } }],
     },
-    { lastsMs: 900, begin: [], end: [{ type: "process", act: "restart", validator: 3 }] },
+    { lastsMs: 900, begin: { length: 0 }, end: [{ type: "process", act: "restart", validator: 3 }] },
     { lastsMs: 200, begin: [{ act: "stop", validator: 0 }], end: [{ act: "restart", validator: 0 }] },
   ]);
   const commands = [...plan.drill.begin, ...plan.faults.flatMap(({ begin, end }) => [...begin, ...end])];
@@ -146,8 +146,8 @@ t.test("planProcesses: connections that break are led through the relay; reset a
   t.match(plan, {
     drill: { breaksConnections: true },
     faults: [
-      { when: { atMs: 9 }, lastsMs: 0, begin: [{ act: "reset" }], end: [] },
-      { lastsMs: 0, begin: [{ act: "halfOpen", ways: [{ from: [3], to: [0, 1, 2] }] }], end: [] },
+      { when: { atMs: 9 }, lastsMs: 0, begin: [{ act: "reset" }], end: { length: 0 } },
+      { lastsMs: 0, begin: [{ act: "halfOpen", ways: [{ from: [3], to: [0, 1, 2] }] }], end: { length: 0 } },
       { lastsMs: 8_000, begin: [{ act: "freeze" }], end: [{ act: "thaw" }] },
     ],
   });

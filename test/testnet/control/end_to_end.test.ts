@@ -73,7 +73,7 @@ t.test(
       t.match(halved, { finalHeight, isFinal: false, faults: [{ fault: "partition 0,1/2,3" }], why: /\{0, 1\} \{2, 3\}/ });
       t.equal((await tell("heal")).exitCode, 0);
       const healed = await finalAbove(finalHeight);
-      t.match(healed, { isFinal: true, faults: [], why: null });
+      t.match(healed, { isFinal: true, faults: { length: 0 }, why: null });
       const { origin } = new URL(String(up.result.dashboard));
       await tradedAbove(origin, healed.finalHeight);
       const lent = await fetch(`${origin}/account`, { method: "POST", headers: { origin } });

@@ -50,7 +50,7 @@ t.test("TN13: export systemd: a folder for each machine, units that systemd acce
       ["verify", ...units.map((unit) => `./${unit}`)],
       join(path, "203.0.113.1"),
     );
-    t.match({ exitCode, stdout, stderr }, { exitCode: 0, stdout: "", stderr: "" });
+    t.match({ exitCode, stdout, stderr }, { exitCode: 0, stdout: /^$/, stderr: /^$/ });
   });
 });
 
@@ -58,7 +58,7 @@ t.test("export compose: files that Docker Compose accepts, and configurations th
   const path = await exported("compose", "--hosts", "a.example,b.example");
   await t.test("docker-compose config", needs("docker-compose"), async (t) => {
     const { exitCode, stderr } = await check("docker-compose", ["config", "--quiet"], join(path, "a.example"));
-    t.match({ exitCode, stderr }, { exitCode: 0, stderr: "" });
+    t.match({ exitCode, stderr }, { exitCode: 0, stderr: /^$/ });
   });
   const own = join(path, "b.example", "v1");
   const args = ["--config", join(own, "config.json"), "--passphrase-file", join(own, "passphrase"), "--check"];
@@ -76,6 +76,6 @@ t.test("export k8s: objects that Kubernetes accepts", onceIfThere, async (t) => 
   t.teardown(() => api.stop());
   const files = ["network", "v0", "v3"].flatMap((name) => ["-f", join(path, `${name}.yaml`)]);
   const { exitCode, stdout, stderr } = await api.kubectl("apply", "--dry-run=server", "--validate=strict", ...files);
-  t.match({ exitCode, stderr }, { exitCode: 0, stderr: "" });
+  t.match({ exitCode, stderr }, { exitCode: 0, stderr: /^$/ });
   t.equal(stdout.trim().split("\n").length, 10);
 });

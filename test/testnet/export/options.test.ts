@@ -8,7 +8,7 @@ t.test("parseExportOptions: one validator for each machine, four for Kubernetes"
   t.match(parseExportOptions(["compose", "x", "--hosts", "a,b,c"]), {
     options: { engine: "compose", hosts: ["a", "b", "c"], validators: 3 },
   });
-  t.match(parseExportOptions(["k8s", "x"]), { options: { hosts: [], validators: 4, application: "ledger" } });
+  t.match(parseExportOptions(["k8s", "x"]), { options: { hosts: { length: 0 }, validators: 4, application: "ledger" } });
   t.same(parseExportOptions(["--help"]), { type: "help" });
 });
 
