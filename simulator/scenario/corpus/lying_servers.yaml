@@ -1,4 +1,5 @@
 # E30: validators 0 and 3 are away by turns and load a snapshot each time, while one of the three that they can ask answers with lies. It costs time.
+# The honest ones are heard later, so the liar is the first who is asked for pages.
 version: 1
 name: lying_servers
 seed: 2602
@@ -10,6 +11,8 @@ faults:
   - { when: { on: time, atMs: 0 }, action: { type: lateStart, validator: 3 }, forMs: 1200 }
   - { when: { on: time, atMs: 2500 }, action: { type: crash, validator: 0 }, forMs: 1200 }
   - { when: { on: time, atMs: 5000 }, action: { type: crash, validator: 3 }, forMs: 1200 }
+  - { when: { on: time, atMs: 0 }, action: { type: link, from: [0, 1], to: [3], extraDelayMs: [30, 40], kinds: [status, response] } }
+  - { when: { on: time, atMs: 0 }, action: { type: link, from: [1, 3], to: [0], extraDelayMs: [30, 40], kinds: [status, response] } }
 byzantine:
   - { validator: 2, strategy: syncLies, chance: 0.7 }
 phases: { faultsMs: 7500 }
