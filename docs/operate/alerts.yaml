@@ -1,20 +1,37 @@
 # Alert rules for Prometheus: promtool check rules alerts.yaml
+# They expect one scrape job for each network, with "sealstone" in its name.
 groups:
   - name: sealstone
     rules:
       - alert: NothingBecomesFinal
-        expr: max without (instance) (changes(sealstone_final_height[1m])) == 0
+        # increase needs two samples. Where a minute has only one, as at the default scrape interval, the longer range decides.
+        expr: max by (job) (increase(sealstone_final_height[1m]) or increase(sealstone_final_height[3m])) == 0
         for: 30s
         labels: { severity: page }
         annotations:
           summary: No node has seen a new final block for a minute.
           action: Ask any validator why, `sealstone why --node URL`, or read whyNotFinal in /v1/status.
+      # A failed scrape ends all series of its node, and with them every alert below.
+      - alert: NodeDown
+        expr: up{job=~".*sealstone.*"} == 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} serves no metrics: it is down, cannot be reached, or its disk is full."
+          action: Ask it for /v1/status. With 503 diskFull, see "A full disk" in node/OPERATING.md; without an answer, read its log.
+      - alert: NoNodeAnswers
+        expr: absent(sealstone_final_height)
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: No node serves metrics, so the chain may stand still.
+          action: Look at the targets of Prometheus. Either all nodes fail, or none is listed any more.
       - alert: SigningStopped
         expr: sealstone_signing_stopped == 1
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has stopped signing for safety."
-          action: Read its log and "Returning a validator" in node/OPERATING.md before you restart it.
+          action: Read its log and "Restored, emptied and copied directories" in node/OPERATING.md before you restart it.
       - alert: StateDiverged
         expr: sealstone_diverged == 1
         labels: { severity: page }
@@ -22,7 +39,7 @@ groups:
           summary: "{{ $labels.instance }} computed another state than a quorum has certified."
           action: Keep its data directory, and restore the node from a healthy one.
       - alert: ValidatorBehind
-        expr: max without (instance) (sealstone_final_height) - on () group_right () sealstone_executed_height > 100
+        expr: max by (job) (sealstone_final_height) - on (job) group_right () sealstone_executed_height > 100
         for: 2m
         labels: { severity: ticket }
         annotations:
@@ -70,7 +87,7 @@ groups:
           summary: "Executing blocks takes {{ $value | humanizePercentage }} of the time of {{ $labels.instance }}."
           action: Unless it is catching up, give it a faster core.
       - alert: LedgerTableFillsUp
-        expr: max without (instance) (sealstone_ledger_records / sealstone_ledger_records_max) > 0.9
+        expr: max by (job, table) (sealstone_ledger_records / sealstone_ledger_records_max) > 0.9
         for: 5m
         labels: { severity: ticket }
         annotations:

@@ -1,8 +1,139 @@
-# For promtool: one node that is well and one that is not, and which alerts fire.
+# For promtool: which alerts fire, and which do not. Each check lists all that fire.
 rule_files: [../../../docs/operate/alerts.yaml]
+# As in production, most evaluations fall between two scrapes.
+evaluation_interval: 7s
 tests:
-  - interval: 1m
+  - name: a healthy chain, scraped every 15s, never has an alert, not even a pending one
+    interval: 15s
     input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 9+60x80 }
+      - { series: 'sealstone_final_height{job="sealstone",instance="v1",pod="v1"}', values: 5+60x80 }
+      - { series: 'sealstone_executed_height{job="sealstone",instance="v1",pod="v1"}', values: 4+60x80 }
+      - { series: 'up{job="sealstone",instance="v0",pod="v0"}', values: 1x80 }
+      - { series: 'up{job="other",instance="printer",pod="printer"}', values: 0x80 }
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS[20m]))
+        eval_time: 20m
+        exp_samples: []
+  - name: a healthy chain, scraped every 1m, never has an alert, not even a pending one
+    interval: 1m
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 9+60x20 }
+      - { series: 'sealstone_final_height{job="sealstone",instance="v1",pod="v1"}', values: 5+60x20 }
+      - { series: 'sealstone_executed_height{job="sealstone",instance="v1",pod="v1"}', values: 4+60x20 }
+      - { series: 'up{job="sealstone",instance="v0",pod="v0"}', values: 1x20 }
+      - { series: 'up{job="other",instance="printer",pod="printer"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS[20m]))
+        eval_time: 20m
+        exp_samples: []
+  - name: a chain that stops at 5m pages after 90 s, whatever another network does
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x20 300x60 }
+      - { series: 'sealstone_final_height{job="sealstone",instance="v1",pod="v1"}', values: 0+15x20 300x60 }
+      - { series: 'sealstone_executed_height{job="sealstone",instance="v1",pod="v1"}', values: 0+15x20 300x60 }
+      - { series: 'sealstone_final_height{job="sealstone-two",instance="w0",pod="w0"}', values: 9000+15x80 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m40s
+        exp_samples:
+          - { labels: '{alertname="NothingBecomesFinal"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NothingBecomesFinal"}', value: 1 }
+  - name: the same at the default scrape interval
+    interval: 1m
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+60x5 300x15 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="NothingBecomesFinal"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NothingBecomesFinal"}', value: 1 }
+  - name: all nodes go down at 5m
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x20 stale }
+      - { series: 'sealstone_final_height{job="sealstone",instance="v1",pod="v1"}', values: 0+15x20 stale }
+      - { series: 'up{job="sealstone",instance="v0",pod="v0"}', values: 1x20 0x60 }
+      - { series: 'up{job="sealstone",instance="v1",pod="v1"}', values: 1x20 0x60 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NoNodeAnswers"}', value: 1 }
+          - { labels: '{alertname="NodeDown",instance="v0"}', value: 1 }
+          - { labels: '{alertname="NodeDown",instance="v1"}', value: 1 }
+  - name: all targets vanish, as deleted pods do
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x20 stale }
+      - { series: 'up{job="sealstone",instance="v0",pod="v0"}', values: 1x20 stale }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="NoNodeAnswers"}', value: 1 }
+  - name: the disk of v1 is full at 10m and its scrapes get 503; v2 only restarts
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="v0",pod="v0"}', values: 0+15x80 }
+      - { series: 'sealstone_disk_free_bytes{job="sealstone",instance="v1",pod="v1"}', values: 40-1x40 stale }
+      - { series: 'sealstone_disk_size_bytes{job="sealstone",instance="v1",pod="v1"}', values: 1000x40 stale }
+      - { series: 'up{job="sealstone",instance="v1",pod="v1"}', values: 1x40 0x40 }
+      - { series: 'up{job="sealstone",instance="v2",pod="v2"}', values: 1x74 0x3 1x2 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="DiskFillsUp",instance="v1"}', value: 1 }
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 19m30s
+        exp_samples:
+          - { labels: '{alertname="NodeDown",instance="v1"}', value: 1 }
+  - name: consensus and peers, on targets that differ in a second label
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="well",pod="well"}', values: 1000+15x80 }
+      - { series: 'sealstone_final_height{job="sealstone",instance="ill",pod="ill"}', values: 10x80 }
+      - { series: 'sealstone_executed_height{job="sealstone",instance="well",pod="well"}', values: 990+15x80 }
+      - { series: 'sealstone_executed_height{job="sealstone",instance="ill",pod="ill"}', values: 10x80 }
+      - { series: 'sealstone_signing_stopped{job="sealstone",instance="well",pod="well"}', values: 0x80 }
+      - { series: 'sealstone_signing_stopped{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_diverged{job="sealstone",instance="well",pod="well"}', values: 0x80 }
+      - { series: 'sealstone_diverged{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_unreachable_peers{job="sealstone",instance="well",pod="well"}', values: 0x80 }
+      - { series: 'sealstone_unreachable_peers{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_lost_views{job="sealstone",instance="well",pod="well"}', values: 2x80 }
+      - { series: 'sealstone_lost_views{job="sealstone",instance="ill",pod="ill"}', values: 3x80 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="ValidatorBehind",instance="ill"}', value: 1 }
+          - { labels: '{alertname="SigningStopped",instance="ill"}', value: 1 }
+          - { labels: '{alertname="StateDiverged",instance="ill"}', value: 1 }
+          - { labels: '{alertname="PeerUnreachable",instance="ill"}', value: 1 }
+          - { labels: '{alertname="LeadersFail",instance="ill"}', value: 1 }
+  - name: storage and ledger
+    interval: 1m
+    input_series:
+      - { series: 'sealstone_final_height{instance="well"}', values: 20000+10x30 }
       # Pruning holds "steady" at a fifth of its disk; "roomy" grows as fast as "growing", and is far from full.
       - { series: 'sealstone_disk_free_bytes{instance="steady"}', values: 200x30 }
       - { series: 'sealstone_disk_free_bytes{instance="roomy"}', values: 900-3x30 }

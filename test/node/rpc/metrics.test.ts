@@ -82,10 +82,21 @@ t.test("alerts and board: ask only for what a node tells", async (t) => {
   }
 });
 
+t.test("alerts and board: each rule is tested, cited headings exist, and rates follow the scrape interval", async (t) => {
+  const alerts = readFileSync(join(OPERATE, "alerts.yaml"), "utf8");
+  const tested = readFileSync(join(import.meta.dirname, "alerts_test.yaml"), "utf8").match(/(?<=alertname=")\w+/g);
+  t.same([...new Set(tested)].sort(), alerts.match(/(?<=- alert: )\w+/g)?.sort());
+  const cited = [...alerts.matchAll(/"([^"\n]+)" in (\S+\.md)/g)];
+  t.ok(cited.length > 0);
+  for (const [, heading, page = ""] of cited) t.match(readFileSync(join(PROJECT_ROOT, page), "utf8"), `## ${heading}\n`, heading);
+  const ranges = readFileSync(join(OPERATE, "board.json"), "utf8").match(/(?<=\w\[)[^\]]+/g);
+  t.same([...new Set(ranges)], ["$__rate_interval"]);
+});
+
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 11 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 13 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
