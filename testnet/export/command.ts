@@ -66,7 +66,7 @@ async function makeNetwork(directory: string, options: ExportOptions, validators
   mkdirSync(making, { mode: 0o700 });
   const passphrases = validators.map(() => randomBytes(PASSPHRASE_BYTES).toString("hex"));
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
-  const { application, source } = options;
+  const { application, source, usesIpv6 } = options;
   const files = await writeNetworkFiles({
     ...{ directory: making, validators: validators.length, builders: 0, takesBids: false, application, accounts: ACCOUNTS, bls, sealing },
     parameters: parametersFor(application, 0),
@@ -76,7 +76,7 @@ async function makeNetwork(directory: string, options: ExportOptions, validators
   const keys = files.validators.map(({ configPath }) => readFileSync(join(dirname(configPath), "keys.json"), "utf8"));
   renameSync(files.accountsPath, join(directory, "accounts.json"));
   rmSync(making, { recursive: true });
-  return { validators, genesis, keys, passphrases, source };
+  return { validators, genesis, keys, passphrases, source, usesIpv6 };
 }
 
 function write(directory: string, { path, text, isSecret }: ExportedFile): void {

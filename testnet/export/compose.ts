@@ -14,18 +14,20 @@ export const composeFiles: Engine = (parts) => {
     const own = parts.validators.filter((placed) => placed.host === host);
     const folder = folderOf(host);
     return [
-      { path: `${folder}/compose.yaml`, text: stringify(composeOf(own), { lineWidth: 0 }) },
+      { path: `${folder}/compose.yaml`, text: stringify(composeOf(own, parts), { lineWidth: 0 }) },
       { path: `${folder}/genesis.json`, text: parts.genesis },
       ...own.flatMap((placed) => validatorFiles(folder, placed, parts)),
     ];
   });
 };
 
-function composeOf(own: readonly PlacedValidator[]): unknown {
+function composeOf(own: readonly PlacedValidator[], { usesIpv6 }: NetworkParts): unknown {
   return {
     name: "sealstone",
     services: Object.fromEntries(own.map((placed) => [nameOfValidator(placed.validator), serviceOf(placed)])),
     volumes: Object.fromEntries(own.map(({ validator }) => [nameOfValidator(validator), {}])),
+    // Without it a container cannot dial an IPv6 address.
+    ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
   };
 }
 
@@ -48,7 +50,7 @@ function validatorFiles(folder: string, placed: PlacedValidator, parts: NetworkP
   const own = `${folder}/${nameOfValidator(placed.validator)}`;
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
   return [
-    { path: `${own}/config.json`, text: configurationOf(placed, parts.validators, paths) },
+    { path: `${own}/config.json`, text: configurationOf(placed, parts, paths) },
     { path: `${own}/keys.json`, text: parts.keys[placed.validator] ?? "", isSecret: true },
     { path: `${own}/passphrase`, text: `${parts.passphrases[placed.validator] ?? ""}\n`, isSecret: true },
   ];

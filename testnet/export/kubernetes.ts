@@ -11,6 +11,10 @@ const SECRETS = "/run/sealstone";
 const STORE = "/var/lib/sealstone";
 /** `node` of the image. */
 const USER = 1_000;
+const VOLUME_GIB = 20;
+/** The rest is for what `history` does not count: the journal, snapshots, write-ahead logs and the file system itself. */
+const HISTORY_SHARE = 0.7;
+const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
 
 export const serviceName = (validator: number): string => `sealstone-${nameOfValidator(validator)}`;
 
@@ -42,19 +46,20 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   const name = serviceName(validator);
   const labels = { [LABEL]: "sealstone", [OWN_LABEL]: name };
   const metadata = { name, labels };
-  const paths = {
+  const settings = {
     genesis: `${SETTINGS}/genesis.json`,
     keyFile: `${SECRETS}/keys.json`,
     dataDirectory: `${STORE}/store`,
-    rpcHost: "0.0.0.0",
+    rpcHost: parts.usesIpv6 ? "::" : "0.0.0.0",
+    historyGb: HISTORY_GB,
   };
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts.validators, paths) } },
+    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts, settings) } },
     {
       ...{ apiVersion: "v1", kind: "Secret", metadata },
       stringData: { "keys.json": parts.keys[validator] ?? "", passphrase: parts.passphrases[validator] ?? "" },
     },
-    // Without an address of its own: its name leads to the pod, also while that is not ready.
+    // The name resolves to the pod also while that is not ready: no validator becomes ready before it has reached its peers.
     {
       ...{ apiVersion: "v1", kind: "Service", metadata },
       spec: {
@@ -69,9 +74,14 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
       ...{ apiVersion: "apps/v1", kind: "StatefulSet", metadata },
       spec: {
         ...{ replicas: 1, serviceName: name, selector: { matchLabels: { [OWN_LABEL]: name } } },
+        // Under the default, OrderedReady, a changed template replaces no pod that is not ready.
+        podManagementPolicy: "Parallel",
         template: { metadata: { labels }, spec: podOf(placed, name) },
         volumeClaimTemplates: [
-          { metadata: { name: "store" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "20Gi" } } } },
+          {
+            metadata: { name: "store" },
+            spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: `${VOLUME_GIB}Gi` } } },
+          },
         ],
       },
     },
@@ -98,7 +108,8 @@ function podOf({ port, rpcPort }: PlacedValidator, name: string): unknown {
           { name: "p2p", containerPort: port },
           { name: "rpc", containerPort: rpcPort },
         ],
-        readinessProbe: { httpGet: { path: "/v1/status", port: "rpc" } },
+        // There is no liveness or startup probe: a restart helps neither without a quorum nor on a full disk, and is forbidden after exit code 129.
+        readinessProbe: { httpGet: { path: "/ready", port: "rpc" }, timeoutSeconds: 5 },
         resources: { requests: { cpu: "500m", memory: "512Mi" } },
         volumeMounts: [
           { name: "settings", mountPath: SETTINGS, readOnly: true },

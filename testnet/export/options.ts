@@ -17,6 +17,7 @@ export interface ExportOptions {
   readonly validators: number;
   readonly application: ApplicationName;
   readonly source: string;
+  readonly usesIpv6: boolean;
   readonly json: boolean;
 }
 
@@ -31,6 +32,7 @@ const OPTIONS = {
   validators: { type: "string", value: "N", about: "dealt out over the machines in turn (one for each machine; k8s: 4)" },
   application: { type: "string", value: "ledger|null", about: "what executes (ledger)" },
   source: { type: "string", value: "DIR", about: "where the machines have this project, for systemd (/opt/sealstone)" },
+  ipv6: { type: "boolean", about: "listen on IPv6 too, for names or pods with such addresses; an IPv6 address in --hosts implies it" },
   json: { type: "boolean", about: "one JSON object that lists the files" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
@@ -63,10 +65,12 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   const { source = SOURCE_DEFAULT } = values;
   if (!isAbsolute(source) || /\s/.test(source))
     throw usage(`--source takes a whole path without spaces, such as ${SOURCE_DEFAULT}, not ${JSON.stringify(source)}`);
+  if (/[%"'\\]/.test(source)) throw usage(`--source: systemd gives %, quotes and backslashes a meaning, so ${source} cannot be used`);
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback });
   const application = choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" });
-  return { type: "export", options: { engine, directory, hosts, validators, application, source, json: values.json === true } };
+  const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));
+  return { type: "export", options: { engine, directory, hosts, validators, application, source, usesIpv6, json: values.json === true } };
 }
 
 function hostsOf(text: string | undefined, engine: EngineName): readonly string[] {

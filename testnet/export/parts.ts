@@ -13,6 +13,8 @@ export interface NetworkParts {
   readonly passphrases: readonly string[];
   /** Where the machines have this project. */
   readonly source: string;
+  /** Machines reach each other over IPv6. Not assumed, because listening there fails on a kernel without it. */
+  readonly usesIpv6: boolean;
 }
 
 export interface ExportedFile {
@@ -26,22 +28,25 @@ export interface ExportedFile {
 /** An engine's files, from the parts alone. */
 export type Engine = (parts: NetworkParts) => readonly ExportedFile[];
 
-export interface NodePaths {
+export interface NodeSettings {
   readonly genesis: string;
   readonly keyFile: string;
   readonly dataDirectory: string;
   /** Where the RPC listens. */
   readonly rpcHost: string;
+  /** Left out: the size of the disk is unknown, and the default applies. */
+  readonly historyGb?: number;
 }
 
-export function configurationOf(own: PlacedValidator, all: readonly PlacedValidator[], { rpcHost, ...paths }: NodePaths): string {
+export function configurationOf(own: PlacedValidator, { validators: all, usesIpv6 }: NetworkParts, settings: NodeSettings): string {
+  const { rpcHost, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
-    listen: [`/ip4/0.0.0.0/tcp/${own.port}`],
+    listen: [`/ip4/0.0.0.0/tcp/${own.port}`, ...(usesIpv6 ? [`/ip6/::/tcp/${own.port}`] : [])],
     announce: [addressOf(own)],
     peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
     rpc: { host: rpcHost, port: own.rpcPort },
-    history: HISTORY_GB_DEFAULT,
+    history: historyGb,
   };
   return jsonText(config);
 }

@@ -1,13 +1,17 @@
 /** systemd: a folder for each machine, with a unit for each of its validators. Keys reach the service as credentials: root alone can read the files,
  *  and the service runs as a user that exists only while it does. */
 
+import { normalize } from "node:path/posix";
 import { configurationOf, type Engine, nameOfValidator } from "./parts.ts";
 import { folderOf } from "./placement.ts";
 
 /** On the machine. */
 const SETTINGS = "/etc/sealstone";
+/** ProtectHome hides the first three from the service, and the private /tmp of DynamicUser the others. */
+const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 
-export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, source }) => {
+export const systemdFiles: Engine = (parts) => {
+  const { validators, genesis, keys, passphrases, source } = parts;
   const hosts = [...new Set(validators.map(({ host }) => host))];
   const shared = hosts.map((host) => ({ path: `${folderOf(host)}/genesis.json`, text: genesis }));
   const own = validators.flatMap((placed) => {
@@ -21,7 +25,7 @@ export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, s
     };
     return [
       { path: `${folder}/${unitOf(name)}`, text: unitText(name, source) },
-      { path: `${folder}/${name}/config.json`, text: configurationOf(placed, validators, paths) },
+      { path: `${folder}/${name}/config.json`, text: configurationOf(placed, parts, paths) },
       { path: `${folder}/${name}/keys.json`, text: keys[placed.validator] ?? "", isSecret: true as const },
       { path: `${folder}/${name}/passphrase`, text: `${passphrases[placed.validator] ?? ""}\n`, isSecret: true as const },
     ];
@@ -30,6 +34,10 @@ export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, s
 };
 
 const unitOf = (name: string): string => `sealstone-${name}.service`;
+
+/** A source in a hidden directory is mounted back alone. ProtectHome=yes allows no mount below it; tmpfs hides as much and does. */
+const protectionOf = (source: string): string =>
+  HIDDEN_DIRECTORY.test(normalize(source)) ? `ProtectHome=tmpfs\nBindReadOnlyPaths="${source}"` : "ProtectHome=yes";
 
 /** Exit codes: 1 is for the operator, 129 must never start again by itself, and after 2 it is tried without a limit. */
 function unitText(name: string, source: string): string {
@@ -52,7 +60,7 @@ DynamicUser=yes
 StateDirectory=sealstone/${name}
 StateDirectoryMode=0700
 LimitNOFILE=65536
-ProtectHome=yes
+${protectionOf(source)}
 PrivateDevices=yes
 NoNewPrivileges=yes
 CapabilityBoundingSet=

@@ -22,8 +22,15 @@ t.test("parseExportOptions: mistakes, each with what is allowed", async (t) => {
     [["k8s", "x", "--hosts", "a"], /does not go with k8s/],
     [["compose", "x", "--hosts", "a", "--source", "/opt"], /--source goes with systemd/],
     [["systemd", "x", "--hosts", "a", "--source", "opt"], /whole path without spaces/],
+    [["systemd", "x", "--hosts", "a", "--source", "/opt/100%"], /systemd gives %, quotes and backslashes a meaning/],
   ];
   for (const [args, message] of refused) t.throws(() => parseExportOptions(args), { code: "usage", message });
+});
+
+t.test("parseExportOptions: IPv6 is used when a host has such an address, or on request", async (t) => {
+  t.match(parseExportOptions(["systemd", "x", "--hosts", "a,203.0.113.1"]), { options: { usesIpv6: false } });
+  t.match(parseExportOptions(["systemd", "x", "--hosts", "a,2001:db8::1"]), { options: { usesIpv6: true } });
+  t.match(parseExportOptions(["k8s", "x", "--ipv6"]), { options: { usesIpv6: true } });
 });
 
 t.test("placeValidators: dealt out in turn, with ports of their own on a shared machine", async (t) => {
