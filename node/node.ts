@@ -45,6 +45,7 @@ import { useNativeBytes } from "./machine/native_bytes.ts";
 import { createArrivals } from "./network/arrivals.ts";
 import { createNetworkHandlers } from "./network/handlers.ts";
 import { createKeyRivals, type KeyRivals } from "./network/key_rivals.ts";
+import { reportLinks } from "./network/linked_validators.ts";
 import { followValidators, startNetwork } from "./network/network.ts";
 import { ownStatusOf } from "./network/own_status.ts";
 import type { RenewableNetwork } from "./network/renewable_network.ts";
@@ -229,6 +230,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
       rivals.onLinkUp(validator);
       builder?.agent.onArrival();
     },
+    onLinksChanged: () => reportLinks(base, network),
     onKeyRival: rivals.onRival,
     wantsGossip: () => !joining.isFarBehind,
     busyShare: () => base.busy.at(performance.now()),
@@ -290,7 +292,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   const { log, cleanups, machine, ending, inputs, now, tracker, sealed, built, latest, views } = base;
   const { network, builder, ingress, door, activity, joining } = traffic;
   const { replica, store, signer, application, pacing } = machine;
-  const follow = followValidators(base, { network, onFailure: (error) => ending.end(error) });
+  const follow = followValidators(base, { network, onRenewed: () => reportLinks(base, network), onFailure: (error) => ending.end(error) });
   const perform = createEffects({
     ...{ signer, network, latest, ingress, door, tracker, sealed, syncClient: joining, store, log },
     onEpoch: () => undefined,

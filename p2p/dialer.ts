@@ -111,7 +111,10 @@ export function createDialer(options: {
       reasons.push(`${address}: ${result.detail}`);
       isHopeless &&= result.isHopeless;
     }
-    return { reason: reasons.join("; "), isHopeless };
+    return {
+      reason: addresses.length === 0 ? "no address of it is known here, and it has not dialed this node" : reasons.join("; "),
+      isHopeless,
+    };
   }
 
   /** Owns its own failures: whatever happens ends in another attempt. */

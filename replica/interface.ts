@@ -74,6 +74,8 @@ export type ReplicaInput =
   | ({ readonly type: "requestFailed"; readonly requestId: number } & Unhelpful)
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
   | { readonly type: "peerGone"; readonly peer: PeerKey }
+  /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
+  | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer };
 
 /** Who was asked for the same before, and did not answer or had nothing. */

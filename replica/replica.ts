@@ -15,6 +15,7 @@ import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import type { Context } from "./context.ts";
 import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
+import { tendAnswers } from "./epochs/answer_flow.ts";
 import { effectToLink, inputFromLink } from "./epochs/border.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
@@ -196,6 +197,10 @@ function accept(context: Context, input: ReplicaInput): void {
       return considerCatchUp(context);
     case "peerGone":
       return context.blocks.syncPeers.forget(input.peer);
+    case "validatorLinks":
+      if (context.epochs === undefined) return;
+      context.epochs.linked = new Set(input.keys);
+      return context.epochs.machine.next === undefined ? undefined : tendAnswers(context);
     case "timer":
       return acceptTimer(context, input);
     default:

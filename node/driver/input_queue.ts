@@ -170,6 +170,7 @@ export function createInputQueue(limits: InputQueueLimits, onDropped?: (input: R
 /** Of these one of each peer waits at most. */
 function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "peerStatus") return `status ${input.peer}`;
+  if (input.type === "validatorLinks") return "links";
   if (input.type === "signaturesAsked") return `asked ${input.by}`;
   return input.type === "signatures" && input.from.type !== "self" ? `told ${input.from.peer}` : undefined;
 }

@@ -24,6 +24,8 @@ export function createNetworkHandlers(parts: {
   readonly activity: Pick<ActivityLog, "onNetworkEvent" | "onUnreadable">;
   /** A validator's link came up: it gets our latest messages, which it missed. */
   readonly onLinkUp: (validator: ValidatorIndex) => void;
+  /** A validator's link came up or went down. */
+  readonly onLinksChanged: () => void;
   readonly onKeyRival: (rival: KeyRival) => void;
   readonly onBid: (bid: Bid) => void;
   readonly wantsGossip: () => boolean;
@@ -86,6 +88,7 @@ export function createNetworkHandlers(parts: {
     onPeerGone: (peer) => submit({ type: "peerGone", peer }),
     onValidatorLink: (validator, isUp) => {
       if (isUp) parts.onLinkUp(validator);
+      parts.onLinksChanged();
     },
     onOldRelease: (from) => submit({ type: "signatures", from, held: undefined }),
     onKeyRival: parts.onKeyRival,

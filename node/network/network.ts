@@ -35,7 +35,11 @@ const ownNumberOf = ({ links, own }: NodeEpochs): ValidatorIndex | undefined => 
 /** Keeps the network in step with who is a validator. The result is called after blocks were executed; undefined: they stay who they are. */
 export function followValidators(
   { config, machine }: Pick<NetworkParts, "config" | "machine">,
-  { network, onFailure }: { readonly network: RenewableNetwork; readonly onFailure: (error: unknown) => void },
+  {
+    network,
+    onRenewed,
+    onFailure,
+  }: { readonly network: RenewableNetwork; readonly onRenewed: () => void; readonly onFailure: (error: unknown) => void },
 ): (() => void) | undefined {
   const { epochs } = machine;
   if (epochs === undefined) return undefined;
@@ -49,11 +53,12 @@ export function followValidators(
     const number = ownNumberOf(epochs);
     if (number === own) return network.renumber(peersOf(config, machine));
     own = number;
-    network.renew().catch(onFailure);
+    network.renew().then(onRenewed, onFailure);
   };
 }
 
-/** Whom we dial: the validators that the configuration names, and where the chain says that they are (E13). Whoever has lost its seat dials us. */
+/** Whom we dial: the validators that the configuration names, and where the chain says that they are (E13). Whoever has lost its seat dials us.
+ *  A node that needs links (E2) also lists validators without a known address, so that they count as unreachable until they dial it. */
 function peersOf(config: NodeConfig, { epochs, identity, application }: Machine): readonly PeerAddresses[] {
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
@@ -65,7 +70,7 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
     const { member } = seatOf(validator);
     const place = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
     const addresses = [told.get(member) ?? "", ...(configured.get(place) ?? [])].filter((address) => address !== "");
-    if (number !== undefined && addresses.length > 0) found.set(number, [...new Set(addresses)]);
+    if (number !== undefined && (addresses.length > 0 || ownNumberOf(epochs) !== undefined)) found.set(number, [...new Set(addresses)]);
   }
   return [...found].map(([validator, addresses]) => ({ validator, addresses }));
 }

@@ -81,6 +81,7 @@ export const statusAnswer = z
         ...{ forMs: ms("since"), reason: sentence("at each address") },
       }),
     ),
+    whyNotLinked: sentence("why a validator or a candidate lacks links with a quorum, and what to do; null: it lacks none").nullable(),
     pool: z.object({ transactions: count("that wait"), bytes: count("their size") }),
     ...{ isCatchingUp: flag("does it fetch blocks that it missed?"), hasDiverged: flag("does its state differ from a certified one?") },
     hasStoppedSigning: flag("for safety"),

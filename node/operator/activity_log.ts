@@ -26,6 +26,7 @@ export interface ActivityLogOptions {
     readonly peers: number;
     readonly isCatchingUp: boolean;
     readonly whyNotFinal: string | null;
+    readonly whyNotLinked: string | undefined;
     readonly hasStoppedSigning: boolean;
     readonly p50Ms: number | undefined;
     readonly p99Ms: number | undefined;
@@ -61,18 +62,22 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   let transactions = 0;
   let lastHeight = state().height;
   let wasCatchingUp = false;
+  let wasUnlinked = false;
   let said: readonly string[] = [];
   /** When a refusal was shown last, by what the network says about it, of which there are a dozen sentences. */
   const refusedMs = new Map<string, number>();
 
   function summarize(): void {
-    const { height, view, peers, isCatchingUp, whyNotFinal, hasStoppedSigning, p50Ms, p99Ms } = state();
+    const { height, view, peers, isCatchingUp, whyNotFinal, whyNotLinked, hasStoppedSigning, p50Ms, p99Ms } = state();
     const seconds = intervalMs / 1_000;
     const rates = { blocksPerSecond: blocks / seconds, transactionsPerSecond: transactions / seconds };
     if (hasStoppedSigning) log.error({ height, view }, whyNotFinal ?? "this validator has stopped signing");
     if (height === lastHeight && whyNotFinal !== null) log.warn({ height, view, peers, whyNotFinal }, "nothing became final");
     else log.info({ height, view, peers, ...rates, p50Ms, p99Ms }, "final");
     if (isCatchingUp !== wasCatchingUp) log.info({ height }, isCatchingUp ? "catching up" : "caught up");
+    // Links take a moment to come up, so only the second summary in a row warns.
+    if (whyNotLinked !== undefined && wasUnlinked && isRefusalDue("notLinked")) log.warn({ code: "notLinked" }, whyNotLinked);
+    wasUnlinked = whyNotLinked !== undefined;
     wasCatchingUp = isCatchingUp;
     lastHeight = height;
     blocks = 0;

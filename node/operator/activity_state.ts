@@ -5,10 +5,12 @@ import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
+import { linkedKeysOf } from "../network/linked_validators.ts";
 import { presentSeats } from "../network/seats.ts";
 import { describeKeygen } from "../rpc/sealing_answer.ts";
 import { seatSentence, strangeKeySentence } from "../rpc/seat_sentence.ts";
 import { whyNotFinalAt } from "../rpc/why_not_final.ts";
+import { whyNotLinked } from "../rpc/why_not_linked.ts";
 import type { ActivityLogOptions } from "./activity_log.ts";
 
 export function activityState(parts: {
@@ -16,11 +18,12 @@ export function activityState(parts: {
   readonly network: Pick<Network, "peers">;
   readonly tracker: Pick<TransactionTracker, "finality">;
 }): ReturnType<ActivityLogOptions["state"]> {
-  const { replica, epochs, application } = parts.machine;
+  const { identity, replica, epochs, application } = parts.machine;
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
-  const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, status);
+  const members = epochs && { ...epochs, members: application.application.members?.all ?? [] };
+  const refusal = members && seatSentence(members, status);
   return {
     height: status.executedHeight,
     view: status.view,
@@ -28,6 +31,12 @@ export function activityState(parts: {
     isCatchingUp: status.isCatchingUp,
     hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
     whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...presentSeats(parts.machine, peers) }),
+    whyNotLinked: whyNotLinked({
+      linkedKeys: linkedKeysOf(parts.machine, peers),
+      genesis: identity.genesis,
+      identity: { validator: identity.self },
+      members,
+    }),
     p50Ms,
     p99Ms,
   };

@@ -137,6 +137,8 @@ export interface NodeCore {
   readonly joining: { readonly progress: JoiningProgress };
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachableSeat[];
+  /** Ed25519 public keys of the validators, present or next, with a working direct link. */
+  readonly linkedKeys: readonly string[];
   /** From arrival here to a certain order, of open transactions and of sealed ones. */
   readonly finality: HistogramSnapshot;
   readonly sealedFinality: HistogramSnapshot;

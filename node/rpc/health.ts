@@ -2,6 +2,7 @@
 
 import type { Hono } from "hono";
 import type { NodeCore } from "./core.ts";
+import { whyValidatorNotLinked } from "./why_not_linked.ts";
 
 /** Final blocks that a node may lack and still be asked: peers tell their heights now and then. */
 const BEHIND_MAX = 32;
@@ -9,7 +10,7 @@ const BEHIND_MAX = 32;
 export function addHealthRoutes(app: Hono, core: NodeCore): void {
   app.get("/health", (context) => context.json({ status: "alive" }));
   app.get("/ready", (context) => {
-    const reason = whyNotReady(core);
+    const reason = whyNotReady(core) ?? whyValidatorNotLinked(core);
     if (reason === undefined) return context.json({ status: "ready", height: core.replica.executedHeight });
     return context.json({ status: "notReady", reason }, 503, { "retry-after": "1" });
   });

@@ -17,6 +17,7 @@ import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
+import { linkedKeysOf } from "../network/linked_validators.ts";
 import { presentSeats, unreachableSeats } from "../network/seats.ts";
 import type { NodeIdentity } from "../operator/identity.ts";
 import type { RecentSummaries } from "./block_summaries.ts";
@@ -112,6 +113,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     },
     get unreachable() {
       return unreachableSeats(parts.epochs, network.unreachable);
+    },
+    get linkedKeys() {
+      return linkedKeysOf(parts, network.peers);
     },
     get finality() {
       return tracker.finality;

@@ -6,6 +6,7 @@ import { otherPlansOf } from "../markets/other_plans.ts";
 import type { NodeCore } from "./core.ts";
 import { sealingStatusJson } from "./sealing.ts";
 import { seatIn, whyNotFinalOf } from "./why_not_final.ts";
+import { whyNotLinked } from "./why_not_linked.ts";
 
 /** The part about builders; null on a chain that takes none. */
 function buildersJson({ builtBlocks, peers }: NodeCore): Readonly<Record<string, unknown>> | null {
@@ -48,6 +49,7 @@ export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
     joining: core.joining.progress.phase === "loading" ? core.joining.progress : null,
     peers,
     unreachable: core.unreachable,
+    whyNotLinked: whyNotLinked(core) ?? null,
     pool: { transactions: replica.poolTransactions, bytes: replica.poolBytes },
     isCatchingUp: replica.isCatchingUp,
     hasDiverged: replica.hasDiverged,

@@ -11,6 +11,7 @@ import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isOwnSeat } from "./epochs.ts";
+import { hasLinkedQuorum } from "./linked_quorum.ts";
 import { reportsFor, tendReports } from "./report_flow.ts";
 
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
@@ -73,6 +74,7 @@ export function tendAnswers(context: Context): void {
   if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
   const { set, hash: nextSetHash } = machine.next;
   if (!set.validators.some((validator) => isOwnSeat(own, validator))) return;
+  if (!hasLinkedQuorum(set.validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
   const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;

@@ -49,6 +49,8 @@ export interface Epochs extends EpochOptions {
   readonly reports: Reports;
   /** Answers of newcomers, and reports, that wait to be ordered. */
   readonly answers: Map<TransactionHash, ParsedTransaction>;
+  /** E2: Ed25519 public keys of the validators with a working link. */
+  linked: ReadonlySet<string>;
   /** The epoch has ended in this step: its successor begins when the step has done everything else. */
   ended: BoundaryProof | undefined;
   /** E10: when a peer was asked how an epoch ended, and when it was told. */
@@ -64,6 +66,7 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], 
     placeOf,
     reports,
     answers: new Map(),
+    linked: new Set(),
     ended: undefined,
     askedMs: createBoundedMap(PEERS_MAX),
     toldMs: createBoundedMap(PEERS_MAX),

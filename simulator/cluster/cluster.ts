@@ -16,6 +16,7 @@ import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { startAllJoining } from "./joining.ts";
+import { reportLinks } from "./link_reports.ts";
 import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
@@ -162,6 +163,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       if (isUp[left * nodeCount + right] === 0) return;
       if (isRunning(left)) nodes[left]?.greet(right);
       if (isRunning(right)) nodes[right]?.greet(left);
+      for (const node of [left, right]) reportLinks(host, nodes, node);
     });
   }
 
@@ -169,6 +171,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     // A partition is noticed by silence, much later; the end of a process closes its links at once.
     if (isRunning(left) && !isRunning(right)) nodes[left]?.notePeerGone(right);
     if (isRunning(right) && !isRunning(left)) nodes[right]?.notePeerGone(left);
+    for (const node of [left, right]) reportLinks(host, nodes, node);
   }
 
   network.onRelease((act) => scheduler.after(0, act));

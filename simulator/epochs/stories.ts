@@ -8,6 +8,7 @@ import type { Passing } from "../cluster/hooks.ts";
 import { BOUNDARY_STORIES } from "./boundary_stories.ts";
 import { CONDUCT_STORIES } from "./conduct_stories.ts";
 import { DOWNTIME_STORIES } from "./downtime_stories.ts";
+import { LINK_STORIES } from "./link_stories.ts";
 import { SEALED_STORIES } from "./sealed_stories.ts";
 import { replaceFirst } from "./staging.ts";
 import type { EpochStory, Stage } from "./story.ts";
@@ -362,6 +363,7 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
   },
   ...CONDUCT_STORIES,
   ...DOWNTIME_STORIES,
+  ...LINK_STORIES,
   ...BOUNDARY_STORIES,
   ...SWITCH_STORIES,
   ...SEALED_STORIES,

@@ -10,6 +10,7 @@ import { CONDUCT_MUTANTS } from "./table_conduct.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
 import { HEARING_MUTANTS } from "./table_hearing.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
+import { LINK_MUTANTS } from "./table_links.ts";
 import { MARKET_MUTANTS } from "./table_markets.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
 import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
@@ -39,6 +40,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MARKET_MUTANTS,
   ...CONDUCT_MUTANTS,
   ...EPOCH_MUTANTS,
+  ...LINK_MUTANTS,
   ...RESHARING_MUTANTS,
 ];
 

@@ -26,6 +26,7 @@ t.test("onValidatorLink: a link that comes up is told, one that goes down is not
     answer: () => Promise.reject(new Error("no request here")),
     activity: { onNetworkEvent: () => undefined, onUnreadable: () => undefined },
     onLinkUp: (validator) => told.push(validator),
+    onLinksChanged: () => undefined,
     onKeyRival: () => undefined,
     onBid: () => t.fail("no bid here"),
     wantsGossip: () => true,

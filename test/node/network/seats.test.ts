@@ -3,6 +3,7 @@
 import t from "tap";
 import type { NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
+import { reportLinks } from "../../../node/network/linked_validators.ts";
 import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
 import { nameOfLink, presentSeats, unreachableSeats, weightsOfLinks } from "../../../node/network/seats.ts";
@@ -76,12 +77,43 @@ t.test("E13: followValidators: a new address is dialed at once, though the set s
   const { machine, members } = machineOf("c");
   const dialed: (readonly PeerAddresses[])[] = [];
   const network = { renumber: (peers: readonly PeerAddresses[]) => void dialed.push(peers) } as unknown as RenewableNetwork;
-  const follow = followValidators({ config: { peers: [] } as unknown as NodeConfig, machine }, { network, onFailure: t.error });
+  const follow = followValidators(
+    { config: { peers: [] } as unknown as NodeConfig, machine },
+    { network, onRenewed: () => undefined, onFailure: t.error },
+  );
   follow?.();
   t.same(dialed, [], "nothing has changed");
   members.all = [{ id: keyOf("e"), address: "/dns/new" }];
   follow?.();
-  t.same(dialed, [[{ validator: 4, addresses: ["/dns/new"] }]]);
+  const unknown = [1, 2, 3].map((validator) => ({ validator, addresses: [] }));
+  t.same(dialed, [[{ validator: 4, addresses: ["/dns/new"] }, ...unknown]], "a validator also lists those without an address");
+});
+
+t.test("E2: followValidators: a candidate is dialed before the boundary, and a full node lists only known addresses", async (t) => {
+  const { machine, members } = machineOf("z", setOf(2, "ebcdf"));
+  const dialed: (readonly PeerAddresses[])[] = [];
+  const network = { renumber: (peers: readonly PeerAddresses[]) => void dialed.push(peers) } as unknown as RenewableNetwork;
+  const follow = followValidators(
+    { config: { peers: [] } as unknown as NodeConfig, machine },
+    { network, onRenewed: () => undefined, onFailure: t.error },
+  );
+  members.all = [{ id: keyOf("f"), address: "/dns/candidate" }];
+  follow?.();
+  t.same(dialed, [[{ validator: 5, addresses: ["/dns/candidate"] }]]);
+});
+
+t.test("E2: reportLinks: the replica gets the keys behind working links, those of the next set too", async (t) => {
+  const { machine } = machineOf("c", setOf(2, "ebcdf"));
+  const links = [
+    [4, true],
+    [1, false],
+    [5, true],
+    [undefined, true],
+  ] as const;
+  const peers = links.map(([validator, isLinked]) => ({ validator, isLinked }) as PeerInfo);
+  const submitted: unknown[] = [];
+  reportLinks({ machine, inputs: { submit: (input) => void submitted.push(input) } }, { peers });
+  t.strictSame(submitted, [{ type: "validatorLinks", keys: [keyOf("e"), keyOf("f")] }]);
 });
 
 t.test("E9: membersJson: who has left may stop once the new set has made a block final", async (t) => {

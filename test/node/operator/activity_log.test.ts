@@ -14,17 +14,18 @@ function fixture(standing: () => readonly string[] = () => [], convictions: read
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
   const clock = { ms: 0 };
+  const links = { why: undefined as string | undefined };
   const state = { height: 0, view: 1, peers: 0, isCatchingUp: false, whyNotFinal: null, hasStoppedSigning: false };
   const activity = createActivityLog({
     log,
     intervalMs: 1_000_000,
     elapsedMs: () => clock.ms,
-    state: () => ({ ...state, p50Ms: undefined, p99Ms: undefined }),
+    state: () => ({ ...state, whyNotLinked: links.why, p50Ms: undefined, p99Ms: undefined }),
     standing,
     convictions: () => convictions,
   });
   const refuse = (detail: string): void => activity.onNetworkEvent({ code: "peerRefused", detail, peer: undefined });
-  return { activity, shown, clock, refuse };
+  return { activity, shown, clock, links, refuse };
 }
 
 t.test("createActivityLog: a refusal is a warning with advice, once a minute for each reason", async (t) => {
@@ -40,6 +41,22 @@ t.test("createActivityLog: a refusal is a warning with advice, once a minute for
   refuse(wrong);
   const warning = ["warn", `${wrong}: its genesis is not ours; compare the chain ids that --check prints`];
   t.same(shown, [warning, ["debug", wrong], ["warn", busy], ["debug", wrong], warning]);
+});
+
+t.test("E2: createActivityLog: missing links are a warning from the second summary in a row on, once a minute", async (t) => {
+  const intervals = t.capture(globalThis, "setInterval");
+  const { shown, clock, links } = fixture();
+  const summarize = intervals.calls[0]?.args[0] as () => void;
+  const warned = [undefined, "a", undefined, "b", "c", "d", "e", "f", "g", "h", "i"].flatMap((why) => {
+    links.why = why;
+    clock.ms += 10_000;
+    summarize();
+    return shown.splice(0).filter(([level]) => level === "warn");
+  });
+  t.strictSame(warned, [
+    ["warn", "c"],
+    ["warn", "i"],
+  ]);
 });
 
 t.test("createActivityLog: something old that cannot be read for a peer, an error with the reason, once a minute", async (t) => {

@@ -69,6 +69,7 @@ const UNSEEN = {
   oldestHeight: Height.of(1),
   peers: [],
   unreachable: [],
+  linkedKeys: [],
   usage: { meters: createMeters(() => 0), disk: async () => undefined, snapshotHeights: () => [], tableSizes: undefined },
 };
 const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined };

@@ -1,0 +1,11 @@
+/** E2: tells a simulated node which validators it has direct links with, as node/network/linked_validators.ts does. */
+
+import type { Host } from "./host.ts";
+import type { SimulatedValidator } from "./simulated_validator.ts";
+
+/** Does nothing on a chain without members. A node without keys has no direct link with anybody. */
+export function reportLinks({ world, linked }: Host, nodes: readonly SimulatedValidator[], node: number): void {
+  if (world.scenario.members === undefined) return;
+  const keys = linked(node).flatMap((other) => (nodes[other]?.isSigning === true ? [world.storeKeys[other] as string] : []));
+  nodes[node]?.input({ type: "validatorLinks", keys });
+}
