@@ -88,7 +88,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
   t.same([...new Set(tested)].sort(), alerts.match(/(?<=- alert: )\w+/g)?.sort());
   const cited = [...alerts.matchAll(/"([^"\n]+)" in (\S+\.md)/g)];
   t.ok(cited.length > 0);
-  for (const [, heading, page = ""] of cited) t.match(readFileSync(join(PROJECT_ROOT, page), "utf8"), `## ${heading}\n`, heading);
+  for (const [, heading = "", page = ""] of cited) t.match(readFileSync(join(PROJECT_ROOT, page), "utf8"), `## ${heading}\n`, heading);
   const ranges = readFileSync(join(OPERATE, "board.json"), "utf8").match(/(?<=\w\[)[^\]]+/g);
   t.same([...new Set(ranges)], ["$__rate_interval"]);
 });
