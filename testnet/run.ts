@@ -39,7 +39,7 @@ export interface RunContext {
   readonly output: Output;
   /** Aborted when the user asks the run to end, or when it fails. */
   readonly ending: AbortController;
-  /** Milliseconds since this process started. */
+  /** Milliseconds since this process started, without those in which it stood still (TN15). */
   readonly nowMs: () => number;
 }
 
@@ -142,7 +142,9 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
   const { options } = context;
   const onFailure = (failure: CommandFailure): void => fail(context, parts, failure);
   const rpcOf = (validator: number) => parts.cluster?.serving().find((each) => each.validator === validator)?.rpc;
-  parts.dashboard = await openDashboard({ validators: options.validators, rpcOf, lend: () => parts.idleAccounts.pop() });
+  // Scripts take the first printed URL as a sign that the chain runs, so their requests wait until it does.
+  const { promise: started, resolve: onStarted } = Promise.withResolvers<void>();
+  parts.dashboard = await openDashboard({ validators: options.validators, rpcOf, started, lend: () => parts.idleAccounts.pop() });
   announceDashboard(context.output, parts.dashboard.address);
   announceStart(context);
   parts.directory = prepareDirectory(options.dataDirectory);
@@ -172,6 +174,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     const begin = beginTraffic(context, parts, cluster, monitor);
     const [files] = await Promise.all([untilEnded(context, begin), waitForFirstFinal(context, parts, cluster, monitor)]);
     announceCluster(context, { cluster, files, firstFinalMs: parts.firstFinalMs ?? 0 });
+    onStarted();
     watch = watchCluster({ ...context, cluster, monitor, counters: () => parts.load?.counters, fail: onFailure });
     if (options.builders > 0) parts.builders = await beginBuilders(buildersContext(context, parts, { cluster, monitor }), files);
     if (options.sealed > 0) await beginSealed(context, parts, { cluster, monitor, files });

@@ -1,16 +1,20 @@
 /** The dashboard of a testnet: the page, the nodes' answers passed on to it, and for whoever has the token the testnet's own commands. All of it at one
  *  address of this machine, so that the page asks nobody else.
+ *  The same address serves the RPC (TN16).
  *
  *  TN14 Commands are taken from the page itself alone: with the token that the printed address carries, from the same origin, at a name of this machine. */
 
 import { timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { failureOf, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/answers.ts";
+import { RPC_LIMITS } from "../../node/limits.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { createAllStatuses } from "./all_statuses.ts";
+import { createRpcProxy, type RpcProxy, type RpcProxyOptions, rpcPathOf } from "./rpc_proxy.ts";
 import { createSharedAnswers, type SharedAnswers } from "./shared_answers.ts";
 
 export interface DashboardControl {
@@ -27,10 +31,7 @@ export interface LentAccount {
   readonly seed: Uint8Array;
 }
 
-export interface DashboardOptions {
-  readonly validators: number;
-  /** Where a validator answers; undefined: it does not. */
-  readonly rpcOf: (validator: number) => string | undefined;
+export interface DashboardOptions extends RpcProxyOptions {
   /** An account that nobody else uses; undefined: there is none. */
   readonly lend?: (() => LentAccount | undefined) | undefined;
   /** Left out: nobody breaks this testnet from the page. */
@@ -47,6 +48,7 @@ interface Serving extends DashboardOptions {
   readonly site: Site;
   readonly statuses: SharedAnswers<NodeAnswer>;
   readonly allStatuses: () => Promise<string>;
+  readonly proxy: RpcProxy;
 }
 
 /** A page that was left open finds the next testnet there. */
@@ -54,6 +56,7 @@ const PORT = 4780;
 const HOST = "127.0.0.1";
 const ANSWER_MS_MAX = 10_000;
 const COMMAND_BYTES_MAX = 4_096;
+const NO_VALIDATOR = { error: { code: "unreachable", message: "no validator of this testnet runs", canRetry: true } };
 
 export async function openDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { validators, control } = options;
@@ -70,26 +73,61 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     return status === 200 ? new TextDecoder().decode(bytes) : undefined;
   };
   const allStatuses = createAllStatuses({ validators, statusOf, nowMs });
-  const serving: Serving = { ...options, site, control: control && sharingStatus(control), statuses, allStatuses };
-  const server = createServer((request, response) => {
+  const proxy = createRpcProxy(options);
+  const serving: Serving = { ...options, site, control: control && sharingStatus(control), statuses, allStatuses, proxy };
+  const { server, sockets } = createListener(serving);
+  const port = await listen(server, PORT).catch((error: unknown) => {
+    if (systemCodeOf(error) !== "EADDRINUSE") throw error;
+    return listen(server, 0);
+  });
+  // A connection that cannot be accepted, for lack of file descriptors, is lost alone.
+  server.on("error", () => undefined);
+  return {
+    address: `http://${HOST}:${port}/${control === undefined ? "" : `#token=${control.token}`}`,
+    close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+/** `sockets`: all that are open. The server itself forgets those that were upgraded. */
+function createListener(serving: Serving): { readonly server: Server; readonly sockets: ReadonlySet<Socket> } {
+  // Other offers, such as the h2c of curl and Java, are ordinary requests.
+  const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === "websocket";
+  const server = createServer({ shouldUpgradeCallback }, (request, response) => {
     answer(request, response, serving).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
       else answerJson(response, 502, failureJson("unreachable", messageOf(error)));
     });
   });
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket) => {
+    sockets.add(socket);
+    socket.once("close", () => sockets.delete(socket));
+  });
+  server.on("upgrade", (request, client, head) => {
+    // node:http has taken its own error listener off this socket.
+    client.on("error", () => client.destroy());
+    upgrade(request, { client, head }, serving.proxy).catch(() => client.destroy());
+  });
+  server.maxConnections = RPC_LIMITS.connectionsMax;
   // Whoever waits for the end of the testnet does not wait for pages.
   server.unref();
-  const port = await listen(server, PORT).catch((error: unknown) => {
-    if (systemCodeOf(error) !== "EADDRINUSE") throw error;
-    return listen(server, 0);
-  });
-  return {
-    address: `http://${HOST}:${port}/${control === undefined ? "" : `#token=${control.token}`}`,
-    close() {
-      server.close();
-      server.closeAllConnections();
-    },
-  };
+  return { server, sockets };
+}
+
+async function upgrade(
+  request: IncomingMessage,
+  { client, head }: { readonly client: Duplex; readonly head: Uint8Array },
+  proxy: RpcProxy,
+): Promise<void> {
+  const refuse = (status: string): void =>
+    void client.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => client.destroy());
+  const path = rpcPathOf(request);
+  if (!isOwnName(request)) refuse("403 Forbidden");
+  else if (path === undefined) refuse("404 Not Found");
+  else if (!(await proxy.tunnel(request, { client, head, path }))) refuse("503 Service Unavailable");
 }
 
 function listen(server: Server, port: number): Promise<number> {
@@ -103,10 +141,17 @@ function listen(server: Server, port: number): Promise<number> {
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
+  if (!isOwnName(request)) return answerJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
+  const rpcPath = rpcPathOf(request);
+  if (rpcPath === undefined) return answerForPage(request, response, options);
+  if (!(await options.proxy.forward(request, response, rpcPath))) answerJson(response, 503, NO_VALIDATOR);
+}
+
+async function answerForPage(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
   const { host = "", "accept-encoding": encoding, "if-none-match": ifNoneMatch } = request.headers;
-  // A name that somebody else has pointed at this machine.
-  if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(host)) return answerJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
-  const { pathname, search } = new URL(request.url ?? "/", `http://${host}`);
+  const url = URL.parse(request.url ?? "/", `http://${host}`);
+  if (url === null) return answerJson(response, 400, failureJson("badRequest", "the request names no valid address"));
+  const { pathname, search } = url;
   if (pathname === "/control" && request.method === "POST") return command(request, response, options.control);
   if (pathname === "/account" && request.method === "POST") return lendAccount(request, response, options);
   if (pathname === "/statuses" && request.method === "GET") return answerJsonText(response, 200, await options.allStatuses());
@@ -124,6 +169,9 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
   const { status, headers, body } = await answerPage(pathname, given);
   response.writeHead(status, headers).end(body);
 }
+
+/** Any other name is one that somebody else has pointed at this machine. */
+const isOwnName = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? "");
 
 /** Other pages of the same browser name another origin. */
 const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === `http://${headers.host}`;
