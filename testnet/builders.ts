@@ -15,7 +15,7 @@ import type { Cluster, ServingBuilder } from "./cluster.ts";
 import type { FundedAccount, NetworkFiles } from "./network_files.ts";
 import { BUILDER_BOND, FEE_ASSET } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
-import { type BuilderShape, fetchBuilder } from "./rpc_shapes.ts";
+import { type BuilderShape, fetchBuilder, fetchSetSize } from "./rpc_shapes.ts";
 
 export interface BuildersContext {
   readonly files: NetworkFiles;
@@ -64,7 +64,8 @@ export async function startBuilders(
   const untilMs = nowMs() + READY_DEADLINE_MS;
   for (;;) {
     const shapes = await Promise.all(builders.map(({ rpc }) => shapeOf(context, rpc)));
-    const isReady = (shape: BuilderShape | undefined): boolean => shape?.isRegistered === true && shape.links >= cluster.size;
+    const setSize = await setSizeOf(context);
+    const isReady = (shape: BuilderShape | undefined): boolean => shape?.isRegistered === true && shape.links >= setSize;
     if (shapes.every(isReady)) return { builders, registrations: strangers.length };
     if (nowMs() > untilMs) {
       const lines = shapes.map(
@@ -81,6 +82,12 @@ export async function startBuilders(
 export async function countBids(context: Pick<BuildersContext, "cluster" | "client">): Promise<number> {
   const shapes = await Promise.all(context.cluster.builders().map(({ rpc }) => shapeOf(context, rpc)));
   return shapes.reduce((total, shape) => total + (shape?.bids ?? 0), 0);
+}
+
+/** In a kept network, some of the nodes may have left the validator set. */
+async function setSizeOf({ cluster, client }: BuildersContext): Promise<number> {
+  const [first] = cluster.serving();
+  return first === undefined ? cluster.size : fetchSetSize(client, first.rpc, REQUEST_DEADLINE_MS).catch(() => cluster.size);
 }
 
 async function shapeOf({ client }: Pick<BuildersContext, "client">, rpc: string): Promise<BuilderShape | undefined> {

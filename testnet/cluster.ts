@@ -4,6 +4,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { CommandFailure } from "../command/failure.ts";
 import type { RuntimeChoice } from "../command/runtimes.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName, runtimeOf } from "../command/runtimes.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
@@ -113,7 +114,7 @@ export function createCluster(options: ClusterOptions): Cluster {
   const supervisor = createSupervisor({
     plans: [...indices, ...builderIndices].map(planFor),
     cwd: PROJECT_ROOT,
-    env: { ...process.env, SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
+    env: { ...inheritedEnvironment(), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
     onCrash: (exit) => {
       ready.delete(exit.index);
       options.onCrash(exit);
@@ -125,8 +126,11 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   let heightBefore = 0;
   let hasStarted = false;
+  let isStopped = false;
+  let starting: Promise<unknown> | undefined;
 
   async function startOne(index: number, more: readonly string[] = []): Promise<ReadyLine> {
+    if (isStopped) throw new CommandFailure("usage", "the testnet has ended");
     const line = await supervisor.start(index, READY_DEADLINE_MS, inputOf(options, index, more));
     ready.set(index, line);
     if (!hasStarted && options.directory.kept !== undefined) heightBefore = Math.max(heightBefore, line.height);
@@ -196,7 +200,11 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   return {
     size: options.validators,
-    start,
+    start() {
+      const files = start();
+      starting = files;
+      return files;
+    },
     serving,
     heightBefore: () => heightBefore,
     hasQuorum: () =>
@@ -241,11 +249,20 @@ export function createCluster(options: ClusterOptions): Cluster {
       await Promise.all(builderIndices.map((index) => supervisor.kill(index)));
     },
     async stop() {
+      isStopped = true;
       ready.clear();
       await supervisor.stopAll(STOP_DEADLINE_MS);
+      // A start may still be writing files. Its failure belongs to whoever called it.
+      await Promise.allSettled([starting]);
     },
     killAllNow: () => supervisor.killAllNow(),
   };
+}
+
+/** `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */
+function inheritedEnvironment(): Readonly<Record<string, string | undefined>> {
+  const { NODE_OPTIONS: flags, ...others } = process.env;
+  return flags === undefined ? others : { ...others, NODE_OPTIONS: flags.replace(/--input-type[= ]\S+/g, "") };
 }
 
 const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> =>

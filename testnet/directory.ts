@@ -1,5 +1,5 @@
 /** The directory of one run: made at its start, emptied at its end. Only what the run itself wrote is ever removed, so a network that an earlier run
- *  kept stays. */
+ *  kept stays. TN17 A directory that is in use is refused before anything in it changes. */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +7,9 @@ import { dirname, join, resolve } from "node:path";
 import { CommandFailure } from "../command/failure.ts";
 import { readJson } from "../node/operator/json_text.ts";
 import { decodeText } from "../node/operator/text_file.ts";
+import type { FileLock } from "../storage/files.ts";
+import { createRealFiles } from "../storage/real_files.ts";
+import { baseAssetOf } from "./markets/parameters.ts";
 
 export interface RunDirectory {
   readonly path: string;
@@ -22,11 +25,16 @@ export interface KeptNetwork {
   readonly builders: number;
   /** That a testnet of this release opens on it. */
   readonly markets: number;
+  /** Accounts that own the assets of those markets: the last ones of accounts.json. */
+  readonly traders: number;
   readonly hasReceipts: boolean;
   readonly application: "ledger" | "null";
 }
 
 const TRIES_WHILE_BUSY = 5;
+const LOCK = "testnet.lock";
+/** By directory, until it is removed or the process ends. A lock that nothing refers to would be collected, and so released. */
+const locks = new Map<string, FileLock>();
 
 /** The network that a run with --keep left in this directory; undefined when there is none. */
 export function keptNetworkIn(path: string): KeptNetwork | undefined {
@@ -41,11 +49,14 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   const genesis = decodeText(readFileSync(join(path, "genesis.json")));
   const json = readJson(genesis.ok ? genesis.text : "");
   // Whatever else is wrong with it, the validators will say.
-  const { application, assets, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
+  const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
     ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
     hasReceipts: markets !== undefined,
     markets: markets === undefined || !Array.isArray(assets) ? 0 : assets.length - 1,
+    traders: Array.isArray(balances)
+      ? balances.filter((balance: { asset?: unknown } | null) => balance?.asset === baseAssetOf(1)).length
+      : 0,
   };
 }
 
@@ -53,28 +64,59 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
 export function prepareDirectory(wanted: string | undefined): RunDirectory {
   if (wanted === undefined) {
     const path = attempt(tmpdir(), () => mkdtempSync(join(tmpdir(), "sealstone-testnet-")));
-    return { path, kept: undefined, remove: () => removeTree(path) };
+    return locked({ path, kept: undefined, remove: () => removeTree(path) });
   }
   const path = resolve(wanted);
   const created = attempt(path, () => mkdirSync(path, { recursive: true, mode: 0o700 }));
-  const found = attempt(path, () => readdirSync(path));
+  const found = attempt(path, () => readdirSync(path).filter((name) => name !== LOCK));
   const kept = keptNetworkIn(path);
-  if (kept !== undefined) return { path, kept, remove: () => undefined };
+  if (kept !== undefined) {
+    for (const name of found.filter(isNodeFolder)) requireStopped(path, name);
+    return locked({ path, kept, remove: () => undefined });
+  }
   if (found.length > 0) {
     throw new CommandFailure(
       "usage",
       `--data ${path} is not empty (it holds ${found[0]}) and holds no network that was kept; name a new or empty directory`,
     );
   }
-  return { path, kept, remove: () => removeOwn(path, created) };
+  return locked({ path, kept, remove: () => removeOwn(path, created) });
 }
+
+/** The nodes' own locks do not cover the time in which a testnet still starts them. */
+function locked(directory: RunDirectory): RunDirectory {
+  const { path } = directory;
+  locks.set(path, takeLock(path, LOCK, "another testnet"));
+  return {
+    ...directory,
+    remove() {
+      locks.get(path)?.release();
+      locks.delete(path);
+      directory.remove();
+    },
+  };
+}
+
+/** A node may have been started by hand, or by a testnet of an earlier release. */
+function requireStopped(path: string, name: string): void {
+  const file = join(name, "data", "lock");
+  if (existsSync(join(path, file))) takeLock(path, file, `a running node (${name})`).release();
+}
+
+function takeLock(path: string, file: string, holder: string): FileLock {
+  const lock = attempt(path, () => createRealFiles().lock(join(path, file)));
+  if (lock !== undefined) return lock;
+  throw new CommandFailure("environment", `--data ${path} is in use by ${holder}; stop that first, or name another directory`);
+}
+
+const isNodeFolder = (name: string): boolean => /^[vb]\d+$/.test(name);
 
 /** `created`: the uppermost directory that the run made on the way to `path`. */
 function removeOwn(path: string, created: string | undefined): void {
   if (!existsSync(path)) return;
   removeTree(join(path, "genesis.json"));
   removeTree(join(path, "accounts.json"));
-  for (const name of readdirSync(path)) if (/^[vb]\d+$/.test(name)) removeTree(join(path, name));
+  for (const name of readdirSync(path)) if (isNodeFolder(name) || name === LOCK) removeTree(join(path, name));
   if (created === undefined) return;
   for (let made = path; readdirSync(made).length === 0; made = dirname(made)) {
     rmdirSync(made);

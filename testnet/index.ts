@@ -14,6 +14,7 @@ import { placeOf, takePlace } from "./control/places.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { readAccounts } from "./kept_network.ts";
 import { NO_MARKETS } from "./markets/options.ts";
+import { runningMs } from "./running_time.ts";
 
 export type { LiveStatus } from "./control/status.ts";
 
@@ -126,7 +127,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
 /** The validators make their key through the first blocks. */
 async function untilSealing(baseUrl: string): Promise<void> {
   const rpc = createRpc({ baseUrl, deadlineMs: SEALING_DEADLINE_MS });
-  for (const untilMs = performance.now() + SEALING_DEADLINE_MS; performance.now() < untilMs; await pause(LOOK_INTERVAL_MS)) {
+  for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(LOOK_INTERVAL_MS)) {
     const answer = await rpc.sealing();
     if (answer.ok && answer.value.type === "live") return;
   }

@@ -11,7 +11,14 @@ import type { AccountId } from "../types/ids.ts";
 import type { Cluster } from "./cluster.ts";
 import type { KeptNetwork } from "./directory.ts";
 import type { Monitor } from "./monitor.ts";
-import { builderFilesOf, type FundedAccount, type NetworkFiles, validatorFilesOf, writeConfigurations } from "./network_files.ts";
+import {
+  builderFilesOf,
+  type FundedAccount,
+  type NetworkFiles,
+  namedPortsOf,
+  validatorFilesOf,
+  writeConfigurations,
+} from "./network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchNextNonce } from "./rpc_shapes.ts";
@@ -30,7 +37,7 @@ export async function readAccounts(path: string): Promise<readonly FundedAccount
 
 const REQUEST_DEADLINE_MS = 5_000;
 
-/** Reads all files and gives the configurations free ports. Throws CommandFailure that names the file that is wrong. */
+/** Reads all files and gives the configurations free ports (TN18). Throws CommandFailure that names the file that is wrong. */
 export async function openNetworkFiles(directory: string, kept: KeptNetwork, takesBids: boolean): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -44,7 +51,8 @@ export async function openNetworkFiles(directory: string, kept: KeptNetwork, tak
     ),
   ]);
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));
-  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids };
+  const namedPorts = await namedPortsOf({ genesis, validators });
+  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, namedPorts };
   await writeConfigurations(files);
   return files;
 }
@@ -59,6 +67,13 @@ export async function goOn(
   monitor.beginAfter(height);
   output.say(`going on after height ${height} with the network in ${files.directory}`);
   output.event({ type: "goingOn", directory: files.directory, height });
+  for (const [index, port] of (await namedPortsOf(files)).entries()) {
+    const before = files.namedPorts?.[index];
+    if (before === undefined || before === port) continue;
+    const advice =
+      'the nodes of this testnet know that; if the chain names the old port, tell it the new one with "sealstone validator address"';
+    output.say(`warning: port ${before} is taken, so validator ${index} listens on ${port}; ${advice}`);
+  }
   const [validator] = cluster.serving();
   if (files.genesis.application === "null" || validator === undefined) return files;
   const next = async <Funded extends FundedAccount>(funded: Funded): Promise<Funded> => {

@@ -24,7 +24,7 @@ import type { BlsSuite } from "../types/suites.ts";
 import { baseAssetOf, marketParametersOf } from "./markets/parameters.ts";
 import type { ApplicationName } from "./options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
-import { chooseFreePorts } from "./ports.ts";
+import { canBind, chooseFreePorts } from "./ports.ts";
 import { FIRST_NONCE } from "./transactions.ts";
 
 export interface FundedAccount {
@@ -60,6 +60,8 @@ export interface NetworkFiles {
   readonly route?: Route | undefined;
   /** Configurations have nothing that nodes of 0.1.0 refuse. */
   readonly isForOlderNodes?: boolean;
+  /** Of a kept network: what `namedPortsOf` said before this run wrote anything. */
+  readonly namedPorts?: readonly (number | undefined)[];
 }
 
 /** The port where `from` reaches `to`, which listens on `port` itself; left out: that one. */
@@ -131,13 +133,20 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   return files;
 }
 
-/** Picks free ports and writes every configuration anew; called again when a port was taken before it could be used. */
+/** Picks free ports and writes every configuration anew; called again when a port was taken before it could be used.
+ *  TN18 A chain with members names the addresses of its validators, so there a node keeps its peer port unless that is taken. */
 export async function writeConfigurations(
-  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "route" | "isForOlderNodes">,
+  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "route" | "isForOlderNodes"> & {
+    readonly genesis?: Genesis;
+  },
 ): Promise<void> {
   const count = files.validators.length;
   const nodes = [...files.validators, ...files.builders];
-  const ports = await chooseFreePorts(2 * nodes.length);
+  const configs = await Promise.all(nodes.map(({ configPath }) => findConfiguration(configPath)));
+  const named = await namedPortsOf(files);
+  const kept = await Promise.all(named.map(async (port) => (port !== undefined && (await canBind(port)) ? port : undefined)));
+  const ports = (await chooseFreePorts(2 * nodes.length, named)).map((port, node) => kept[node] ?? port);
+  const genesisCount = files.genesis?.validators.length ?? count;
   const addressOf = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`;
   const portFor = async (from: number, to: number): Promise<number> => {
     const port = ports[to] ?? 0;
@@ -145,10 +154,14 @@ export async function writeConfigurations(
   };
   await Promise.all(
     nodes.map(async ({ configPath }, node) => {
-      const found = await findConfiguration(configPath);
+      const found = configs[node];
       const others = files.validators.filter((other) => other.index !== node);
       const port = ports[nodes.length + node] ?? 0;
-      const peers = others.map(async ({ index }) => ({ validator: index, addresses: [addressOf(await portFor(node, index))] }));
+      // `validator` is an index into genesis, which those who joined later do not have.
+      const peers = others.map(async ({ index }) => ({
+        ...(index < genesisCount ? { validator: index } : {}),
+        addresses: [addressOf(await portFor(node, index))],
+      }));
       const config: ConfigFile = {
         genesis: "../genesis.json",
         keyFile: "keys.json",
@@ -166,6 +179,18 @@ export async function writeConfigurations(
       return writeFile(configPath, `${JSON.stringify(config, undefined, 2)}\n`);
     }),
   );
+}
+
+/** The peer port in each validator's configuration, if the chain has members; otherwise none. */
+export async function namedPortsOf(
+  files: Pick<NetworkFiles, "validators"> & { readonly genesis?: Genesis },
+): Promise<readonly (number | undefined)[]> {
+  const configs = await Promise.all(files.validators.map(({ configPath }) => findConfiguration(configPath)));
+  if (files.genesis?.members === undefined && configs.every((config) => config?.members === undefined)) return [];
+  return configs.map((config) => {
+    const port = Number(/\/tcp\/(\d+)/.exec(String(config?.listen))?.[1]);
+    return port > 0 && port <= 65_535 ? port : undefined;
+  });
 }
 
 /** What stands there already, from an earlier run or changed since: only ports and what the options of this run say are set anew. */

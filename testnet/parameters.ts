@@ -88,7 +88,11 @@ export function accountRangesOf(
   const bundles = shareOf(wanted.bundles, 2);
   const open = Math.min(wanted.open, available - sealed - bundles - traders);
   if (open < validators) {
-    const kinds = [options.sealed === 0 ? [] : ["--sealed 0"], options.bundles === 0 ? [] : ["--bundles 0"]].flat();
+    const kinds = [
+      options.sealed === 0 ? [] : ["--sealed 0"],
+      options.bundles === 0 ? [] : ["--bundles 0"],
+      traders === 0 ? [] : ["--markets 0"],
+    ].flat();
     throw new CommandFailure(
       "usage",
       `this network has ${available} funded accounts, too few for every kind of load; try ${kinds.join(" or ")}`,
@@ -100,7 +104,8 @@ export function accountRangesOf(
     sealed: { from: open, count: sealed },
     bundles: { from: open + sealed, count: bundles },
     guests: { from: open + sealed + bundles, count: guests },
-    traders: { from: open + sealed + bundles + guests, count: traders },
+    // Genesis gives the traded assets to the last accounts.
+    traders: { from: Number.isFinite(available) ? available - traders : open + sealed + bundles + guests, count: traders },
     count: open + sealed + bundles + guests + traders,
   };
 }

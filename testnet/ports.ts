@@ -9,8 +9,8 @@ const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;
 const ATTEMPTS_PER_PORT = 50;
 
-/** `count` different ports that could be bound a moment ago. Throws CommandFailure "environment" when there are none. */
-export async function chooseFreePorts(count: number): Promise<number[]> {
+/** `count` different ports, none of `reserved`, that could be bound a moment ago. Throws CommandFailure "environment" when there are none. */
+export async function chooseFreePorts(count: number, reserved: readonly (number | undefined)[] = []): Promise<number[]> {
   const chosen = new Set<number>();
   let attemptsLeft = count * ATTEMPTS_PER_PORT;
   while (chosen.size < count) {
@@ -21,12 +21,12 @@ export async function chooseFreePorts(count: number): Promise<number[]> {
       );
     }
     const port = randomInt(PORT_MIN, PORT_MAX);
-    if (!chosen.has(port) && (await canBind(port))) chosen.add(port);
+    if (!chosen.has(port) && !reserved.includes(port) && (await canBind(port))) chosen.add(port);
   }
   return [...chosen];
 }
 
-function canBind(port: number): Promise<boolean> {
+export function canBind(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));

@@ -12,6 +12,7 @@ import { createInterface } from "node:readline";
 import { CommandFailure, EXIT_CODES, type FailureCode } from "../command/failure.ts";
 import type { CommandLine, RuntimeName } from "../command/runtimes.ts";
 import { readableLine } from "./control/log_lines.ts";
+import { afterRunning } from "./running_time.ts";
 
 /** What a validator says on standard output once it serves. */
 export interface ReadyLine {
@@ -157,6 +158,8 @@ export function createSupervisor(options: {
           `${planOf(index).name} is not ready after ${readyDeadlineMs} ms; its last log lines:\n${tail}`,
         );
       }
+      // It was asked to end while its ready line was on the way: that end is no crash.
+      if (isStopping(entry)) throw new ProcessEnded(await entry.gone);
       entry.state = "ready";
       return first;
     } finally {
@@ -222,6 +225,8 @@ export function createSupervisor(options: {
     pidOf: (index) => running.get(index)?.child.pid,
   };
 }
+
+const isStopping = ({ state }: Running): boolean => state === "stopping";
 
 /** Not `child.kill`: Deno's refuses a second signal to a child that survived the first. The pid is ours until its exit was seen. */
 function signalTo(entry: Running, signal: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
@@ -298,9 +303,6 @@ function parseReadyLine(line: string): ReadyLine | undefined {
 }
 
 function deadlineOf(afterMs: number): { readonly passed: Promise<"deadline">; readonly cancel: () => void } {
-  let timer: NodeJS.Timeout | undefined;
-  const passed = new Promise<"deadline">((resolve) => {
-    timer = setTimeout(() => resolve("deadline"), afterMs);
-  });
-  return { passed, cancel: () => clearTimeout(timer) };
+  const { promise: passed, resolve } = Promise.withResolvers<"deadline">();
+  return { passed, cancel: afterRunning(afterMs, () => resolve("deadline")).cancel };
 }

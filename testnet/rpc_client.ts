@@ -2,6 +2,7 @@
  *  the same on Deno (measured), and the load generator shares the cores with the validators. */
 
 import { Agent, request } from "node:http";
+import { afterRunning } from "./running_time.ts";
 
 export interface RpcResponse {
   readonly status: number;
@@ -35,11 +36,12 @@ export function createRpcClient(): RpcClient {
         incoming.on("error", unreachable);
       });
       // A signal would stay until its time is over, for each of hundreds of requests a second.
-      const deadline = setTimeout(() => {
+      const giveUp = (): void => {
         unreachable(new Error(`no answer within ${deadlineMs} ms`));
         outgoing.destroy();
-      }, deadlineMs).unref();
-      outgoing.on("close", () => clearTimeout(deadline));
+      };
+      const deadline = afterRunning(deadlineMs, giveUp, { isBackground: true });
+      outgoing.on("close", deadline.cancel);
       outgoing.on("error", unreachable);
       outgoing.end(body);
     });

@@ -128,6 +128,11 @@ export async function fetchBuilder(client: RpcClient, base: string, deadlineMs: 
   return { account: text(value, "account"), isRegistered, links: number(value, "links"), bids: number(value, "bids") };
 }
 
+/** How many validators the current set has. */
+export async function fetchSetSize(client: RpcClient, base: string, deadlineMs: number): Promise<number> {
+  return number(await fetchJson(client, base, "/v1/status", deadlineMs), "validators");
+}
+
 /** The nonce after the highest that the account has used. */
 export async function fetchNextNonce(
   client: RpcClient,

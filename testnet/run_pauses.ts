@@ -1,5 +1,7 @@
 /** Waits of a run that end when it is asked to end. */
 
+import { afterRunning, type RunningTimer } from "./running_time.ts";
+
 type Ending = { readonly ending: AbortController };
 
 /** The user asked the run to end. */
@@ -12,18 +14,23 @@ export function pause(context: Ending, ms: number | undefined): Promise<void> {
   const { signal } = context.ending;
   return new Promise((resolve, reject) => {
     const onAbort = (): void => {
-      clearTimeout(timer);
+      timer.cancel();
       reject(new RunEnded());
     };
     const onTime = (): void => {
       signal.removeEventListener("abort", onAbort);
       resolve();
     };
-    // With nothing else to wait for, a far timer keeps the process alive until it is interrupted.
-    const timer = ms === undefined ? setInterval(() => undefined, 60_000) : setTimeout(onTime, ms);
+    const timer = ms === undefined ? keepAlive() : afterRunning(ms, onTime);
     if (signal.aborted) onAbort();
     else signal.addEventListener("abort", onAbort, { once: true });
   });
+}
+
+/** With nothing else to wait for, a far timer keeps the process alive until it is interrupted. */
+function keepAlive(): RunningTimer {
+  const timer = setInterval(() => undefined, 60_000);
+  return { cancel: () => clearInterval(timer) };
 }
 
 /** The promise, or RunEnded when the run is asked to end before. */

@@ -1,15 +1,14 @@
 /** The sealed part of a run's load: waits for the validators' sealing key, checks its proof as a client does, seals ahead, submits. */
 
-import { validatorsOf } from "../client/genesis.ts";
 import { verifyKeyProof } from "../client/key_proof.ts";
 import { createRpc } from "../client/rpc.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { loadBlsSuite } from "../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../node/machine/sealing_suite.ts";
 import { Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../types/limits.ts";
 import type { SealingKey } from "../types/sealing.ts";
+import { createTrustOf } from "./chain_trust.ts";
 import { createLoad, type Load, type LoadTarget } from "./load.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
@@ -47,27 +46,38 @@ const SLICE_PAUSE_MS = 20;
 /** Envelopes are good for this many heights: within what validators take, with room for a height that is known late. */
 const EXPIRY_HEIGHTS = SEALED_EXPIRY_HEIGHTS_MAX - 64;
 
+/** No sign of a lie: after a change of the set, the newest proof is one of the former set for a moment. */
+const NOT_YET: ReadonlySet<string> = new Set(["unanswered", "replacedValidators"]);
+
 /** Resolves with the validators' key once a client would believe in it. Throws CommandFailure: "liveness" when none comes in time,
  *  "safety" when one is shown that its certificate does not prove. */
 export async function waitForSealingKey(context: Pick<SealedTrafficContext, "files" | "targets" | "nowMs" | "pause">): Promise<SealingKey> {
   const { files, targets, nowMs, pause } = context;
-  const trust = { chainId: chainIdOf(files.genesis), validators: validatorsOf(files.genesis), bls: (await loadBlsSuite()).suite };
   const untilMs = nowMs() + KEY_DEADLINE_MS;
   let last = "no validator answers";
   for (;;) {
     const [target] = targets();
     if (target !== undefined) {
-      const answer = await createRpc({ baseUrl: target.rpc, deadlineMs: REQUEST_DEADLINE_MS }).sealing();
-      if (answer.ok && answer.value.type === "live") {
-        const proven = verifyKeyProof(answer.value.proof, trust);
-        if (proven.ok) return proven.key;
-        throw new CommandFailure("safety", `validator ${target.validator} shows a sealing key that is not proven: ${proven.reason}`);
-      }
-      last = answer.ok ? describe(answer.value) : `validator ${target.validator}: ${answer.failure.type}`;
+      const shown = await askForKey(target, files);
+      if (typeof shown !== "string") return shown;
+      last = shown;
     }
     if (nowMs() > untilMs) throw new CommandFailure("liveness", `no sealing key within ${KEY_DEADLINE_MS / 1_000} s: ${last}`);
     await pause(KEY_INTERVAL_MS);
   }
+}
+
+/** The proven key, or why there is none yet. */
+async function askForKey({ validator, rpc: baseUrl }: LoadTarget, { genesis }: NetworkFiles): Promise<SealingKey | string> {
+  const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
+  const answer = await rpc.sealing();
+  if (!answer.ok) return `validator ${validator}: ${answer.failure.type}`;
+  if (answer.value.type !== "live") return describe(answer.value);
+  const known = await (await createTrustOf(rpc, genesis))(answer.value.proof);
+  const proven = known.ok ? verifyKeyProof(answer.value.proof, known.trust) : known;
+  if (proven.ok) return proven.key;
+  if (NOT_YET.has(proven.reason)) return `validator ${validator}: ${proven.reason}`;
+  throw new CommandFailure("safety", `validator ${validator} shows a sealing key that is not proven: ${proven.reason}`);
 }
 
 const describe = (answer: { readonly type: string; readonly detail?: string }): string => answer.detail ?? answer.type;

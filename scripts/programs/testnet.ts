@@ -8,6 +8,7 @@ import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/ru
 import { COMPILE_CACHE, OWN_RUNTIME } from "../../command/runtimes.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand } from "../../testnet/control/names.ts";
 import { parseOptions, type TestnetOptions, USAGE } from "../../testnet/options.ts";
+import { runningMs } from "../../testnet/running_time.ts";
 
 /** npm and Deno pass on a Ctrl-C that the terminal has sent to all, on a busy machine a while later. One that comes later still means "now". */
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
@@ -26,13 +27,13 @@ async function main(args: readonly string[]): Promise<number> {
 
 async function run(options: TestnetOptions): Promise<number> {
   const ending = new AbortController();
+  endOnSignals(ending);
   if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../command/output.ts")]);
-  const nowMs = (): number => performance.now();
+  const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const started = startRun({ options, output, ending, nowMs });
   process.on("exit", () => started.abandon());
-  endOnSignals(ending);
   // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   return started.finished;

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { createRealFiles } from "../../storage/real_files.ts";
 import { prepareDirectory } from "../../testnet/directory.ts";
 
 function withParent(check: (parent: string) => void): void {
@@ -59,9 +60,26 @@ t.test("prepareDirectory: a network that was kept, stays whatever the run does",
     writeRun(parent);
     writeFileSync(join(parent, "v0", "config.json"), "{}");
     const directory = prepareDirectory(parent);
-    t.same(directory.kept, { validators: 1, builders: 0, markets: 0, hasReceipts: false, application: "ledger" });
+    t.same(directory.kept, { validators: 1, builders: 0, markets: 0, traders: 0, hasReceipts: false, application: "ledger" });
     directory.remove();
     t.ok(existsSync(join(parent, "v0", "keys.json")));
+  });
+});
+
+t.test("TN17: prepareDirectory: a kept network that another testnet or a node by hand uses, environment error", async (t) => {
+  withParent((parent) => {
+    const first = prepareDirectory(parent);
+    t.throws(() => prepareDirectory(parent), { exitCode: 2, message: /in use by another testnet/ }, "before it has written anything");
+    first.remove();
+    writeRun(parent);
+    writeFileSync(join(parent, "v0", "config.json"), "{}");
+    const builder = createRealFiles().lock(join(parent, "b0", "data", "lock"));
+    t.throws(() => prepareDirectory(parent), { exitCode: 2, message: /in use by a running node \(b0\)/ });
+    builder?.release();
+    const second = prepareDirectory(parent);
+    t.throws(() => prepareDirectory(parent), { exitCode: 2, message: /in use by another testnet/ }, "before its nodes run");
+    second.remove();
+    t.doesNotThrow(() => prepareDirectory(parent).remove());
   });
 });
 

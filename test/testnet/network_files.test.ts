@@ -1,6 +1,7 @@
 /** The files of a throw-away cluster are read back with the code that validators use. */
 
-import { mkdtemp, readFile, rm, stat } from "node:fs/promises";
+import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
@@ -13,7 +14,7 @@ import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { readConfig } from "../../node/operator/config.ts";
 import { readGenesis } from "../../node/operator/genesis_file.ts";
 import { readKeyFile } from "../../node/operator/key_store.ts";
-import { deriveAccounts, type NetworkFiles, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
+import { deriveAccounts, type NetworkFiles, namedPortsOf, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
 import type { ApplicationName } from "../../testnet/options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
@@ -113,6 +114,29 @@ t.test("writeNetworkFiles: each configuration reads back and names where the oth
     await writeConfigurations(files);
     const after = await Promise.all(files.validators.map(async ({ configPath }) => (await readConfig(configPath)).rpc.port));
     t.notSame(after, before, "written anew, with other ports");
+  });
+});
+
+t.test("TN18: writeConfigurations: a chain with members keeps each peer port that is free, and a newcomer has no index", async (t) => {
+  await withFiles("ledger", async (made) => {
+    const files = { ...made, genesis: { ...made.genesis, validators: made.genesis.validators.slice(0, 2) } };
+    const path = files.validators[0]?.configPath ?? "";
+    t.same(await namedPortsOf(files), [], "without members the chain names none");
+    const members = { fromHeight: 9, epochMsMin: 5_000, answerMs: 30_000, absentMs: 20_000, voiceMs: 604_800_000, seatsMax: 32 };
+    await writeFile(path, JSON.stringify({ ...JSON.parse(await readFile(path, "utf8")), members }));
+    const before = await namedPortsOf(files);
+    const other = createServer();
+    await new Promise<void>((resolve) => other.listen(before[1], "127.0.0.1", resolve));
+    await writeConfigurations(files).finally(() => other.close());
+    const after = await namedPortsOf(files);
+    t.same(
+      after.map((port, index) => port === before[index]),
+      [true, false, true],
+    );
+    t.same(JSON.parse(await readFile(path, "utf8")).peers, [
+      { validator: 1, addresses: [`/ip4/127.0.0.1/tcp/${after[1]}`] },
+      { addresses: [`/ip4/127.0.0.1/tcp/${before[2]}`] },
+    ]);
   });
 });
 

@@ -36,12 +36,17 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
   const directory = t.testdir({
     a: { ...chain(), "genesis.json": '{ "application": "ledger" }' },
     r: { ...chain(), "genesis.json": '{ "application": "ledger", "markets": {} }' },
+    m: {
+      ...chain(),
+      "genesis.json": JSON.stringify({ markets: {}, assets: [1, 2], balances: [1, 1, 2, 2, 2].map((asset) => ({ asset })) }),
+    },
     n: { ...chain(), b0: {}, "genesis.json": '{ "application": "null" }' },
   });
   const at = (name: string, ...args: readonly string[]) => optionsOf("--data", `${directory}/${name}`, ...args);
   t.match(at("a"), { validators: 2, builders: 1, application: "ledger", receipts: false });
   t.match(at("r"), { receipts: true, markets: 0 });
   t.throws(() => at("r", "--no-receipts"), { code: "usage", message: /^--no-receipts \(its genesis has that root\) contradicts/ });
+  t.match(at("m"), { markets: 1, makers: 2, takers: 1 }, "as many traders as own the traded asset");
   t.match(at("n"), { validators: 2, builders: 0, application: "null" });
   t.match(at("a", "--validators", "2", "--builders", "0", "--load", "5"), { builders: 0, load: 5 });
   const refusals: readonly (readonly [readonly string[], RegExp])[] = [

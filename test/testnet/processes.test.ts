@@ -1,8 +1,10 @@
 /** The supervisor with trivial scripts in place of validators: every way to end, and nothing left behind. */
 
+import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME, runtimeOf } from "../../command/runtimes.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type Supervisor } from "../../testnet/processes.ts";
@@ -21,6 +23,13 @@ const SCRIPTS = {
 process.stdin.once("data", (chunk) => console.log(JSON.stringify({ type: "ready", rpc: String(chunk) })));
 process.stdin.once("end", () => process.exit(0));
 `,
+  /** Its ready line crosses the request to end. */
+  late: `import process from "node:process";
+import { writeFileSync } from "node:fs";
+process.on("SIGTERM", () => process.stdout.write(JSON.stringify({ type: "ready", rpc: "late" }) + "\\n", () => process.exit(0)));
+setInterval(() => undefined, 1000);
+writeFileSync("listening", "");
+`,
   silent: "setInterval(() => undefined, 1000);",
 } as const;
 
@@ -28,6 +37,7 @@ const DEADLINE_MS = 20_000;
 
 interface World {
   readonly supervisor: Supervisor;
+  readonly directory: string;
   readonly crashed: Promise<ProcessExit>;
 }
 
@@ -53,7 +63,7 @@ async function withSupervisor(scripts: readonly (keyof typeof SCRIPTS)[], check:
   const { NODE_OPTIONS: _, ...env } = process.env;
   const supervisor = createSupervisor({ plans, cwd: directory, env, onCrash });
   try {
-    await check({ supervisor, crashed });
+    await check({ supervisor, directory, crashed });
   } finally {
     await supervisor.stopAll(0);
     await rm(directory, { recursive: true });
@@ -69,6 +79,16 @@ function isAlive(pid: number): boolean {
     return false;
   }
 }
+
+t.test("TN7: stopAll during a start: a ready line that crosses the signal makes the end no crash", async (t) => {
+  await withSupervisor(["late"], async ({ supervisor, directory, crashed }) => {
+    const starting = t.rejects(supervisor.start(0, DEADLINE_MS), { message: /ended with exit code 0/ });
+    while (!existsSync(join(directory, "listening"))) await pause(20);
+    await supervisor.stopAll(DEADLINE_MS);
+    await starting;
+    t.equal(await Promise.race([crashed, "no crash"]), "no crash");
+  });
+});
 
 t.test("start: the ready line among other text, its fields; stopAll ends with SIGTERM", async (t) => {
   await withSupervisor(["obedient"], async ({ supervisor }) => {

@@ -22,6 +22,7 @@ import { describeExit, ProcessEnded, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { createRecentLatency } from "../recent_latency.ts";
 import { createRpcClient } from "../rpc_client.ts";
+import { runningMs } from "../running_time.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
@@ -199,7 +200,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const files = await cluster.start();
     if (drill?.chain === undefined) await startLoad(files);
     if (builders > 0) await cluster.startBuilders();
-    const untilMs = nowMs() + FIRST_FINAL_DEADLINE_MS;
+    const untilMs = runningMs() + FIRST_FINAL_DEADLINE_MS;
     for (;;) {
       const status = await look();
       if (status.finalHeight > 0) {
@@ -207,7 +208,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         await markets.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
         return status;
       }
-      if (nowMs() > untilMs) {
+      if (runningMs() > untilMs) {
         const head = `no final block within ${FIRST_FINAL_DEADLINE_MS / 1_000} s`;
         throw new CommandFailure("liveness", [head, ...describeWaiting(await monitor.sample())].join("\n  "));
       }
@@ -354,7 +355,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     isBroken: () => monitor.agreement.divergences.length > 0,
     conclude(untilMs) {
       const mayLag = (validator: number): boolean => faults.isByzantine(validator) || drill?.exempt?.includes(validator) === true;
-      return concludeTestnet({ cluster, monitor, load, mayLag, untilMs, nowMs });
+      return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
     async stop() {
       isStopping = true;

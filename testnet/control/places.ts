@@ -10,6 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { runningMs } from "../running_time.ts";
 
 export interface Place {
   readonly name: string;
@@ -107,9 +108,9 @@ export function findProcesses(place: Place): readonly number[] {
 export async function clear(place: Place): Promise<number> {
   const found = findProcesses(place);
   for (const pid of found) endProcess(pid);
-  const untilMs = performance.now() + GONE_MS_MAX;
+  const untilMs = runningMs() + GONE_MS_MAX;
   while (findProcesses(place).length > 0) {
-    if (performance.now() > untilMs) {
+    if (runningMs() > untilMs) {
       throw new CommandFailure("environment", `processes ${findProcesses(place).join(", ")} of "${place.name}" do not end`);
     }
     await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));

@@ -7,6 +7,7 @@ import { createConnection, createServer, type Server, type Socket } from "node:n
 import * as z from "zod";
 import { CommandFailure, EXIT_CODES, type FailureCode, failureOf, messageOf } from "../../command/failure.ts";
 import type { FaultFeed, FaultInForce } from "../faults/in_force.ts";
+import { afterRunning } from "../running_time.ts";
 
 const LINE_BYTES_MAX = 1_024 * 1_024;
 const CONNECT_MS_MAX = 5_000;
@@ -188,7 +189,7 @@ function firstLineOf(socket: Socket): Promise<string> {
 
 function failAfter(ms: number): Promise<never> {
   return new Promise((_, reject) => {
-    setTimeout(() => reject(new NoAnswer(`no answer within ${ms / 1_000} s`)), ms).unref();
+    afterRunning(ms, () => reject(new NoAnswer(`no answer within ${ms / 1_000} s`)), { isBackground: true });
   });
 }
 

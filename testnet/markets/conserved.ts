@@ -2,12 +2,12 @@
  *  is taken from a validator's word. */
 
 import { verifyAccount } from "../../client/account_proof.ts";
-import type { ChainTrust } from "../../client/certified_header.ts";
 import type { Answer } from "../../client/http.ts";
 import { verifyHoldings } from "../../client/market_proof.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { MARKETS_ACCOUNT } from "../../types/markets.ts";
+import type { TrustOf } from "../chain_trust.ts";
 
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;
@@ -15,10 +15,10 @@ const PAUSE_MS = 250;
 /** `owners`: all that may have a subaccount, with number 0. Who has none has no money there: a node that hides one makes too little, never enough. `assets`: in which a grain is the smallest unit. False also where no state with all of it can be had. */
 export async function isConserved(
   rpc: Pick<Rpc, "subaccount" | "account">,
-  { owners, assets, trust }: { readonly owners: readonly AccountId[]; readonly assets: readonly number[]; readonly trust: ChainTrust },
+  { owners, assets, trustOf }: { readonly owners: readonly AccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
 ): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const sums = await readSums(rpc, { owners, assets, trust });
+    const sums = await readSums(rpc, { owners, assets, trustOf });
     if (sums !== undefined) return sums.every(({ held, vault }) => held === vault);
     // The chain moved on while it was read: proofs of one state are needed.
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
@@ -36,12 +36,16 @@ interface AssetSums {
 
 async function readSums(
   rpc: Pick<Rpc, "subaccount" | "account">,
-  { owners, assets, trust }: Parameters<typeof isConserved>[1],
+  { owners, assets, trustOf }: Parameters<typeof isConserved>[1],
 ): Promise<readonly AssetSums[] | undefined> {
   const [shown, vaults] = await Promise.all([
     Promise.all(owners.map((owner) => rpc.subaccount({ owner, number: 0 }))),
     Promise.all(assets.map((asset) => rpc.account({ account: MARKETS_ACCOUNT, asset }))),
   ]);
+  const [first] = vaults;
+  const known = await trustOf(first?.ok === true ? first.value.certified : undefined);
+  if (!known.ok) return undefined;
+  const { trust } = known;
   const heights = new Set<number>();
   const held = new Map<number, bigint>();
   for (const [index, answer] of shown.entries()) {

@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
 import type { FundedAccount } from "../network_files.ts";
 import { accountRangesOf } from "../parameters.ts";
+import { runningMs } from "../running_time.ts";
 import type { MarketTraffic } from "./market_traffic.ts";
 import type { MarketsContext } from "./markets_run.ts";
 import { genesisMarketsOf, type MarketOptions, NO_MARKETS } from "./options.ts";
@@ -37,8 +38,7 @@ export function createLiveMarkets({ trade = NO_MARKETS, validators, loadMax, onP
       if (trade.markets === 0) return;
       const { beginMarkets } = await import("./markets_run.ts");
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: ending.signal });
-      const nowMs = (): number => performance.now();
-      ({ traffic } = await beginMarkets({ ...chain, options, pause, nowMs, output: { say: onProgress }, isUncounted: true }));
+      ({ traffic } = await beginMarkets({ ...chain, options, pause, nowMs: runningMs, output: { say: onProgress }, isUncounted: true }));
       idle = chain.files.accounts.slice(guests.from, guests.from + guests.count);
       if (ending.signal.aborted) await traffic.stop();
     },

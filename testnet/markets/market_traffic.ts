@@ -21,6 +21,7 @@ import type { Operation } from "../../types/transaction.ts";
 import type { LoadTarget } from "../load.ts";
 import type { FundedAccount, NetworkFiles } from "../network_files.ts";
 import { FEE_ASSET } from "../parameters.ts";
+import { retryAfterStandstill, runningMs } from "../running_time.ts";
 import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "./parameters.ts";
 import { createRandomWalk } from "./random_walk.ts";
 import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
@@ -65,10 +66,11 @@ const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld
 export async function openMarkets({ files, markets, makers, takers, targets, suite }: MarketTrafficOptions): Promise<void> {
   const chainId = chainIdOf(files.genesis);
   const rpc = rpcOf(targets, 0);
-  const send = async (who: FundedAccount, operations: readonly Operation[]): Promise<void> => {
-    const result = await createTrader({ rpc, chainId, account: accountOf(who), suite }).send(operations);
-    if (!isDone(result)) throw new CommandFailure("liveness", `a trader cannot begin: ${JSON.stringify(result)}`);
-  };
+  const send = (who: FundedAccount, operations: readonly Operation[]): Promise<void> =>
+    retryAfterStandstill(async () => {
+      const result = await createTrader({ rpc, chainId, account: accountOf(who), suite }).send(operations);
+      if (!isDone(result)) throw new CommandFailure("liveness", `a trader cannot begin: ${JSON.stringify(result)}`);
+    });
   const numbers = Array.from({ length: markets }, (_, index) => index + 1);
   await send(files.issuer, [
     encodeMarketOperation({ type: "assetAdmit", asset: FEE_ASSET, grainDigits: 0, unit: UNIT }),
@@ -108,17 +110,17 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
 
   /** By a schedule, so that a slow answer lowers no rate; what is more than a second late is left out. */
   async function repeat(intervalMs: number, act: () => Promise<void>): Promise<void> {
-    for (let dueMs = performance.now(); !ending.signal.aborted; ) {
+    for (let dueMs = runningMs(); !ending.signal.aborted; ) {
       await act();
-      dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), performance.now() - LATE_MS_MAX);
-      await pause(Math.max(0, dueMs - performance.now()), ending.signal);
+      dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), runningMs() - LATE_MS_MAX);
+      await pause(Math.max(0, dueMs - runningMs()), ending.signal);
     }
   }
 
   /** While no validator serves, nothing is sent. */
   async function submit(trader: Trader, { bytes, sent, orders }: Submission): Promise<void> {
     if (targets().length === 0) return;
-    tally.noteSent(sent, performance.now());
+    tally.noteSent(sent, runningMs());
     const rpc = rpcOf(targets, trader.index);
     const answer = await rpc.submit(bytes, { signal: ending.signal });
     if (answer.ok) tally.counters.orders += orders;
@@ -180,7 +182,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
 
   async function listen(baseUrl: string, from: Height): Promise<void> {
     const events = followEvents({ baseUrl, from, types: ["fill", "receipt"], signal: ending.signal });
-    for await (const event of events) tally.noteEvent(event, performance.now());
+    for await (const event of events) tally.noteEvent(event, runningMs());
   }
 
   return {

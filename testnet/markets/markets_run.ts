@@ -1,11 +1,9 @@
 /** What a run does with its markets: opens them, lets traders trade, and looks in the end whether all money is there. */
 
-import { validatorsOf } from "../../client/genesis.ts";
 import { createRpc } from "../../client/rpc.ts";
 import type { Output } from "../../command/output.ts";
-import { chainIdOf } from "../../crypto/hashes.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { createTrustOf } from "../chain_trust.ts";
 import { type AccountUses, accountRangesOf, FEE_ASSET } from "../parameters.ts";
 import { type SealedTrafficContext, waitForSealingKey } from "../sealed_traffic.ts";
 import type { MarketsSummary } from "../summary.ts";
@@ -50,9 +48,8 @@ export async function beginMarkets(context: MarketsContext): Promise<MarketsRun>
     counters: traffic.tally.counters,
     async conclude() {
       const [witness] = targets();
-      const trust = { chainId: chainIdOf(files.genesis), validators: validatorsOf(files.genesis), bls: (await loadBlsSuite()).suite };
       const rpc = witness && createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
-      const conserved = rpc !== undefined && (await isConserved(rpc, { owners, assets, trust }));
+      const conserved = rpc !== undefined && (await isConserved(rpc, { owners, assets, trustOf: await createTrustOf(rpc, files.genesis) }));
       return { ...traffic.tally.summary(), conserved };
     },
   };

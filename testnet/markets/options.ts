@@ -46,7 +46,10 @@ export function marketOptionsOf(
   const markets = integerOf(values.markets, { name: "--markets", min: 0, max: MARKETS_MAX, fallback: kept?.markets ?? 0 });
   const tradersOf = (name: "makers" | "takers", fallback: number): number =>
     integerOf(values[name], { name: `--${name}`, min: 0, max: TRADERS_MAX, fallback: markets === 0 ? 0 : fallback });
-  const [makers, takers] = [tradersOf("makers", 4), tradersOf("takers", 20)];
+  // A kept network has only so many accounts that own what is traded.
+  const funded = kept?.traders ?? Number.POSITIVE_INFINITY;
+  const makers = tradersOf("makers", Math.min(4, Math.ceil(funded / 2)));
+  const takers = tradersOf("takers", Math.min(20, Math.max(0, funded - makers)));
   const quotes = integerOf(values.quotes, { name: "--quotes", min: 1, max: QUOTES_MAX, fallback: 0 });
   const [isAsked, isDeclined] = [values.receipts === true, values["no-receipts"] === true];
   const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [

@@ -28,7 +28,8 @@ interface Stall {
 }
 
 export function createConnections(nowMs: () => number): Connections {
-  const worker = new Worker(new URL("./relay_worker.ts", import.meta.url));
+  // The flags of a program that embeds the testnet are not for this thread: with --input-type it would not start.
+  const worker = new Worker(new URL("./relay_worker.ts", import.meta.url), { execArgv: [], env: {} });
   // It never keeps the process from ending.
   worker.unref();
   const routes = new Map<number, (port: number) => void>();
