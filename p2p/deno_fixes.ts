@@ -1,4 +1,4 @@
-/** Two things that libp2p's dependencies need to behave on Deno as they do on Node. On Node nothing is touched. */
+/** What a dependency of libp2p needs to behave on Deno as it does on Node. On Node nothing is touched. */
 
 const isDeno = "Deno" in globalThis;
 
@@ -20,11 +20,4 @@ export function closeLockChannelOnDeno(): void {
     }
   }
   Object.defineProperty(globalThis, "BroadcastChannel", { value: Channel, configurable: true, writable: true });
-}
-
-/** Deno's own WebSocket client delays small messages by tens of milliseconds; the one of `ws` does not. libp2p takes the global. */
-export async function replaceWebSocketOnDeno(): Promise<void> {
-  if (!isDeno) return;
-  const { WebSocket } = await import("ws");
-  Object.defineProperty(globalThis, "WebSocket", { value: WebSocket, configurable: true, writable: true });
 }

@@ -13,6 +13,7 @@ import { decodeMessage, encodeMessage, type Message } from "../types/message.ts"
 import type { PeerKey, PenaltyReason } from "../types/sender.ts";
 import { Signers } from "../types/validator_set.ts";
 import { describeError } from "./errors.ts";
+import { createGossipStreams } from "./gossip_streams.ts";
 import { gossipMessageId, type Host } from "./host.ts";
 import { directPeersOf } from "./internals.ts";
 import type { NetworkLimits } from "./limits.ts";
@@ -40,8 +41,8 @@ export interface Gossip {
     readonly needsHelp: ReadonlySet<ValidatorIndex>;
     readonly nowMs: number;
   }): void;
-  /** For how long this peer has had no gossip stream from us, in ms. */
-  missingStreamMs(peer: Peer, nowMs: number): number;
+  /** Z8: opens a gossip stream that is missing, and returns for how long this peer has had none from us, in ms. */
+  keepStreams(peer: Peer, nowMs: number): number;
 }
 
 /** Full nodes that publish need their messages passed on to everybody; that ends this long after their last message. */
@@ -68,6 +69,7 @@ export function createGossip(options: {
 }): Gossip {
   const { host, self, limits, peers, nowMs } = options;
   const gossip = host.services.gossip;
+  const streams = createGossipStreams(gossip);
   const topics = { transactions: transactionsTopic(options.chainId), consensus: consensusTopic(options.chainId) };
   /** Hashes of frames that came directly while we listen to the consensus topic, oldest first. */
   const recent = createBoundedMap<string, true>(limits.recentFramesMax);
@@ -181,7 +183,7 @@ export function createGossip(options: {
     get isCongested() {
       let congested = 0;
       for (const peer of peers.all) {
-        const buffered = gossipStreamOf(peer)?.writeBufferLength ?? 0;
+        const buffered = streams.outboundOf(peer.connection)?.writeBufferLength ?? 0;
         if (buffered > limits.gossipBufferBytesMax / 4) congested++;
       }
       return congested * 2 > peers.count;
@@ -199,17 +201,12 @@ export function createGossip(options: {
       refreshDirectPeers(state.nowMs);
       refreshListeners();
     },
-    missingStreamMs(peer, atMs) {
-      const stream = gossipStreamOf(peer);
+    keepStreams(peer, atMs) {
+      const stream = streams.outboundOf(peer.connection);
+      // On a new connection gossipsub has until the next call to open the stream itself.
+      if (stream !== undefined || peer.gossipMissingSinceMs !== undefined) streams.repair(peer.connection);
       peer.gossipMissingSinceMs = stream === undefined ? (peer.gossipMissingSinceMs ?? atMs) : undefined;
       return peer.gossipMissingSinceMs === undefined ? 0 : atMs - peer.gossipMissingSinceMs;
     },
   };
-}
-
-/** Our outbound gossip stream to a peer: gossipsub never opens a second one on the same connection once it is lost. */
-function gossipStreamOf(peer: Peer): { readonly writeBufferLength: number } | undefined {
-  return peer.connection.streams.find(
-    (stream) => stream.direction === "outbound" && stream.status === "open" && stream.protocol.startsWith("/meshsub/"),
-  );
 }

@@ -13,8 +13,9 @@ import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { asciiBytes, concatBytes } from "../types/bytes.ts";
 import { FRAME_BYTES_MAX } from "../types/limits.ts";
 import type { PeerKey } from "../types/sender.ts";
-import { closeLockChannelOnDeno, replaceWebSocketOnDeno } from "./deno_fixes.ts";
+import { closeLockChannelOnDeno } from "./deno_fixes.ts";
 import { leanMuxer } from "./internals.ts";
+import { boundedMuxer } from "./muxer_bounds.ts";
 import type { NetworkOptions } from "./options.ts";
 import { consensusTopic, transactionsTopic } from "./wire.ts";
 
@@ -35,18 +36,12 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
     privateKey: privateKeyFromRaw(concatBytes([options.nodeSeed, ed25519PublicKeyOf(options.nodeSeed)])),
     ...(isLibraryLogWanted() ? {} : { logger: SILENT }),
     addresses: { listen: [...options.listen], announce: [...options.announce] },
-    transports: [tcp({ outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0 }), ...(await webSocketTransports(options))],
-    connectionEncrypters: [noise()],
-    streamMuxers: [
-      leanMuxer(
-        yamux({
-          maxInboundStreams: STREAMS_PER_CONNECTION_MAX,
-          maxOutboundStreams: STREAMS_PER_CONNECTION_MAX,
-          maxEarlyStreams: STREAMS_PER_CONNECTION_MAX,
-          streamOptions: { maxReadBufferLength: limits.streamBufferBytesMax, maxStreamWindowSize: limits.streamWindowBytesMax },
-        }),
-      ),
+    transports: [
+      tcp({ outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
+      ...(await webSocketTransports(options)),
     ],
+    connectionEncrypters: [noise()],
+    streamMuxers: [boundedMuxer(leanMuxer(yamuxOf(limits)), limits)],
     connectionManager: {
       maxConnections: limits.connectionsMax,
       maxIncomingPendingConnections: limits.pendingHandshakesMax,
@@ -72,6 +67,15 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
 const STREAMS_PER_CONNECTION_MAX = 64;
 const CLOSE_MS = 500;
 
+function yamuxOf(limits: NetworkOptions["limits"]): ReturnType<typeof yamux> {
+  return yamux({
+    maxInboundStreams: STREAMS_PER_CONNECTION_MAX,
+    maxOutboundStreams: STREAMS_PER_CONNECTION_MAX,
+    maxEarlyStreams: STREAMS_PER_CONNECTION_MAX,
+    streamOptions: { maxReadBufferLength: limits.streamBufferBytesMax, maxStreamWindowSize: limits.streamWindowBytesMax },
+  });
+}
+
 /** libp2p logs through the `DEBUG` variable; without it, formatting its log lines is work for nothing. */
 function isLibraryLogWanted(): boolean {
   return (process.env.DEBUG ?? "").includes("libp2p");
@@ -89,9 +93,8 @@ const SILENT: ComponentLogger = { forComponent: () => silentLogger };
 async function webSocketTransports(options: NetworkOptions): Promise<NonNullable<Libp2pOptions["transports"]>> {
   const addresses = [...options.listen, ...options.peers.flatMap((peer) => peer.addresses)];
   if (!addresses.some((address) => /\/wss?(\/|$)/.test(address))) return [];
-  await replaceWebSocketOnDeno();
-  const { webSockets } = await import("@libp2p/websockets");
-  return [webSockets()];
+  const { guardedWebSockets } = await import("./web_sockets.ts");
+  return [guardedWebSockets(options.limits)];
 }
 
 /** SHA-256 of topic and data, cut to 20 bytes: senders are not authenticated, so the id must bind the content. */

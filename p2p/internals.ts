@@ -1,4 +1,4 @@
-/** The only place that touches fields which libp2p does not document. Package versions are pinned and a test watches each
+/** Optimisations that touch fields which libp2p does not document. Package versions are pinned and a test watches each
  *  of these; where a field is not what it is expected to be, the optimisation is left out and the connection works as libp2p made it.
  *
  *  - The socket behind a TCP connection is corked from its first write of a turn to the turn's end: noise writes each frame
@@ -137,19 +137,29 @@ interface NoiseDecoder {
 }
 
 const NOISE_LENGTH_BYTES = 2;
+/** Cutting a frame takes time quadratic in the number of pieces, so a frame that comes byte by byte is joined now and then. */
+const PIECES_MAX = 1_024;
 
 /** Returns false when the connection has no such decoder. What waits in its buffer is less than a frame, whose length has 16 bits. */
 export function cutFramesQuietly(connection: object): boolean {
   const { decoder } = connection as { readonly decoder?: Partial<NoiseDecoder> };
   const buffer = decoder?.buffer;
   if (typeof decoder?.decode !== "function" || typeof buffer?.sublist !== "function") return false;
+  let pieces = 0;
   decoder.decode = function* (data) {
     buffer.append(data);
+    if (++pieces > PIECES_MAX) {
+      const joined = buffer.slice();
+      buffer.consume(joined.length);
+      buffer.append(joined);
+      pieces = 0;
+    }
     while (buffer.byteLength >= NOISE_LENGTH_BYTES) {
       const end = NOISE_LENGTH_BYTES + ((buffer.get(0) << 8) | buffer.get(1));
       if (buffer.byteLength < end) return;
       const frame = buffer.sublist(NOISE_LENGTH_BYTES, end);
       buffer.consume(end);
+      pieces = 0;
       if (frame.byteLength > 0) yield frame;
     }
   };

@@ -10,10 +10,17 @@ export interface NetworkLimits {
   readonly connectionsMax: number;
   readonly pendingHandshakesMax: number;
   readonly strangersMax: number;
+  /** Accepted sockets at each address that we listen on, in whatever state they are. */
+  readonly inboundSocketsMax: number;
   /** Builders with a link. Registered ones find a place beside the strangers. */
   readonly builderLinksMax: number;
   /** New connections accepted per second and address. */
   readonly inboundConnectionsPerSecond: number;
+  /** Streams that one connection may open and pings that it may send, together, each second; twice as many at once. */
+  readonly strangerOpeningsPerSecond: number;
+  readonly validatorOpeningsPerSecond: number;
+  /** Writes that may wait on a connection whose peer does not read. */
+  readonly unreadWritesMax: number;
   readonly handshakeDeadlineMs: number;
   readonly dialDeadlineMs: number;
   /** Back-off between dials of one peer: doubles from the first to the second, with jitter. */
@@ -90,7 +97,7 @@ export interface NetworkLimits {
   readonly transactionQueueBytesMax: number;
   readonly transactionQueueCountMax: number;
   readonly gossipBufferBytesMax: number;
-  /** A gossip stream that is missing for this long costs the connection, so that a fresh one replaces it. */
+  /** A gossip stream that cannot be opened for this long costs the connection. */
   readonly gossipStreamMissingMs: number;
   readonly gossipBytesPerSecondValidator: number;
   readonly gossipBytesPerSecondStranger: number;
@@ -134,8 +141,12 @@ export const NETWORK_LIMITS: NetworkLimits = {
   connectionsMax: 2 * VALIDATORS_MAX + 160,
   pendingHandshakesMax: 64,
   strangersMax: 64,
+  inboundSocketsMax: 512,
   builderLinksMax: 32,
   inboundConnectionsPerSecond: 50,
+  strangerOpeningsPerSecond: 200,
+  validatorOpeningsPerSecond: 2_000,
+  unreadWritesMax: 16_384,
   handshakeDeadlineMs: 5_000,
   dialDeadlineMs: 5_000,
   dialRetryMsMin: 50,
@@ -227,6 +238,7 @@ export function assertLimits(limits: NetworkLimits): void {
   assert(limits.openingBytesAtOnce > FRAME_BYTES_MAX, "openings of every size can be read");
   assert(limits.fullNodeTransactionBytesPerSecond < limits.gossipBytesPerSecondStranger, "an honest full node is no flood");
   assert(limits.builderAttemptsPerSecond * limits.builderRetryMs > 1_000, "an honest builder's attempts stay within their rate");
+  assert(limits.strangerOpeningsPerSecond > limits.builderRequestsPerSecond, "an honest builder opens its streams within their rate");
   assert(limits.connectionFramesMax < 2 ** 32, "a connection is renewed before its nonces end");
 }
 

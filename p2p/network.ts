@@ -368,7 +368,7 @@ class LibP2pNetwork implements Network {
       if (frames !== undefined && silentMs(peer, { frames: frames.received, nowMs, pauseMsMax: 2 * TICK_MS }) > limits.linkSilenceMs)
         this.#drop(peer, "peer is silent");
       else if (frames !== undefined && Math.max(frames.sent, frames.received) > limits.connectionFramesMax) this.#renew(peer);
-      else if (this.#gossip.missingStreamMs(peer, nowMs) > limits.gossipStreamMissingMs) this.#drop(peer, "gossip stream is missing");
+      else if (this.#gossip.keepStreams(peer, nowMs) > limits.gossipStreamMissingMs) this.#drop(peer, "gossip stream is missing");
     }
     const unsent = this.#batcher.takeDropped();
     if (unsent > 0) this.#report("frameDropped", `${unsent} transactions: peers are slow`, undefined);

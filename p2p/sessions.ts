@@ -16,6 +16,7 @@ import {
   shakeHandsAsListener,
 } from "./handshake.ts";
 import type { Host } from "./host.ts";
+import { allowValidatorRate } from "./muxer_bounds.ts";
 import type { NetworkOptions } from "./options.ts";
 import type { Candidate, Peer } from "./peer_table.ts";
 import { createDeadline, endStream } from "./stream_io.ts";
@@ -116,6 +117,7 @@ export function createSessions(options: {
     if (connection.status !== "open" || !pending.has(connection.id)) return { ok: false, refusal: "duplicate", isOurs: true };
     const refusal = options.admit(candidateOf(connection, outcome.identity));
     if (refusal !== undefined) return { ok: false, refusal, isOurs: true };
+    if (outcome.identity.validator !== undefined) allowValidatorRate(connection);
     settle(connection, options.register(connection, outcome.identity));
     return outcome;
   }

@@ -28,6 +28,18 @@ t.test("cutFramesQuietly: wherever chunks end, the same frames but for empty one
   t.notOk(cutFramesQuietly({}));
 });
 
+t.test("Z7: cutFramesQuietly, a frame that comes byte by byte is whole, and is never held in many pieces", async (t) => {
+  const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8ArrayList> => [] };
+  cutFramesQuietly({ decoder });
+  const frame = Uint8Array.from({ length: 0x20_00 }, (_, index) => index % 251);
+  const found = [0x20, 0, ...frame].flatMap((byte) => [...decoder.decode(Uint8Array.of(byte))]);
+  t.strictSame(
+    found.map((each) => toHex(each.subarray())),
+    [toHex(frame)],
+  );
+  t.ok([...(found[0] ?? [])].length <= 1_025);
+});
+
 t.test("corkSocketPerTurn: a turn writes more than the socket buffers while the system takes it, and no longer", async (t) => {
   let calls = 0;
   const socket = new Writable({ highWaterMark: 100, writev: (_, done) => (++calls < 3 ? done() : undefined) });

@@ -1,0 +1,37 @@
+/** A WebSocket of `ws` that is safe against its peer (Z2). The links over `/ws` and the RPC's event sockets both use it. */
+
+import { WebSocket } from "ws";
+
+/** Options for both ends of a `GuardedSocket`. A peer that ignores our close frame loses its socket after `closeTimeout` ms. */
+export const GUARDED_OPTIONS = { autoPong: false, perMessageDeflate: false, closeTimeout: 2_000 } as const;
+
+/** RFC 6455, 7.4.1: this code reports a connection that broke, and must not be sent. libp2p closes with it to abort a connection. */
+const ABNORMAL_CLOSURE = 1006;
+
+export class GuardedSocket extends WebSocket {
+  #isPongPending = false;
+  #unansweredPing: Buffer | undefined;
+
+  constructor(...parameters: ConstructorParameters<typeof WebSocket>) {
+    super(...parameters);
+    // An `error` without a listener ends the process. `ws` closes the socket after each one, and the owner acts on `close`.
+    this.on("error", () => undefined);
+    this.on("ping", (data) => this.#answerPing(data));
+  }
+
+  override close(code?: number, data?: string | Buffer): void {
+    if (code === ABNORMAL_CLOSURE) this.terminate();
+    else super.close(code, data);
+  }
+
+  /** Only the newest ping waits for an answer (RFC 6455, 5.5.3), so a peer that pings and never reads cannot fill our memory. */
+  #answerPing(data: Buffer): void {
+    this.#unansweredPing = this.#isPongPending ? data : undefined;
+    if (this.#isPongPending || this.readyState !== WebSocket.OPEN) return;
+    this.#isPongPending = true;
+    this.pong(data, undefined, () => {
+      this.#isPongPending = false;
+      if (this.#unansweredPing !== undefined) this.#answerPing(this.#unansweredPing);
+    });
+  }
+}
