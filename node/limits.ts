@@ -39,6 +39,12 @@ export const SIGNATURE_QUEUE_LIMITS = { checksMax: 16_384, bytesMax: 16 * MIB, b
 /** Followers of events keep their connections for good, and may have half of them. */
 export const RPC_LIMITS = { requestsMax: 2_048, connectionsMax: 2_048 } as const;
 
+/** Z4: open files that no listener may take: those of the store and its indexes (about 300 on a long chain), of the runtime, and of peers that we dial. */
+export const RESERVED_FILES = 512;
+
+/** Z6: a node is not ready when a block is overdue by this long, in ms. */
+export const OVERDUE_MS_MAX = 10_000;
+
 /** Y4: heights that are listed without a look into the store. */
 export const RECENT_SUMMARIES_MAX = 256;
 

@@ -197,7 +197,7 @@ const NODE_ROUTES: ZodOpenApiPathsObject = {
   "/ready": get({
     summary: "Does it know the newest blocks?",
     answer: readyAnswer,
-    answers: { "503": json("it is behind, or alone", notReadyAnswer) },
+    answers: { "503": json("it is behind or alone, or nothing becomes final", notReadyAnswer) },
   }),
   "/metrics": get({
     summary: "Measurements for Prometheus",

@@ -5,7 +5,7 @@ import { addBuilderRoutes } from "./bundles.ts";
 import { addChainRoutes } from "./chain.ts";
 import type { NodeCore } from "./core.ts";
 import { busy, failureResponse, notFound } from "./errors.ts";
-import { addEventRoute } from "./events.ts";
+import { addEventRoute, FOLLOWERS_MAX } from "./events.ts";
 import { addHealthRoutes } from "./health.ts";
 import { addHistoryRoute } from "./history.ts";
 import { addMarketProofRoutes } from "./market_proofs.ts";
@@ -23,12 +23,14 @@ export interface RpcAppOptions {
   readonly core: NodeCore;
   /** Requests under way at once, waits for finality included. */
   readonly requestsMax: number;
+  /** Z4: of the server, where a limit of open files makes it small. Followers of events may have half of them. */
+  readonly connectionsMax?: number;
   /** Told about failures that are our own fault; the client sees only "internal". */
   readonly onError: (error: unknown) => void;
 }
 
 export function createRpcApp(options: RpcAppOptions): Hono {
-  const { core, requestsMax } = options;
+  const { core, requestsMax, connectionsMax = Number.POSITIVE_INFINITY } = options;
   const app = new Hono();
   app.fetch = bounded(app.fetch, requestsMax);
   addTransactionRoutes(app, core);
@@ -41,7 +43,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   addMarketRoutes(app, core);
   addMarketProofRoutes(app, core);
   addMemberRoutes(app, core);
-  addEventRoute(app, core);
+  addEventRoute(app, core, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2)));
   addHealthRoutes(app, core);
   addMetricsRoute(app, core);
   addViewsRoute(app, core);

@@ -1,7 +1,7 @@
 /** `GET /v1/events`: what becomes final, from any height on and without a gap: as server-sent events, which a browser's EventSource reads, and over a
  *  WebSocket to whoever asks for one. */
 
-import { upgradeWebSocket } from "@hono/node-server";
+import { type HttpBindings, upgradeWebSocket } from "@hono/node-server";
 import type { Context, Hono } from "hono";
 import type { WebSocket } from "ws";
 import * as z from "zod";
@@ -18,6 +18,11 @@ import { accountText, heightFrom, readParameters } from "./parameters.ts";
 /** Over both kinds of connection together. */
 export const FOLLOWERS_MAX = 1_024;
 
+const STREAM_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
+const NO_UPGRADE = badRequest(
+  'a request for a WebSocket needs the header "Connection: Upgrade"',
+  "if a proxy stands in front of the node, let it pass on Connection as well as Upgrade",
+);
 const TYPES = `types must be some of ${EVENT_TYPES.join(", ")}`;
 const isType = (name: string): name is EventType => (EVENT_TYPES as readonly string[]).includes(name);
 
@@ -43,7 +48,7 @@ interface Beginning {
   readonly wish: Wish;
 }
 
-export function addEventRoute(app: Hono, core: NodeCore): void {
+export function addEventRoute(app: Hono, core: NodeCore, followersMax: number): void {
   const heights = () => ({ executedHeight: core.replica.executedHeight, oldestHeight: core.oldestHeight });
   const followers = createFollowers({ source: createEventSource(core), heights });
   const joinWith =
@@ -54,13 +59,16 @@ export function addEventRoute(app: Hono, core: NodeCore): void {
   app.get("/v1/events", async (context, next) => {
     const beginning = beginningOf(context, core);
     if (beginning instanceof Response) return beginning;
-    if (followers.count >= FOLLOWERS_MAX) return failureResponse(busy(`${FOLLOWERS_MAX} programs follow this node already`));
+    if (followers.count >= followersMax) return failureResponse(busy(`${followersMax} programs follow this node already`));
+    // Nobody would read this stream, and it would count as a follower.
+    if (context.req.method === "HEAD") return new Response(null, { headers: { ...STREAM_HEADERS } });
     if (context.req.header("upgrade")?.toLowerCase() === "websocket") {
+      // Only a request that the server did not take for an upgrade has a response object.
+      if ((context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined) return failureResponse(NO_UPGRADE);
       const join = joinWith(SOCKET_FORMAT, beginning);
       return upgradeWebSocket(() => ({ onOpen: (_, { raw }) => followSocket(raw as WebSocket, join) }))(context, next);
     }
-    const body = openStream(joinWith(STREAM_FORMAT, beginning));
-    return new Response(body, { headers: { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" } });
+    return new Response(openStream(joinWith(STREAM_FORMAT, beginning)), { headers: { ...STREAM_HEADERS } });
   });
 }
 

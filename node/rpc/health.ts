@@ -1,7 +1,10 @@
-/** What a supervisor and a load balancer ask. `/health`: does the process answer? `/ready`: does it know the newest final blocks, and is it not alone? */
+/** What a supervisor and a load balancer ask. `/health`: does the process answer? `/ready`: does it know the newest final blocks, is it not alone, and
+ *  do blocks become final? */
 
 import type { Hono } from "hono";
+import { OVERDUE_MS_MAX } from "../limits.ts";
 import type { NodeCore } from "./core.ts";
+import { whyNotFinalOf } from "./why_not_final.ts";
 import { whyValidatorNotLinked } from "./why_not_linked.ts";
 
 /** Final blocks that a node may lack and still be asked: peers tell their heights now and then. */
@@ -10,7 +13,7 @@ const BEHIND_MAX = 32;
 export function addHealthRoutes(app: Hono, core: NodeCore): void {
   app.get("/health", (context) => context.json({ status: "alive" }));
   app.get("/ready", (context) => {
-    const reason = whyNotReady(core) ?? whyValidatorNotLinked(core);
+    const reason = whyNotReady(core) ?? whyValidatorNotLinked(core) ?? whyStalled(core, performance.now());
     if (reason === undefined) return context.json({ status: "ready", height: core.replica.executedHeight });
     return context.json({ status: "notReady", reason }, 503, { "retry-after": "1" });
   });
@@ -24,4 +27,13 @@ export function whyNotReady({ replica, peers, genesis }: Pick<NodeCore, "replica
   const behind = newest - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
   return undefined;
+}
+
+/** Z6. `whyNotFinal` alone does not tell: it has a message during every view of a healthy chain too. An idle chain makes a block each `heartbeatMs`, which
+ *  may be hours, so a node that has given up its view does not wait for that. `nowMs` is of the monotonic clock. */
+export function whyStalled(core: NodeCore, nowMs: number): string | undefined {
+  const silentMs = nowMs - (core.views.executedAtMs ?? core.identity.startedAtMs);
+  const dueMs = core.replica.waitingFor === "timeouts" ? 0 : core.genesis.parameters.heartbeatMs;
+  if (silentMs <= dueMs + OVERDUE_MS_MAX) return undefined;
+  return whyNotFinalOf(core) ?? `no block has become final here for ${Math.floor(silentMs / 1_000)} s`;
 }

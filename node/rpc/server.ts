@@ -1,11 +1,14 @@
-/** Serves the RPC over HTTP/1.1 on one address, the same way on Node and Deno (node:http; measured 76 and 61 µs a request). */
+/** Serves the RPC over HTTP/1.1 on one address, the same way on Node and Deno (node:http; measured 76 and 61 µs a request).
+ *  Z1 Whatever a client sends or leaves out ends at most its own connection. */
 
-import type { Server } from "node:http";
+import { IncomingMessage, type Server } from "node:http";
 import { type Http2Bindings, type HttpBindings, serve } from "@hono/node-server";
 import { Hono } from "hono";
 import { cors } from "hono/cors";
 import { WebSocketServer } from "ws";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { GUARDED_OPTIONS, GuardedSocket } from "../../p2p/guarded_socket.ts";
+import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";
 
 export interface RpcServerOptions {
@@ -24,9 +27,37 @@ export interface RpcServer {
   stop(): Promise<void>;
 }
 
-const HEADER_BYTES_MAX = 8 * 1024;
-const HEADERS_TIMEOUT_MS = 10_000;
-const REQUEST_TIMEOUT_MS = 30_000;
+/** Z2: node:http hands every request that offers an upgrade to the WebSocket listener, and from then on neither answers nor watches it. Java's client and
+ *  `curl --http2` offer `h2c` with each request. Here only a WebSocket counts as an upgrade; any other offer is ignored, as RFC 9110, 7.8 allows.
+ *  (`shouldUpgradeCallback` would do the same, but needs Node 24.9.) */
+class RpcRequest extends IncomingMessage {
+  /** No `#` field: the constructor of the base class already sets `upgrade`. */
+  declare offersUpgrade: boolean | null;
+
+  get upgrade(): boolean {
+    if (this.offersUpgrade !== true || this.method !== "GET" || this.headers.upgrade?.toLowerCase() !== "websocket") return false;
+    // hono answers a bad address with 500 in an upgrade, and with 400 in a plain request.
+    return URL.canParse(this.url ?? "", `http://${this.headers.host}`);
+  }
+
+  set upgrade(isOffered: boolean | null) {
+    this.offersUpgrade = isOffered;
+  }
+}
+
+/** Times in ms, sizes in bytes. */
+const SERVER_OPTIONS = {
+  IncomingMessage: RpcRequest,
+  maxHeaderSize: 8 * 1024,
+  headersTimeout: 10_000,
+  requestTimeout: 30_000,
+  // How often those two are checked.
+  connectionsCheckingInterval: 2_000,
+  // Proxies reuse a connection for 60 s, and answer 502 when we close it first.
+  keepAliveTimeout: 75_000,
+} as const;
+/** A connection on which no byte moves for this long is closed: its client does not read. Longer than a wait for finality, and than keep-alive. */
+const STALLED_MS_MAX = 90_000;
 /** A browser asks once in this time whether it may post. */
 const PREFLIGHT_SECONDS = 600;
 /** Its types and those of hono's adapter disagree about `send`. */
@@ -41,23 +72,29 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   /** Only browsers say where a page is from; for all others the way through the front would cost a third of a read. */
   const answer = (request: Request, env: HttpBindings | Http2Bindings) =>
     env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
-  const sockets = new WebSocketServer({ noServer: true, maxPayload: SOCKET_MESSAGE_BYTES_MAX });
-  const serverOptions = { maxHeaderSize: HEADER_BYTES_MAX, headersTimeout: HEADERS_TIMEOUT_MS, requestTimeout: REQUEST_TIMEOUT_MS };
+  const sockets = new WebSocketServer({
+    ...GUARDED_OPTIONS,
+    WebSocket: GuardedSocket,
+    noServer: true,
+    maxPayload: SOCKET_MESSAGE_BYTES_MAX,
+  });
   const { server, taken } = await new Promise<{ server: Server; taken: number }>((resolve, reject) => {
     const starting = serve(
-      { fetch: answer, hostname: host, port, serverOptions, websocket: { server: sockets as unknown as SocketServer } },
+      { fetch: answer, hostname: host, port, serverOptions: SERVER_OPTIONS, websocket: { server: sockets as unknown as SocketServer } },
       (info) => resolve({ server: starting as Server, taken: info.port }),
     );
-    starting.once("error", (cause: unknown) => reject(listenError(cause, host, port)));
+    // The listener stays: a later error is a connection that could not be accepted, and the server goes on.
+    starting.on("error", (cause: unknown) => reject(listenError(cause, host, port)));
   });
-  server.maxConnections = options.connectionsMax;
+  server.timeout = STALLED_MS_MAX;
+  const connections = limitConnections(server, options.connectionsMax);
+  sockets.on("connection", (_, { socket }) => connections.keep(socket));
   return {
     url: `http://${host.includes(":") ? `[${host}]` : host}:${taken}`,
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        server.closeAllConnections();
-        for (const socket of sockets.clients) socket.terminate();
+        connections.closeAll();
       }),
   };
 }
@@ -76,7 +113,7 @@ function admitOrigins(app: Hono, origins: readonly string[]): Hono {
       cors({
         origin,
         allowMethods: ["GET", "POST"],
-        allowHeaders: ["Content-Type"],
+        allowHeaders: ["Content-Type", "Last-Event-ID"],
         exposeHeaders: ["Retry-After"],
         maxAge: PREFLIGHT_SECONDS,
       }),

@@ -162,7 +162,8 @@ t.test("GET /v1/events: with all followers that there may be, one more is told s
 t.test("GET /health and /ready: alive always; ready with the newest blocks and others around", async (t) => {
   const peer = (finalHeight: number) => ({ status: { finalHeight } }) as unknown as NodeCore["peers"][number];
   const ask = async (change: Partial<NodeCore>, path: string) => {
-    const response = await createRpcApp({ core: fakeCore(change), requestsMax: 4, onError: rethrow }).request(path);
+    const views = { ...fakeCore().views, executedAtMs: performance.now() };
+    const response = await createRpcApp({ core: fakeCore({ views, ...change }), requestsMax: 4, onError: rethrow }).request(path);
     return [response.status, await response.text()] as const;
   };
   t.match(await ask({ peers: [] }, "/health"), [200, /alive/]);

@@ -33,6 +33,7 @@ t.test("startRpcServer: pages of the configured origins may read every answer, r
   t.equal(preflight.status, 204);
   t.match(preflight.headers.get("access-control-allow-methods"), /POST/);
   t.match(preflight.headers.get("access-control-allow-headers"), /content-type/i);
+  t.match(preflight.headers.get("access-control-allow-headers"), /last-event-id/i, "a reader of events sends it when it resumes");
   const post = { method: "POST", headers: { origin: WALLET, "content-type": "application/octet-stream" }, body: new Uint8Array(0) };
   const refused = await fetch(`${url}/v1/transactions`, post);
   t.equal(refused.headers.get("access-control-allow-origin"), WALLET);

@@ -1,0 +1,49 @@
+/** `/ready` on chains that are idle, busy and stalled. */
+
+import t from "tap";
+import type { NodeCore } from "../../../node/rpc/core.ts";
+import { whyStalled } from "../../../node/rpc/health.ts";
+import { whyNotFinalOf } from "../../../node/rpc/why_not_final.ts";
+import type { ReplicaStatus } from "../../../replica/interface.ts";
+import { appOf, fakeCore } from "./fake_core.ts";
+
+const HOUR_MS = 3_600_000;
+
+/** Validator 0 of four, connected with validator 1 only. */
+function coreOf(given: { waitingFor: ReplicaStatus["waitingFor"]; heartbeatMs: number; executedAtMs: number | undefined }): NodeCore {
+  const { replica, genesis, views } = fakeCore();
+  return fakeCore({
+    replica: { ...replica, waitingFor: given.waitingFor },
+    genesis: { ...genesis, parameters: { ...genesis.parameters, heartbeatMs: given.heartbeatMs } },
+    views: { ...views, executedAtMs: given.executedAtMs },
+    peers: [{ validator: 1 } as unknown as NodeCore["peers"][number]],
+  });
+}
+
+const CASES: readonly [name: string, waitingFor: ReplicaStatus["waitingFor"], heartbeatMs: number, silentMs: number, expected?: RegExp][] =
+  [
+    ["in the middle of a view", "votes", 1_000, 300],
+    ["one leader is lost", "timeouts", 1_000, 10_000],
+    ["idle between two rare heartbeats", "idle", HOUR_MS, HOUR_MS - 1],
+    ["the view of a rare heartbeat", "proposal", HOUR_MS, HOUR_MS + 10_000],
+    ["no quorum", "votes", 1_000, 11_001, /^2 of 4 validators connected.*waiting for v2, v3$/],
+    ["no quorum between two rare heartbeats", "timeouts", HOUR_MS, 10_001, /^2 of 4 validators connected/],
+    ["idle, and the heartbeat does not come", "idle", 1_000, 30_000, /^no block has become final here for 30 s$/],
+  ];
+
+for (const [name, waitingFor, heartbeatMs, silentMs, expected] of CASES) {
+  t.test(`Z6: ${name}, ${expected === undefined ? "ready" : "not ready"}`, async (t) => {
+    // Without an executed block the time counts from the start, which is 0 here.
+    for (const executedAtMs of [5 * HOUR_MS, undefined]) {
+      const reason = whyStalled(coreOf({ waitingFor, heartbeatMs, executedAtMs }), (executedAtMs ?? 0) + silentMs);
+      if (expected === undefined) t.equal(reason, undefined);
+      else t.match(reason, expected);
+    }
+  });
+}
+
+t.test("Z6: GET /ready when nothing becomes final, 503 with the message of whyNotFinal", async (t) => {
+  const core = coreOf({ waitingFor: "timeouts", heartbeatMs: 1_000, executedAtMs: -HOUR_MS });
+  const response = await appOf(core).request("/ready");
+  t.strictSame([response.status, await response.json()], [503, { status: "notReady", reason: whyNotFinalOf(core) }]);
+});
