@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { reportFailure } from "./failure.ts";
+import { disableDebuggerSignal } from "./signals.ts";
 
 export interface Command {
   /** Stands before what a user did wrong: "testnet: --load must be …". */
@@ -16,6 +17,8 @@ export const END_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Sockets or threads that a part left open do not keep the process: its exit code is what a supervisor waits for. */
 export async function runCommand({ name, run }: Command): Promise<void> {
+  // Many commands hold keys.
+  disableDebuggerSignal();
   const fail = (error: unknown): void => end(reportFailure(error, name));
   // A running validator listens too, and then ends in its own way.
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {

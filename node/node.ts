@@ -56,6 +56,7 @@ import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts"
 import { activityState, standingOf } from "./operator/activity_state.ts";
 import type { NodeConfig } from "./operator/config.ts";
 import type { Logger } from "./operator/logger.ts";
+import { socketBudget } from "./operator/open_files.ts";
 import { createRpcApp } from "./rpc/app.ts";
 import { createRecentSummaries } from "./rpc/block_summaries.ts";
 import { createNodeCore } from "./rpc/node_core.ts";
@@ -365,8 +366,8 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     builder: builder?.core,
     joining,
   });
-  const { requestsMax, connectionsMax } = RPC_LIMITS;
-  const app = createRpcApp({ core, requestsMax, onError: (error) => log.error({ err: error }, "request failed") });
+  const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
+  const app = createRpcApp({ core, ...RPC_LIMITS, connectionsMax, onError: (error) => log.error({ err: error }, "request failed") });
   if (config.rpc.dashboard) addDashboard(app);
   const server = await startRpcServer({ app, ...config.rpc, connectionsMax });
   const stop = (): Promise<void> => {

@@ -9,8 +9,11 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure, reportFailure } from "../command/failure.ts";
+import { ignoreStraySignals } from "../command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
+
+ignoreStraySignals();
 
 const CONTROL = process.argv.indexOf("--control");
 const FACTS = process.argv.indexOf("--facts");

@@ -3,6 +3,7 @@
 import { CommandFailure, type FailureCode, messageOf } from "../../command/failure.ts";
 import { StoreError, type StoreErrorCode } from "../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../storage/full_disk.ts";
+import { openFilesAdvice } from "../operator/open_files.ts";
 
 /** safety: this key may have signed what the store does not know, or the state contradicts itself. */
 const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
@@ -22,6 +23,9 @@ const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
 
 /** The error to end a start with. A bug in our own use of the store stays as it is: a crash. */
 export function openFailure(cause: unknown, directory: string): unknown {
+  const raise = openFilesAdvice(cause);
+  if (raise !== undefined)
+    return new CommandFailure("environment", `the data directory ${directory} cannot be opened: ${raise}`, { cause });
   if (!(cause instanceof StoreError)) {
     const full = fullDiskOf(cause);
     const advice =
@@ -37,5 +41,5 @@ export function saveFailure(cause: unknown): unknown {
   const code = cause instanceof StoreError ? NODE_CODES[cause.code] : "environment";
   if (code === undefined) return cause;
   const advice = "nothing more is signed; when the cause is mended, start this validator again on the same data directory";
-  return new CommandFailure(code, `the store could not write: ${messageOf(cause)}; ${advice}`, { cause });
+  return new CommandFailure(code, `the store could not write: ${openFilesAdvice(cause) ?? messageOf(cause)}; ${advice}`, { cause });
 }

@@ -13,6 +13,7 @@ import { createBuilderJudge } from "../builder/setup.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { NodeConfig, PeerConfig } from "../operator/config.ts";
+import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { crowdedLimits } from "./crowding.ts";
 import { ownStatusOf } from "./own_status.ts";
@@ -92,6 +93,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
   const builder = self !== undefined && self >= genesis.validators.length ? epochs?.own?.ed25519PublicKey : identity.builder;
   const hasClaim = self !== undefined || builder !== undefined;
   const peers = peersOf(config, machine);
+  const { inboundSocketsMax } = socketBudget(config.listen);
   try {
     return await open({
       chainId,
@@ -114,7 +116,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
         isBuilder: createBuilderJudge(application.application, genesis),
         currentStatus: () => ownStatusOf(machine),
       },
-      limits: isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS,
+      limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax },
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),

@@ -6,11 +6,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Hono } from "hono";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { describeDisk, fullDiskOf } from "../../storage/full_disk.ts";
-import { RPC_LIMITS } from "../limits.ts";
 import { failureResponse } from "../rpc/errors.ts";
 import { startRpcServer } from "../rpc/server.ts";
 import type { NodeConfig } from "./config.ts";
 import type { Logger } from "./logger.ts";
+import { socketBudget } from "./open_files.ts";
 
 /** As much as the store's journal may need when it is rewritten. */
 export const ROOM_BYTES = 4 * 1024 * 1024;
@@ -32,7 +32,7 @@ export async function waitForRoom(options: {
   app.all("*", () =>
     failureResponse({ status: 503, code: "diskFull", message: sentence(), canRetry: true, advice: "ask another validator meanwhile" }),
   );
-  const server = await startRpcServer({ app, ...rpc, connectionsMax: RPC_LIMITS.connectionsMax }).catch((error: unknown) => {
+  const server = await startRpcServer({ app, ...rpc, connectionsMax: socketBudget([]).rpcConnectionsMax }).catch((error: unknown) => {
     log.warn({ reason: messageOf(error) }, "the reason is not shown over RPC");
     return undefined;
   });

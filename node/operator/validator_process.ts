@@ -3,6 +3,7 @@
 
 import process from "node:process";
 import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../../command/failure.ts";
+import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
 import { fullDiskOf } from "../../storage/full_disk.ts";
 import type { NodeExit } from "../ending.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
@@ -10,6 +11,7 @@ import type { ReplaceableParts } from "../machine/machine.ts";
 import { type RunningNode, startNode } from "../node.ts";
 import { type NodeConfig, readConfig } from "./config.ts";
 import { createLogger, type Logger } from "./logger.ts";
+import { socketBudget } from "./open_files.ts";
 import { readPassphrase } from "./passphrase.ts";
 import { requireRoom, waitForRoom } from "./room.ts";
 
@@ -32,14 +34,18 @@ export async function runValidator(options: ValidatorProcessOptions): Promise<nu
 }
 
 async function run(options: ValidatorProcessOptions): Promise<number> {
+  ignoreStraySignals();
   const warnings: string[] = [];
+  if (await closeUnaskedDebugger())
+    warnings.push("a debugger was open that no --inspect had asked for; it was closed before the keys were read");
   const config = await readConfig(options.configFile, (message) => warnings.push(message));
   const { log, flush } = createLogger({ level: config.log.level, name: config.keyFile });
+  const { warning: ofFiles } = socketBudget(config.listen);
+  if (ofFiles !== undefined) warnings.push(ofFiles);
   for (const warning of warnings) log.warn(warning);
   // Whoever waited for the ready line may be gone, or its disk full: that is no reason to stop.
   process.stdout.on("error", () => undefined);
-  // A limit on the size of files kills whoever meets it, unless the signal is taken; then the write fails like any other.
-  process.on("SIGXFSZ", () => undefined);
+  for (const signal of IGNORED_SIGNALS) process.on(signal, () => log.info({ signal }, "signal ignored"));
   try {
     return await serve(options, config, log);
   } finally {
@@ -117,10 +123,10 @@ export function readyLine({ rpcUrl, addresses, validator, builder, height, view 
 }
 
 /** npm and Deno pass on a Ctrl-C that the terminal has sent to all, so it comes twice. Only the first counts, and none may end us halfway
- *  through the stop, which has a deadline of its own. */
+ *  through the stop, which has a deadline of its own. SIGQUIT would otherwise leave a core dump with the keys in it. */
 function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
-    for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolve(signal));
+    for (const signal of ["SIGINT", "SIGTERM", "SIGQUIT"] as const) process.on(signal, () => resolve(signal));
   });
 }
 
