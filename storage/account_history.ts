@@ -11,6 +11,7 @@ import { type AccountId, type BlockHash, Height } from "../types/ids.ts";
 import { HistoryRuns, RUNS_SCHEMA } from "./history_runs.ts";
 import type { TransactionLocation } from "./interface.ts";
 import { PendingHistory } from "./pending_history.ts";
+import { sqliteSettings } from "./sqlite.ts";
 
 export interface AccountHistoryOptions {
   readonly file: string;
@@ -30,7 +31,7 @@ export interface HistoryLimits {
 const PLACES_MAX = 2 ** 16;
 
 const VERSION = 1;
-const SETTINGS = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -2048";
+const SETTINGS = sqliteSettings(2_048);
 const SCHEMA = `${SETTINGS};
   CREATE TABLE marks (version INTEGER NOT NULL, height INTEGER NOT NULL, block TEXT NOT NULL);
   INSERT INTO marks VALUES (${VERSION}, 0, '');

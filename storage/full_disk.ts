@@ -1,11 +1,12 @@
 /** No room on a disk: how the system says it, and which disk it is, in words for an operator. */
 
 import fs from "node:fs";
+import { constants } from "node:os";
 import { dirname } from "node:path";
+import { isSqliteFull } from "./sqlite.ts";
 
 /** ENOSPC: the disk. EDQUOT: a quota on it. EFBIG: a limit on the size of files, which room does not lift. */
-const FULL_CODES: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
-const SQLITE_FULL = 13;
+const FULL_CODES = ["ENOSPC", "EDQUOT", "EFBIG"] as const;
 
 export interface FullDisk {
   /** The file that found no room; undefined when the system did not say. */
@@ -17,8 +18,9 @@ export interface FullDisk {
 /** Was it for want of room that this failed, whatever it is wrapped in? */
 export function fullDiskOf(error: unknown): FullDisk | undefined {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
-    const { code, errcode, path } = cause as Error & { code?: unknown; errcode?: unknown; path?: unknown };
-    if (!FULL_CODES.has(code) && errcode !== SQLITE_FULL) continue;
+    const { path } = cause as SystemError;
+    const code = fullCodeOf(cause);
+    if (code === undefined && !isSqliteFull(cause)) continue;
     return { path: typeof path === "string" ? path : undefined, isWorthWaiting: code !== "EFBIG" };
   }
   return undefined;
@@ -35,6 +37,14 @@ export function describeDisk(path: string): string {
     // Not a real path, or it cannot be asked now: its name has to do.
     return `the disk of ${path}`;
   }
+}
+
+type SystemError = Error & { readonly code?: unknown; readonly errno?: unknown; readonly path?: unknown };
+
+/** Neither runtime has a name for EDQUOT. Node gives its negated number; some calls of Deno give it only in the message, as they do for EFBIG. */
+function fullCodeOf({ code, errno, message }: SystemError): (typeof FULL_CODES)[number] | undefined {
+  const number = typeof errno === "number" ? Math.abs(errno) : Number(/\(os error (\d+)\)/.exec(message)?.[1]);
+  return FULL_CODES.find((name) => name === code || constants.errno[name] === number);
 }
 
 /** The uppermost directory on the same device, and the nearest that exists. */

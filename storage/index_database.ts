@@ -12,6 +12,7 @@ import type { TransactionLocation } from "./interface.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { removeDatabase } from "./range_files.ts";
 import type { FrameLocation } from "./segmented_log.ts";
+import { sqliteSettings } from "./sqlite.ts";
 import { RUNS_SCHEMA, TransactionRuns } from "./transaction_runs.ts";
 
 export type IndexRow =
@@ -130,8 +131,7 @@ const INDEX_VERSION = 2;
 const OLD_ROWS_VERSION = 1;
 const NO_MARKS: IndexMarks = { finalHeight: Height.ZERO, operationHeight: Height.ZERO };
 
-/** WAL with NORMAL: a killed process loses nothing, a power cut loses recent rows and never the structure. */
-const SETTINGS = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -4096";
+const SETTINGS = sqliteSettings(4_096);
 const SCHEMA = `${SETTINGS};
   CREATE TABLE marks (version INTEGER NOT NULL, store TEXT NOT NULL, final_height INTEGER NOT NULL, operation_height INTEGER NOT NULL);
   CREATE TABLE blocks (hash BLOB PRIMARY KEY, height INTEGER NOT NULL) WITHOUT ROWID;

@@ -10,6 +10,7 @@ import { assert } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import { type AccountId, type ChainId, Height, TimestampMs } from "../types/ids.ts";
 import type { SubaccountId } from "../types/markets.ts";
+import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
 
 export interface MarketBlock {
   readonly height: Height;
@@ -57,7 +58,7 @@ export const KEPT_LEVELS = 8;
 const FORGOTTEN_AT_ONCE = 64;
 
 const VERSION = 1;
-const SETTINGS = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -4096";
+const SETTINGS = sqliteSettings(4_096);
 const SCHEMA = `${SETTINGS};
   CREATE TABLE marks (version INTEGER NOT NULL, chain TEXT NOT NULL, first INTEGER NOT NULL, height INTEGER NOT NULL);
   CREATE TABLE blocks (
@@ -83,7 +84,7 @@ export class MarketEvents {
     this.#height = Height.of(Number(marks?.height));
   }
 
-  /** What is of another chain or another release, or is damaged, is deleted and begun anew. */
+  /** What is of another chain or another release, or is damaged, is deleted and begun anew. Throws when the file cannot be used now. */
   static open({ file, chainId }: { readonly file: string; readonly chainId: ChainId }): MarketEvents {
     let database: DatabaseSync | undefined;
     try {
@@ -92,8 +93,11 @@ export class MarketEvents {
       const marks = database.prepare("SELECT version, chain FROM marks").get();
       if (marks?.version === VERSION && marks.chain === chainId) return new MarketEvents(database);
     } catch (error) {
-      // A new file has no marks, and whatever else is wrong with it: it can be begun again.
-      if (!(error instanceof Error)) throw error;
+      // A new file has no marks, and a damaged one begins again. No block gives the events back, so a full disk must not cost them.
+      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
+        database?.close();
+        throw error;
+      }
     }
     database?.close();
     for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });

@@ -1,0 +1,32 @@
+/** What all SQLite databases of a store share: their settings, and how their errors are told apart on Node and Deno. */
+
+/** WAL with NORMAL: a killed process loses nothing, and a power cut loses recent rows and never the structure. On macOS that holds only with
+ *  `fullfsync`, because a plain fsync does not flush the drive there; other systems ignore it. */
+export function sqliteSettings(cacheKiB: number): string {
+  return `PRAGMA fullfsync = ON; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -${cacheKiB}`;
+}
+
+/** SQLite reports ENOSPC so. A full quota is an I/O error to it, and the store's own next write names the cause. */
+export function isSqliteFull(error: unknown): boolean {
+  return hasResult(error, RESULTS.full);
+}
+
+/** True when the disk, a limit or another process is at fault, so that the error says nothing about the database's content. */
+export function isSqliteUnavailable(error: unknown): boolean {
+  return Object.values(RESULTS).some((result) => hasResult(error, result));
+}
+
+/** Primary result codes with SQLite's own text, which is all that Deno gives for an error of `exec`. */
+const RESULTS = {
+  busy: { code: 5, text: "database is locked" },
+  readOnly: { code: 8, text: "attempt to write a readonly database" },
+  io: { code: 10, text: "disk I/O error" },
+  full: { code: 13, text: "database or disk is full" },
+  cannotOpen: { code: 14, text: "unable to open database file" },
+} as const;
+
+function hasResult(error: unknown, { code, text }: { readonly code: number; readonly text: string }): boolean {
+  if (!(error instanceof Error)) return false;
+  // An extended result code has the primary one in its lowest byte.
+  return "errcode" in error && typeof error.errcode === "number" ? (error.errcode & 0xff) === code : error.message.startsWith(text);
+}

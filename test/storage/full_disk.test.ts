@@ -1,0 +1,81 @@
+/** A disk without free space, in the errors that the runtimes and SQLite really give. */
+
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import t from "tap";
+import { writeError } from "../../storage/errors.ts";
+import { fullDiskOf } from "../../storage/full_disk.ts";
+import { MarketEvents } from "../../storage/market_events.ts";
+import { sqliteSettings } from "../../storage/sqlite.ts";
+import { Height, TimestampMs } from "../../types/ids.ts";
+import { CHAIN_ID } from "./fixtures.ts";
+
+const { EDQUOT, EFBIG, EIO } = os.constants.errno;
+
+function thrownBy(act: () => unknown): unknown {
+  try {
+    act();
+  } catch (error) {
+    return error;
+  }
+  return undefined;
+}
+
+t.test("fullDiskOf: a full quota is waited for and a limit on files is not, in each form that Node 26 and Deno 2.9 give", async (t) => {
+  // Recorded from both runtimes while the system call failed with each number.
+  const unnamed = `Unknown system error -${EDQUOT}`;
+  const cases = [
+    ["Node, writevSync", { errno: -EDQUOT, code: unnamed, message: `${unnamed}: ${unnamed}, write` }, true],
+    ["Node, writeSync; Deno, writeFile", { errno: -EDQUOT, code: "UNKNOWN", message: "UNKNOWN: unknown error, write" }, true],
+    ["Deno, writevSync", { message: `Disk quota exceeded (os error ${EDQUOT})` }, true],
+    ["Deno, a limit on files", { message: `File too large (os error ${EFBIG})` }, false],
+    ["Deno, a broken disk", { message: `Input/output error (os error ${EIO})` }, undefined],
+    ["Node, a broken disk", { errno: -EIO, code: "EIO", message: "EIO: i/o error, write" }, undefined],
+  ] as const;
+  for (const [name, fields, isWorthWaiting] of cases) {
+    const failure = writeError("A save could not be written.", Object.assign(new Error(), fields));
+    t.equal(fullDiskOf(failure)?.isWorthWaiting, isWorthWaiting, name);
+    t.match(failure.message, isWorthWaiting === undefined ? /check the disk/ : /free space on/, name);
+  }
+});
+
+t.test("fullDiskOf: a full database is recognised in the errors of exec and of run", async (t) => {
+  const database = new DatabaseSync(":memory:");
+  t.teardown(() => database.close());
+  database.exec("CREATE TABLE rows (bytes BLOB); PRAGMA max_page_count = 2");
+  const insert = "INSERT INTO rows VALUES (zeroblob(100000))";
+  t.equal(fullDiskOf(thrownBy(() => database.exec(insert)))?.isWorthWaiting, true);
+  t.equal(fullDiskOf(thrownBy(() => database.prepare(insert).run()))?.isWorthWaiting, true);
+  t.equal(fullDiskOf(thrownBy(() => database.exec("SELECT * FROM missing"))), undefined);
+});
+
+t.test("sqliteSettings: a sync flushes the drive on macOS too", async (t) => {
+  const database = new DatabaseSync(":memory:");
+  t.teardown(() => database.close());
+  database.exec(sqliteSettings(64));
+  t.equal(database.prepare("PRAGMA fullfsync").get()?.fullfsync, 1);
+});
+
+t.test("MarketEvents.open: a database that cannot be used now is kept, and a damaged one begins again", async (t) => {
+  const root = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-events-"));
+  t.teardown(() => fs.rmSync(root, { recursive: true, force: true }));
+  const file = path.join(root, "markets.sqlite");
+  const open = (): MarketEvents => MarketEvents.open({ file, chainId: CHAIN_ID });
+  const [height, hash] = [Height.of(1), new Uint8Array(32)];
+  const events = open();
+  events.write([{ height, timeMs: TimestampMs.of(1), events: hash, eventsRoot: hash, receiptsRoot: hash, names: [], trades: [] }]);
+  events.close();
+  const other = new DatabaseSync(file);
+  other.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
+  t.throws(open, /database is locked/);
+  other.close();
+  const kept = open();
+  t.equal(kept.height, height);
+  kept.close();
+  fs.writeFileSync(file, "no database".repeat(99));
+  const fresh = open();
+  t.equal(fresh.height, 0);
+  fresh.close();
+});
