@@ -7,7 +7,7 @@
 import { type BoundaryProof, boundaryCodec } from "../types/boundary.ts";
 import type { Epoch } from "../types/ids.ts";
 import { corruptError, versionError } from "./errors.ts";
-import type { Files, OpenFile } from "./files.ts";
+import { type Files, type OpenFile, readIntoMemory, replaceNow } from "./files.ts";
 import { CHECKSUM_BYTES, checksumIn, containsFrame, FRAME_TYPES, frameHeader } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
 
@@ -53,8 +53,7 @@ export class BoundaryLog {
   }
 
   #read(): void {
-    const file = this.#files.open(this.#path);
-    this.#file = file;
+    const file = readIntoMemory(this.#files, this.#path);
     const scanner = new FrameScanner(file, { from: 0, limit: file.size, chain: this.#chain });
     let result = scanner.next();
     for (; result.type === "frame"; result = scanner.next()) {
@@ -65,10 +64,11 @@ export class BoundaryLog {
       this.#proofs.set(decoded.value.closing.epoch, decoded.value);
     }
     if (result.type === "failure" && result.reason === "unknownVersion") throw versionError("The end of an epoch");
-    if (result.offset === file.size) return;
     if (containsFrame(file.read(result.offset, file.size - result.offset))) {
       throw corruptError(`The file "${BOUNDARY_FILE}" is damaged at byte ${result.offset}, with valid entries after it.`);
     }
-    file.truncate(result.offset);
+    // V10: the sync of the last proof, or that of the file's name, may have failed.
+    replaceNow(this.#files, { directory: this.#directory, name: BOUNDARY_FILE, bytes: file.read(0, result.offset) });
+    this.#file = this.#files.open(this.#path);
   }
 }

@@ -6,7 +6,7 @@ export interface OpenFile {
   readonly size: number;
   /** Writes all parts at the end, with one call. */
   append(parts: readonly Uint8Array[]): void;
-  /** Overwrites `bytes.length` bytes; used for files of fixed size only. */
+  /** Overwrites `bytes.length` bytes; used for files of fixed size, and to write the same bytes again (V10). */
   writeAt(bytes: Uint8Array, position: number): void;
   /** Up to `length` bytes; fewer at the end of the file. The result is the caller's own. */
   read(position: number, length: number): Uint8Array;
@@ -16,6 +16,8 @@ export interface OpenFile {
   /** May be called again. */
   close(): void;
 }
+
+export type ReadableFile = Pick<OpenFile, "path" | "size" | "read">;
 
 export interface FileRange {
   readonly position: number;
@@ -142,6 +144,17 @@ export function nameOf(path: string): string {
 function finalNameOf(path: string): string {
   const name = nameOf(path);
   return name.endsWith(TEMPORARY_SUFFIX) ? name.slice(0, -TEMPORARY_SUFFIX.length) : name;
+}
+
+/** The content of a file as it is now, held in memory. */
+export function readIntoMemory(files: Files, path: string): ReadableFile {
+  const file = files.open(path);
+  try {
+    const bytes = file.read(0, file.size);
+    return { path, size: bytes.length, read: (position, length) => bytes.slice(position, position + length) };
+  } finally {
+    file.close();
+  }
 }
 
 /** Writes a small file durably and at once: temporary file, sync, rename, sync of the directory. */

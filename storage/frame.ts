@@ -37,6 +37,8 @@ export interface Frame {
   readonly previous: Uint8Array;
   readonly checksum: Uint8Array;
   readonly payload: Uint8Array;
+  /** Header and payload, as they stand in the file. */
+  readonly bytes: Uint8Array;
 }
 
 export interface FrameHead {
@@ -87,7 +89,7 @@ export function decodeFrame(bytes: Uint8Array): Frame | FrameFailure {
   const payload = bytes.subarray(FRAME_HEADER_BYTES);
   if (!bytesEqual(checksumOf(bytes, [payload]), checksumIn(bytes))) return "damaged";
   if (bytes[4] !== FRAME_FORMAT || bytes[6] !== 0 || bytes[7] !== 0) return "unknownVersion";
-  return { type: head.type, previous: bytes.subarray(12, 28), checksum: bytes.subarray(28, 44), payload };
+  return { type: head.type, previous: bytes.subarray(12, 28), checksum: bytes.subarray(28, 44), payload, bytes };
 }
 
 /** Is there a whole, valid frame anywhere in `bytes`? Tells a torn tail from damage in the middle. */

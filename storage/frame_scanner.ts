@@ -1,7 +1,7 @@
 /** Reads the frames of one file in order through a window of bounded size, so that scanning a long segment costs no memory. */
 
 import { bytesEqual } from "../types/bytes.ts";
-import type { OpenFile } from "./files.ts";
+import type { ReadableFile } from "./files.ts";
 import { decodeFrame, FRAME_HEADER_BYTES, type Frame, type FrameFailure, frameHead } from "./frame.ts";
 
 /** broken: the frame proves itself but does not follow the one before (another log's frame, or one is missing). */
@@ -11,7 +11,7 @@ export type ScanResult =
   | { readonly type: "failure"; readonly reason: FrameFailure | "broken"; readonly offset: number };
 
 export class FrameScanner {
-  readonly #file: OpenFile;
+  readonly #file: ReadableFile;
   readonly #limit: number;
   #offset: number;
   #chain: Uint8Array | undefined;
@@ -19,7 +19,7 @@ export class FrameScanner {
   #windowStart = 0;
 
   /** Scans bytes `from` to `limit`. `chain` is the checksum before the first frame; undefined accepts any. */
-  constructor(file: OpenFile, options: { readonly from: number; readonly limit: number; readonly chain: Uint8Array | undefined }) {
+  constructor(file: ReadableFile, options: { readonly from: number; readonly limit: number; readonly chain: Uint8Array | undefined }) {
     this.#file = file;
     this.#offset = options.from;
     this.#limit = options.limit;

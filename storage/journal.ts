@@ -8,7 +8,7 @@ import { assert } from "../types/assert.ts";
 import type { Height } from "../types/ids.ts";
 import type { StopChange } from "../types/signing_stop.ts";
 import { corruptError, StoreError, versionError } from "./errors.ts";
-import { type Files, nameOf, type OpenFile, TEMPORARY_SUFFIX } from "./files.ts";
+import { type Files, nameOf, type OpenFile, type ReadableFile, readIntoMemory, replaceNow, TEMPORARY_SUFFIX } from "./files.ts";
 import { CHECKSUM_BYTES, checksumIn, containsFrame, FRAME_TYPES, type Frame, frameHeader } from "./frame.ts";
 import { FrameScanner } from "./frame_scanner.ts";
 import { decodeJournalFrame, encodeJournalFrame, type JournalFrame, type LogPositions, POSITION_NAMES } from "./journal_codec.ts";
@@ -90,21 +90,16 @@ export class Journal {
     const present = segmentsAmong(files.list(directory), "journal");
     const segment = present.at(-1);
     assert(segment !== undefined, "the caller has checked that there is a journal");
-    const file = files.open(`${directory}/${segmentName("journal", segment)}`);
-    try {
-      const scan = scanSegment(file, { storeId: options.storeId, segment });
-      const repairs = judgeTail(file, { ...scan, acknowledged });
-      if (scan.end < file.size) file.truncate(scan.end);
-      // What a killed process wrote may still be in memory only: from here on we rely on it.
-      file.sync();
-      for (const old of present.slice(0, -1)) files.remove(`${directory}/${segmentName("journal", old)}`);
-      const { live, positions, earlier, finality, blocks, chain, sequence, checkpointEnd } = scan;
-      const journal = new Journal(options, { live, file, segment, chain, sequence, checkpointEnd });
-      return { journal, positions, earlier, finality, blocks, repairs };
-    } catch (error) {
-      file.close();
-      throw error;
-    }
+    const name = segmentName("journal", segment);
+    const found = readIntoMemory(files, `${directory}/${name}`);
+    const scan = scanSegment(found, { storeId: options.storeId, segment });
+    const repairs = judgeTail(found, { ...scan, acknowledged });
+    // V10: after a failed sync the last frames are in the page cache alone, and another sync of the same file would skip them.
+    replaceNow(files, { directory, name, bytes: found.read(0, scan.end) });
+    for (const old of present.slice(0, -1)) files.remove(`${directory}/${segmentName("journal", old)}`);
+    const { live, positions, earlier, finality, blocks, chain, sequence, checkpointEnd } = scan;
+    const journal = new Journal(options, { live, file: files.open(found.path), segment, chain, sequence, checkpointEnd });
+    return { journal, positions, earlier, finality, blocks, repairs };
   }
 
   get sequence(): number {
@@ -220,7 +215,7 @@ interface JournalScan {
   readonly end: number;
 }
 
-function scanSegment(file: OpenFile, expected: { readonly storeId: Uint8Array; readonly segment: number }): JournalScan {
+function scanSegment(file: ReadableFile, expected: { readonly storeId: Uint8Array; readonly segment: number }): JournalScan {
   const name = nameOf(file.path);
   const scanner = new FrameScanner(file, { from: 0, limit: file.size, chain: undefined });
   const first = scanner.next();
@@ -294,7 +289,7 @@ function checkContinuity(finalHeight: Height, { frame, name }: { readonly frame:
 }
 
 /** A torn tail is an unfinished last frame that was never acknowledged. Anything else is damage, or an old copy. */
-function judgeTail(file: OpenFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
+function judgeTail(file: ReadableFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
   const name = nameOf(file.path);
   const tornBytes = file.size - scan.end;
   if (tornBytes > 0 && containsFrame(file.read(scan.end, tornBytes))) {

@@ -82,14 +82,15 @@ class MemoryTail implements OpenFile {
     this.#tail = new Uint8Array(Buffer.concat([this.#tail, ...parts]));
   }
 
-  /** Only small files of fixed size are overwritten. */
+  /** Only small files and the ends of logs are overwritten, so everything from `position` on moves into memory. */
   writeAt(bytes: Uint8Array, position: number): void {
-    const all = this.read(0, this.size);
-    const whole = new Uint8Array(Math.max(all.length, position + bytes.length));
-    whole.set(all);
-    whole.set(bytes, position);
-    this.#kept = 0;
-    this.#tail = whole;
+    if (position < this.#kept) {
+      this.#tail = new Uint8Array(this.read(position, this.size - position));
+      this.#kept = position;
+    }
+    const missing = position + bytes.length - this.size;
+    if (missing > 0) this.append([new Uint8Array(missing)]);
+    this.#tail.set(bytes, position - this.#kept);
   }
 
   read(position: number, length: number): Uint8Array {

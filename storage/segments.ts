@@ -2,7 +2,8 @@
  *
  *  Opening costs what is new: all that is *committed* (named by a synced journal frame) has to be there, and what its last sync added must be whole, or
  *  the store refuses to open. Older records are checked when they are read (or all of them, with `verifiesAll`). What lies beyond was
- *  never acknowledged, or can be derived again: it is cut off, or kept as far as it is valid, as the owner of the log says. */
+ *  never acknowledged, or can be derived again: it is cut off, or kept as far as it is valid, as the owner of the log says.
+ *  V10: what is kept is written again, because a sync that failed leaves it readable and never writes it. */
 
 import { corruptError, versionError } from "./errors.ts";
 import { type Files, nameOf, type OpenFile } from "./files.ts";
@@ -176,6 +177,7 @@ export function openTail(options: LogOptions, start: Before & { readonly opening
     chain = followed.chain;
     const next = followed.isComplete ? openNext(options, { segment: segment + 1, chain, previousLength: keptLength }) : undefined;
     if (next === undefined) break;
+    file.sync();
     file.close();
     segment += 1;
     file = next.file;
@@ -205,6 +207,7 @@ function follow(
     const location = { segment: start.segment, offset: result.offset, length: result.end - result.offset };
     const isAccepted = result.frame.type === start.options.frameType && start.accept(result.frame.payload, location);
     if (!isAccepted) return { end, chain, isComplete: false };
+    file.writeAt(result.frame.bytes, result.offset);
     chain = result.frame.checksum.slice();
     end = result.end;
   }
@@ -221,9 +224,12 @@ function openNext(
   const isHeader =
     result.type === "frame" &&
     checkSegmentHeader(result.frame, { log: options.log, segment: expected.segment, storeId: options.storeId }) === expected.previousLength;
-  if (isHeader) return { file, chain: result.frame.checksum.slice(), length: result.end };
-  file.close();
-  return undefined;
+  if (!isHeader) {
+    file.close();
+    return undefined;
+  }
+  file.writeAt(result.frame.bytes, 0);
+  return { file, chain: result.frame.checksum.slice(), length: result.end };
 }
 
 export function failureOf(path: string, failure: ScanResult & { readonly type: "failure" }): Error {

@@ -1,8 +1,10 @@
 /** Files in memory that behave as badly as a disk may: after a crash, writes that were not synced are lost, torn at
  *  sectors or kept, and directory changes that were not synced are undone. POSIX promises no more than this.
  *
- *  kill: the process dies, the kernel keeps everything. powerLost: nothing unsynced survives. torn: a random part does.
- *  contentLost: all changes of directories do, and nothing else. */
+ *  kill: the process dies and the kernel keeps everything, but what was unsynced is still unsynced. powerLost: nothing unsynced survives.
+ *  torn: a random part does. contentLost: all changes of directories do, and nothing else.
+ *
+ *  A failed sync behaves as on Linux: the new bytes can still be read, and no later sync writes them unless they are written again. */
 
 import type { FileLock, FileRange, Files, OpenFile } from "../../storage/files.ts";
 
@@ -14,11 +16,14 @@ interface Inode {
   current: Uint8Array;
   /** Content that a power cut cannot take away. */
   durable: Uint8Array;
+  /** Positions of bytes that a failed sync has left in the page cache alone. */
+  readonly dropped: Set<number>;
 }
 
 interface DirectoryChange {
   readonly directory: string;
-  readonly apply: (names: Map<string, Inode>) => void;
+  readonly removed?: string;
+  readonly added?: readonly [path: string, inode: Inode];
 }
 
 export class FaultyDisk {
@@ -29,9 +34,11 @@ export class FaultyDisk {
   #isDead = false;
   /** Bytes that still fit; writes beyond it fail with ENOSPC after filling up what is left. */
   roomBytes = Number.POSITIVE_INFINITY;
+  /** Asked at each sync of a file; true makes it fail with EIO. */
+  isSyncFailing: (path: string) => boolean = () => false;
 
   constructor(names: ReadonlyMap<string, Uint8Array> = new Map()) {
-    this.#names = new Map(Array.from(names, ([path, bytes]) => [path, { current: bytes.slice(), durable: bytes.slice() }]));
+    this.#names = new Map(Array.from(names, ([path, bytes]) => [path, inodeOf(bytes)]));
     this.#durableNames = new Map(this.#names);
   }
 
@@ -43,13 +50,13 @@ export class FaultyDisk {
   /** Ends this disk's life and gives the one that the next process finds. */
   crash(mode: CrashMode): FaultyDisk {
     this.#isDead = true;
-    if (mode === "kill") return new FaultyDisk(this.image());
+    if (mode === "kill") return this.#copy();
     if (mode === "contentLost") return new FaultyDisk(new Map(Array.from(this.#names, ([path, { durable }]) => [path, durable])));
     const random = mode === "powerLost" ? () => 0 : randomOf(mode.torn);
     const names = new Map(this.#durableNames);
     // Metadata is journaled in order: a prefix of the changes survives.
     const survivors = Math.floor(random() * (this.#changes.length + 1));
-    for (const change of this.#changes.slice(0, survivors)) change.apply(names);
+    for (const change of this.#changes.slice(0, survivors)) applyChange(names, change);
     return new FaultyDisk(new Map(Array.from(names, ([path, inode]) => [path, tear(inode, random)])));
   }
 
@@ -73,6 +80,24 @@ export class FaultyDisk {
     };
   }
 
+  /** The same page cache and device, without locks and injected faults. */
+  #copy(): FaultyDisk {
+    const copies = new Map<Inode, Inode>();
+    const copyOf = (inode: Inode): Inode => {
+      // Contents are replaced and never changed in place, so the copies may share them.
+      const copy = copies.get(inode) ?? { ...inode, dropped: new Set(inode.dropped) };
+      copies.set(inode, copy);
+      return copy;
+    };
+    const disk = new FaultyDisk();
+    for (const [path, inode] of this.#names) disk.#names.set(path, copyOf(inode));
+    for (const [path, inode] of this.#durableNames) disk.#durableNames.set(path, copyOf(inode));
+    disk.#changes = this.#changes.map((change) =>
+      change.added === undefined ? change : { ...change, added: [change.added[0], copyOf(change.added[1])] },
+    );
+    return disk;
+  }
+
   #live(): void {
     if (this.#isDead) throw new Error("the process is dead");
   }
@@ -94,36 +119,33 @@ export class FaultyDisk {
     return [...names].sort();
   }
 
-  #change(path: string, apply: (names: Map<string, Inode>) => void): void {
+  #change(path: string, names: Omit<DirectoryChange, "directory">): void {
     this.#live();
-    apply(this.#names);
-    this.#changes.push({ directory: path.slice(0, path.lastIndexOf("/")), apply });
+    const change = { ...names, directory: path.slice(0, path.lastIndexOf("/")) };
+    applyChange(this.#names, change);
+    this.#changes.push(change);
   }
 
   #create(path: string): OpenFile {
     if (this.#names.has(path)) throw Object.assign(new Error(`EEXIST: ${path}`), { code: "EEXIST" });
-    const inode = { current: new Uint8Array(0), durable: new Uint8Array(0) };
-    this.#change(path, (names) => void names.set(path, inode));
+    const inode = inodeOf(new Uint8Array(0));
+    this.#change(path, { added: [path, inode] });
     return this.#open(path, inode);
   }
 
   #rename(from: string, to: string): void {
-    const inode = this.#inode(from);
-    this.#change(to, (names) => {
-      names.delete(from);
-      names.set(to, inode);
-    });
+    this.#change(to, { removed: from, added: [to, this.#inode(from)] });
   }
 
   #remove(path: string): void {
     this.#inode(path);
-    this.#change(path, (names) => void names.delete(path));
+    this.#change(path, { removed: path });
   }
 
   #syncDirectory(path: string): void {
     this.#live();
     const isInside = ({ directory }: DirectoryChange): boolean => directory === path;
-    for (const change of this.#changes.filter(isInside)) change.apply(this.#durableNames);
+    for (const change of this.#changes.filter(isInside)) applyChange(this.#durableNames, change);
     this.#changes = this.#changes.filter((change) => !isInside(change));
   }
 
@@ -153,6 +175,7 @@ export class FaultyDisk {
       next.set(fitting, position);
       this.roomBytes -= next.length - inode.current.length;
       inode.current = next;
+      for (const at of inode.dropped) if (at >= position && at < position + fitting.length) inode.dropped.delete(at);
       if (fitting.length < bytes.length) throw Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC" });
     };
     return {
@@ -168,18 +191,40 @@ export class FaultyDisk {
       truncate: (length) => {
         this.#live();
         inode.current = inode.current.slice(0, length);
+        for (const at of inode.dropped) if (at >= length) inode.dropped.delete(at);
       },
       sync: () => {
         this.#live();
-        inode.durable = inode.current.slice();
+        if (this.isSyncFailing(path)) {
+          for (const [at, byte] of inode.current.entries()) if (byte !== inode.durable[at]) inode.dropped.add(at);
+          throw Object.assign(new Error("EIO: i/o error, fdatasync"), { code: "EIO" });
+        }
+        inode.durable = writtenBack(inode);
       },
       close: () => undefined,
     };
   }
 }
 
+function inodeOf(bytes: Uint8Array): Inode {
+  return { current: bytes.slice(), durable: bytes.slice(), dropped: new Set() };
+}
+
+function applyChange(names: Map<string, Inode>, { removed, added }: DirectoryChange): void {
+  if (removed !== undefined) names.delete(removed);
+  if (added !== undefined) names.set(...added);
+}
+
+/** What the device holds once the kernel has written all that it still means to write. */
+function writtenBack({ current, durable, dropped }: Inode): Uint8Array {
+  const bytes = current.slice();
+  for (const at of dropped) bytes[at] = durable[at] ?? 0;
+  return bytes;
+}
+
 /** Content after a power cut: each unsynced sector is the old one, the new one, or (beyond the old end) zeros. */
-function tear({ current, durable }: Inode, random: () => number): Uint8Array {
+function tear(inode: Inode, random: () => number): Uint8Array {
+  const [current, durable] = [writtenBack(inode), inode.durable];
   const length = durable.length + Math.round(random() * (current.length - durable.length));
   const torn = new Uint8Array(length);
   torn.set(durable.subarray(0, length));

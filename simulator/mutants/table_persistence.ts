@@ -5,6 +5,7 @@ import type { Mutant } from "./mutant.ts";
 const SIGNING = "consensus/signing.ts";
 const RECOVERY = "consensus/recovery.ts";
 const RECORDS = "consensus/records.ts";
+const FAILED_SYNC = "test/storage/failed_sync.test.ts";
 
 const POWER_FAILURE = "A power failure: a quorum restarts at once, in a view that follows a lost one.";
 
@@ -178,5 +179,25 @@ export const PERSISTENCE_MUTANTS: readonly Mutant[] = [
     find: "hasTimedOut: left.hasTimedOut || right.hasTimedOut,",
     replace: "hasTimedOut: left.hasTimedOut && right.hasTimedOut,",
     what: "Merging two states of a record drops a timeout that only one of them has.",
+  },
+  {
+    name: "journal-trusts-page-cache",
+    rule: "V10",
+    class: "persistence",
+    file: "storage/journal.ts",
+    find: "replaceNow(files, { directory, name, bytes: found.read(0, scan.end) });",
+    replace: "const same = files.open(found.path); same.truncate(scan.end); same.sync(); same.close();",
+    what: "A restart syncs the journal that it has read, although a failed sync has left its end in the page cache alone.",
+    test: FAILED_SYNC,
+  },
+  {
+    name: "log-trusts-page-cache",
+    rule: "V10",
+    class: "persistence",
+    file: "storage/segments.ts",
+    find: "    file.writeAt(result.frame.bytes, result.offset);\n",
+    replace: "",
+    what: "A restart keeps operations whose sync has failed, and does not write them again.",
+    test: FAILED_SYNC,
   },
 ];
