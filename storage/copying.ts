@@ -7,10 +7,11 @@ import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join, resolve, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { checkContents, describeFile } from "./backup_contents.ts";
 import { BOUNDARY_FILE } from "./boundary_log.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
-import { IDENTITY_FILE, readIdentity } from "./identity_file.ts";
+import { IDENTITY_FILE, readIdentity, writeIdentity } from "./identity_file.ts";
 import { inspectStore, noStoreError } from "./inspection.ts";
 import { MARKETS_FILE } from "./market_events.ts";
 import { createRealFiles } from "./real_files.ts";
@@ -20,15 +21,21 @@ import { isPartFile, MANIFEST_NAME } from "./snapshots.ts";
 const LOGS = ["evidence", "blocks", "finality", "operations"] as const;
 const ATTEMPTS_MAX = 5;
 const BUSY_MS = 5_000;
+/** A new ext4 volume has this directory, and only root may read it. */
+const LOST_AND_FOUND = "lost+found";
 
 /** `to` must be empty or not exist. On an error, nothing of the copy is left. */
-export async function copyStore(from: string, to: string): Promise<void> {
-  if (readIdentity(createRealFiles({ isReadOnly: true }), from) === undefined) throw noStoreError(from);
+export async function copyStore(from: string, to: string, { acceptsDamage = false } = {}): Promise<void> {
+  const files = createRealFiles({ isReadOnly: true });
+  const identity = readIdentity(files, from);
+  if (identity === undefined) throw noStoreError(from);
+  // The copy gets a list of its own, which would vouch for what an incomplete backup has lost.
+  if (!acceptsDamage) checkContents(files, from, identity);
   const existing = await stat(to).catch(unlessMissing);
   if (existing?.isDirectory() === false) throw wrongPlace(`${to} is no directory`, "name a new directory");
   if (`${resolve(to)}${sep}`.startsWith(`${resolve(from)}${sep}`))
     throw wrongPlace(`${to} lies inside ${from}, and would be lost with it`, "name a directory elsewhere, best on another disk");
-  if (existing !== undefined && (await readdir(to)).length > 0) {
+  if (existing !== undefined && (await namesIn(to)).length > 0) {
     const remains = `A copy that was interrupted has no file "${IDENTITY_FILE}", and is of no use`;
     throw wrongPlace(`${to} is not empty, and nothing is ever copied over a store`, `move it away, or name a new directory. ${remains}`);
   }
@@ -36,7 +43,7 @@ export async function copyStore(from: string, to: string): Promise<void> {
   try {
     await copyAll(from, to);
   } catch (error) {
-    const names = await readdir(to);
+    const names = await namesIn(to);
     await Promise.all(names.map((name) => rm(join(to, name), { recursive: true })));
     if (existing === undefined) await rm(to, { recursive: true });
     throw error;
@@ -47,7 +54,7 @@ export async function copyStore(from: string, to: string): Promise<void> {
 export async function restoreStore(copy: string, directory: string, { acceptsDamage = false } = {}): Promise<void> {
   // A start reads only the ends of the logs: damage elsewhere would show much later, when other backups are gone.
   inspectStore(copy, { checksAll: !acceptsDamage });
-  await copyStore(copy, directory);
+  await copyStore(copy, directory, { acceptsDamage });
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);
   const store = await openFileStore({ directory, identity, acceptOldCopy: true });
@@ -71,8 +78,24 @@ async function copyAll(from: string, to: string): Promise<void> {
   await copyMarkets(from, to);
   await syncNow(to);
   // Last, as at creation: it proves that the copy is whole.
-  await copyOne(from, to, IDENTITY_FILE);
-  await syncNow(to);
+  await writeListedIdentity(from, to);
+}
+
+/** E32: the store's identity, with every file that was copied and how it ends. */
+async function writeListedIdentity(from: string, to: string): Promise<void> {
+  const files = createRealFiles({ isReadOnly: true });
+  const identity = readIdentity(files, from);
+  if (identity === undefined) throw noStoreError(from);
+  const snapshots = await readdir(join(to, "snapshots"), { recursive: true });
+  const names = [...(await namesIn(to)), ...snapshots.map((name) => `snapshots/${name}`)];
+  const contents = names
+    .filter((name) => name !== "snapshots" && name !== "snapshots/chunks")
+    .map((name) => describeFile(files, { directory: to, name }));
+  writeIdentity(files, to, { ...identity, contents }, identity.format);
+}
+
+async function namesIn(directory: string): Promise<readonly string[]> {
+  return (await readdir(directory)).filter((name) => name !== LOST_AND_FOUND);
 }
 
 /** Snapshots, then what the logs have gained. A snapshot that the node still has after that lies within the copied history (E33). False: none does. */
@@ -112,7 +135,9 @@ async function copyJournal(from: string, to: string): Promise<void> {
     const newest = segmentsAmong(await readdir(from), "journal").at(-1);
     if (newest === undefined) throw noStoreError(from);
     try {
-      return await copyOne(from, to, segmentName("journal", newest));
+      await copyOne(from, to, segmentName("journal", newest));
+      for (const old of segmentsAmong(await readdir(to), "journal").slice(0, -1)) await rm(join(to, segmentName("journal", old)));
+      return;
     } catch (error) {
       if (!isMissing(error) || attempt === ATTEMPTS_MAX) throw error;
     }

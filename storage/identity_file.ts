@@ -16,6 +16,16 @@ export interface StoredIdentity extends StoreIdentity {
   readonly signingId?: Uint8Array | undefined;
   /** Of the release that wrote it last. */
   readonly format?: number;
+  /** E32: the other files of a backup. Left out in a store that has been opened. */
+  readonly contents?: readonly ListedFile[];
+}
+
+export interface ListedFile {
+  /** Relative to the directory. */
+  readonly name: string;
+  readonly size: number;
+  /** CRC-32 of its last bytes. */
+  readonly endCrc: number;
 }
 
 export const IDENTITY_FILE = "identity";
@@ -27,6 +37,7 @@ export function writeIdentity(files: Files, directory: string, identity: StoredI
     `validator ${identity.validatorKey}`,
     `store ${toHex(identity.storeId)}`,
     ...(identity.signingId === undefined ? [] : [`signs as ${toHex(identity.signingId)}`]),
+    ...(identity.contents ?? []).map(({ name, size, endCrc }) => `file ${name} ${size} ${endCrc}`),
   ].join("\n");
   const bytes = new TextEncoder().encode(`${text}\nchecksum ${checksumOf(text)}\n`);
   replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
@@ -56,7 +67,13 @@ export function readIdentity(files: Files, directory: string): StoredIdentity | 
   if (chainId === undefined || validatorKey === undefined || storeId?.length !== STORE_ID_BYTES) {
     throw corruptError(`The file "${IDENTITY_FILE}" cannot be read.`);
   }
-  return { chainId, validatorKey, storeId, format, ...(match?.[4] === undefined ? {} : { signingId: fromHex(match[4]) }) };
+  const signing = match?.[4] === undefined ? {} : { signingId: fromHex(match[4]) };
+  const contents = Array.from(body.matchAll(LISTED_FILE), ([, name = "", size, endCrc]) => ({
+    name,
+    size: Number(size),
+    endCrc: Number(endCrc),
+  }));
+  return { chainId, validatorKey, storeId, format, ...signing, ...(contents.length === 0 ? {} : { contents }) };
 }
 
 /** Throws StoreError "foreign" unless both name the same chain and key. */
@@ -83,6 +100,9 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
 const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT];
 const IDENTITY_TEXT =
   /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
+
+/** Earlier releases skip these lines, so they restore our backups too. */
+const LISTED_FILE = /^file (\S+) (\d+) (\d+)$/gm;
 
 function checksumOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -3,6 +3,7 @@
 import { toHex } from "../types/bytes.ts";
 import type { ChainId, Height, StoreId } from "../types/ids.ts";
 import type { SigningStop } from "../types/signing_stop.ts";
+import { checkContents } from "./backup_contents.ts";
 import { corruptError, StoreError } from "./errors.ts";
 import { type Files, trackFiles } from "./files.ts";
 import { holdLogs } from "./held_files.ts";
@@ -33,7 +34,8 @@ export interface StoreSummary {
   readonly repairs: readonly string[];
 }
 
-/** `checksAll`: reads every byte of every log, and the snapshot that a start would use. Throws StoreError for what no start would accept. */
+/** `checksAll`: reads every byte of every log, and the snapshot that a start would use. Throws StoreError for what no start would accept,
+ *  and with `checksAll` for a backup that is incomplete. */
 export function inspectStore(directory: string, options: { readonly checksAll: boolean; readonly files?: Files }): StoreSummary {
   const { checksAll, files = createRealFiles({ isReadOnly: true }) } = options;
   for (let attempt = 1; ; attempt++) {
@@ -54,6 +56,7 @@ function inspect(given: Files, directory: string, checksAll: boolean): StoreSumm
   try {
     const identity = readIdentity(given, directory);
     if (identity === undefined) throw noStoreError(directory);
+    if (checksAll) checkContents(given, directory, identity);
     const files = holdLogs(tracked.files, directory);
     const names = files.list(directory);
     const bytesOf = (log: LogName): number => {

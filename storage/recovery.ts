@@ -147,7 +147,7 @@ function createParts(options: RecoveryOptions, isLost: boolean): StoreParts {
   };
 }
 
-function openExisting(options: RecoveryOptions, identity: StoredIdentity): StoreParts {
+function openExisting(options: RecoveryOptions, { contents, ...identity }: StoredIdentity): StoreParts {
   const { files, directory, limits } = options;
   const { storeId } = identity;
   for (const name of files.list(directory)) if (name.endsWith(TEMPORARY_SUFFIX)) files.remove(`${directory}/${name}`);
@@ -192,8 +192,8 @@ function openExisting(options: RecoveryOptions, identity: StoredIdentity): Store
   const paths = [`${directory}/${COUNTER_FILE}`, ...(options.counterFile === undefined ? [] : [options.counterFile])];
   const counters = paths.map((path) => reopenCounter(files, path, { identity, counter: journal.sequence, isNewest }));
   files.syncDirectory(directory);
-  // E39: last, and at once: before, it is a whole store of the older format.
-  if (identity.format !== STORE_FORMAT) writeIdentity(files, directory, { ...identity, signingId });
+  // E39: last, and at once: before, it is a whole store of the older format. A backup's list of files is out of date from here on.
+  if (identity.format !== STORE_FORMAT || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId });
   const boundaries = new BoundaryLog(files, directory);
   return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, repairs: reports };
 }

@@ -35,12 +35,12 @@ export function addStore(program: Command): void {
   store
     .command("restore <backup> <to>")
     .description("make a store of a copy; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
-    .option("--accept-damage", "also where old blocks of the copy are damaged: requests for those will fail")
+    .option("--accept-damage", "also where the copy is incomplete, or old blocks of it are damaged: requests for those will fail")
     .action((backup: string, to: string, { acceptDamage }: { readonly acceptDamage?: boolean }) =>
       tellingWhy(backup, async () => {
         await restoreStore(backup, to, { acceptsDamage: acceptDamage === true }).catch((cause: unknown) => {
           if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
-          const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only old blocks are damaged"}`;
+          const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only its end is missing or old blocks are damaged"}`;
           throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
         });
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });

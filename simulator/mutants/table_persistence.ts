@@ -200,4 +200,14 @@ export const PERSISTENCE_MUTANTS: readonly Mutant[] = [
     what: "A restart keeps operations whose sync has failed, and does not write them again.",
     test: FAILED_SYNC,
   },
+  {
+    name: "backup-end-unchecked",
+    rule: "E32",
+    class: "persistence",
+    file: "storage/inspection.ts",
+    find: "    if (checksAll) checkContents(given, directory, identity);\n",
+    replace: "",
+    what: "A backup whose journal was cut short passes for a store after a crash.",
+    test: "test/storage/backup_ends.test.ts",
+  },
 ];

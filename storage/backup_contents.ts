@@ -1,0 +1,41 @@
+/** E32: the files of a backup and how each ends. A live store takes a short journal for a crash, so only this list tells a whole backup from one
+ *  whose transfer broke off. Damage before the end of a file is left to the checksums of its records. */
+
+import { crc32 } from "node:zlib";
+import { StoreError } from "./errors.ts";
+import type { Files, OpenFile } from "./files.ts";
+import type { ListedFile, StoredIdentity } from "./identity_file.ts";
+
+/** `name` is relative to the directory. */
+export function describeFile(files: Files, { directory, name }: { readonly directory: string; readonly name: string }): ListedFile {
+  const file = files.open(`${directory}/${name}`);
+  try {
+    return { name, size: file.size, endCrc: endCrcOf(file) };
+  } finally {
+    file.close();
+  }
+}
+
+/** Throws StoreError "corrupt" for the first listed file that is missing or ends otherwise. Backups of earlier releases list nothing. */
+export function checkContents(files: Files, directory: string, { contents = [] }: StoredIdentity): void {
+  // An earlier release that opens a backup in place leaves the list as it is, and makes a counter.
+  if (files.exists(`${directory}/counter`)) return;
+  for (const { name, size, endCrc } of contents) {
+    if (!files.exists(`${directory}/${name}`)) throw incompleteError(`${name} is missing`);
+    const found = describeFile(files, { directory, name });
+    if (found.size !== size) throw incompleteError(`${name} has ${found.size} bytes and had ${size} when the backup was made`);
+    if (found.endCrc !== endCrc) throw incompleteError(`the end of ${name} has changed since the backup was made`);
+  }
+}
+
+/** A transfer may give a file its full size first, and then leaves zeros where it broke off. */
+const END_BYTES = 64 * 1024;
+
+const endCrcOf = (file: OpenFile): number => crc32(file.read(Math.max(0, file.size - END_BYTES), END_BYTES));
+
+function incompleteError(what: string): StoreError {
+  const message =
+    `The backup is incomplete: ${what}. It is the operator's move: transfer it again, or use another backup. ` +
+    "`sealstone store restore --accept-damage` restores what is left, if that can be opened.";
+  return new StoreError({ code: "corrupt", message });
+}
