@@ -9,15 +9,15 @@ export type JsonReading =
   | { readonly ok: false; readonly message: string };
 
 /** Nothing of ours nests deeper than 10. */
-const DEPTH_MAX = 100;
+export const DEPTH_MAX = 100;
 const REPEATED_MAX = 8;
 
-/** Between tokens. A no-break space, as in text copied from a page, is a space here. */
-const BLANK = /(?:\s+|\/\/[^\r\n]*|\/\*.*?\*\/)*/sy;
+/** Between tokens. A no-break space, as in text copied from a page, is a space here. No pattern repeats a group: each repetition
+ *  would take a place on the engine's stack, which a large file overflows. */
+const BLANK = /\s+|\/\/[^\r\n]*|\/\*.*?\*\//sy;
 /** Most texts: no quote, backslash or control character, so that nothing in them needs the parser. */
 const PLAIN = /"[ !#-[\]-\uffff]*"/y;
-/** Whatever stands between quotes, and what looks like a number or a word. */
-const QUOTED = /"[^"\\]*(?:\\.[^"\\]*)*"/sy;
+/** What looks like a number or a word. */
 const BARE = /[\w.+-]+/y;
 /** Longer ones are no amount of anybody. */
 const DIGITS = /^-?[0-9]{1,40}$/;
@@ -40,10 +40,18 @@ export function readJson(text: string): JsonReading {
     return text.slice(start, at);
   }
 
+  /** Up to the closing quote, or the end of the file. */
+  function takeQuoted(): string {
+    const start = at;
+    for (at += 1; at < text.length && text[at] !== '"'; ) at += text[at] === "\\" ? 2 : 1;
+    at += 1;
+    return text.slice(start, at);
+  }
+
   /** The next character that means something; undefined at the end. */
   function peek(): string | undefined {
     const next = text.charCodeAt(at);
-    if (!(next > SPACE && next < DELETE && next !== SLASH)) take(BLANK);
+    if (!(next > SPACE && next < DELETE && next !== SLASH)) while (take(BLANK) !== "");
     return text[at];
   }
 
@@ -58,7 +66,7 @@ export function readJson(text: string): JsonReading {
     const start = at;
     const plain = text[at] === '"' ? take(PLAIN) : "";
     if (plain !== "") return plain.slice(1, -1);
-    const token = take(text[at] === '"' ? QUOTED : BARE);
+    const token = text[at] === '"' ? takeQuoted() : take(BARE);
     const value = scalarOf(token);
     if (value !== undefined) return value;
     at = start;

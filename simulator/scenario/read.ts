@@ -1,7 +1,7 @@
 /** Scenario files as text: YAML or JSON, one schema. Never opens a file by itself; a matrix that the scenario names is asked for. */
 
-import { LineCounter, parseDocument } from "yaml";
-import { readJson } from "../../node/operator/json_text.ts";
+import { CST, Lexer, LineCounter, Parser, parseDocument } from "yaml";
+import { DEPTH_MAX, readJson } from "../../node/operator/json_text.ts";
 import type { Mistake } from "./check.ts";
 import type { TextReader } from "./latency.ts";
 import { type ParsedScenario, parseScenario } from "./schema.ts";
@@ -42,6 +42,8 @@ const ALIASES_MAX = 100;
 function parseYaml(given: string): Value {
   // A lone carriage return ends a line in YAML, which the parser does not know.
   const text = given.replace(/\r\n?/g, "\n");
+  const tooDeep = nestingMistakeOf(text);
+  if (tooDeep !== undefined) return { ok: false, mistakes: [tooDeep] };
   const lines = new LineCounter();
   // Strict YAML 1.2: no implicit types beyond the core schema, and a key stands once.
   const document = parseDocument(text, { version: "1.2", schema: "core", uniqueKeys: true, lineCounter: lines, prettyErrors: false });
@@ -58,6 +60,20 @@ function parseYaml(given: string): Value {
   } catch (error) {
     return refuse(`not YAML that can be read: ${messageOf(error)}`);
   }
+}
+
+/** The library recurses once for each level when it builds a document. Its parser keeps the open collections in a list, so it is asked first. */
+function nestingMistakeOf(text: string): Mistake | undefined {
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  const parser = new Parser(lines.addNewLine);
+  for (const lexeme of new Lexer().lex(text)) {
+    const { line, col } = lines.linePos(parser.offset);
+    Array.from(parser.next(lexeme));
+    if (parser.stack.length > DEPTH_MAX && parser.stack.filter(CST.isCollection).length > DEPTH_MAX)
+      return { path: `line ${line}, column ${col}`, message: `lists and objects go ${DEPTH_MAX} deep at most` };
+  }
+  return undefined;
 }
 
 /** What comes along when a scenario is copied from a page, and reads like something else. */

@@ -145,3 +145,10 @@ t.test("amountBelow: digits or an exact whole number; else the digits that were 
   ];
   for (const [given, message] of cases) t.equal(amount.safeParse(given).error?.issues[0]?.message, message, String(given));
 });
+
+t.test("readJson: millions of comments or escapes are read, and overflow no stack", async (t) => {
+  const count = 6_000_000;
+  t.strictSame(readJson(`${"//\n".repeat(count)}1`), { ok: true, value: 1, repeated: [] });
+  const read = readJson(`"${"\\n".repeat(count)}"`);
+  t.ok(read.ok && read.value === "\n".repeat(count));
+});

@@ -271,3 +271,20 @@ t.test("readScenarioFile: names in any script, however the file was saved and it
     '(file): "seed" stands twice, in lines 2 and 3: the last one counts; remove the other',
   ]);
 });
+
+t.test("readScenario: nesting of any style beyond the limit, one message that names the limit", async (t) => {
+  const styles: Readonly<Record<string, (depth: number) => string>> = {
+    lists: (depth) => "[".repeat(depth) + "]".repeat(depth),
+    unclosed: (depth) => "[".repeat(depth),
+    objects: (depth) => `${"{a: ".repeat(depth)}1${"}".repeat(depth)}`,
+    dashes: (depth) => `${"- ".repeat(depth)}1`,
+    keys: (depth) => `${"? ".repeat(depth)}1`,
+  };
+  for (const [name, nested] of Object.entries(styles)) {
+    for (const depth of [101, 100_000])
+      t.match(mistakesOf(nested(depth)), /^line 1, column \d+: lists and objects go 100 deep at most$/, name);
+    t.notMatch(mistakesOf(nested(100)), /deep at most/, name);
+  }
+  const indented = Array.from({ length: 200 }, (_, depth) => `${" ".repeat(depth)}a:`).join("\n");
+  t.match(mistakesOf(indented), /^line 101, column \d+: lists and objects go 100 deep at most$/);
+});
