@@ -65,7 +65,7 @@ export const GENESIS_OPTIONS = {
     type: "string",
     value: "FILE",
     about:
-      'may set application, parameters, assets and balances; "parameters": { "sealingSuite": 1 } makes a chain that takes sealed transactions, for which all validators need one weight',
+      'needed unless --from-store is given: the assets, with the one that fees are paid in, and optionally application, parameters and balances; "parameters": { "sealingSuite": 1 } makes a chain that takes sealed transactions, for which all validators need one weight',
   },
   "from-store": {
     type: "string",
@@ -73,6 +73,12 @@ export const GENESIS_OPTIONS = {
     about: "configuration of a stopped node: the new chain begins with the state in its store (docs/operate/new_chain.md)",
   },
 } as const;
+
+/** The issuer of the fee asset can make any amount of it, and a genesis cannot be changed, so nobody gets that role by default. */
+const TEMPLATE_NEEDED =
+  "--template FILE is needed: a ledger must name the asset that fees are paid in, and its issuer. The smallest template is " +
+  '{ "assets": [{ "asset": 0, "decimals": 6, "issuer": "ACCOUNT" }] }, where ACCOUNT is an Ed25519 public key in hex; ' +
+  '{ "application": "null" } makes a chain that only orders bytes';
 
 const COMMANDS = ["keygen", "genesis"];
 
@@ -92,7 +98,7 @@ const helpText = (): string =>
       examples: ["npm run -s validator -- keygen --out v0-keys.json > v0.json"],
     }),
     helpOf(GENESIS_OPTIONS, {
-      usage: "npm run validator -- genesis --out FILE --name NAME [--template FILE | --from-store FILE] VALIDATOR.json…",
+      usage: "npm run validator -- genesis --out FILE --name NAME (--template FILE | --from-store FILE) VALIDATOR.json…",
       about:
         "Makes a genesis from the public parts of validators, in the order given. Prints the chain id: all operators must see the same.",
       examples: ["npm run validator -- genesis --name my-venue --template ledger.json --out genesis.json v0.json v1.json v2.json v3.json"],
@@ -181,13 +187,13 @@ async function makeGenesis(arguments_: readonly string[]): Promise<number> {
   const name = required(values.name, "--name NAME");
   if (words.length === 0) throw new CommandFailure("usage", "genesis needs the public JSON file of at least one validator");
   const warn = (message: string): void => void process.stderr.write(`${message}\n`);
-  const templateFile = values.template;
+  const { template: templateFile, "from-store": configFile } = values;
+  if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const template =
     templateFile === undefined
       ? genesisTemplateSchema.parse({})
       : await readJsonFile(templateFile, "template", genesisTemplateSchema, warn);
   const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
-  const configFile = values["from-store"];
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path });
   const genesis = {
     ...template,

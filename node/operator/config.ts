@@ -1,8 +1,8 @@
-/** The validator's configuration file. JSON; paths inside it are relative to the file; unknown keys are mistakes.
+/** The validator's configuration file. JSON; paths inside it are relative to the file, or begin with "~/"; unknown keys are mistakes.
  *  Nothing secret stands here: the passphrase of the key file comes from the environment variable named by `passphraseEnv`,
  *  or from a file named on the command line. */
 
-import { dirname, resolve } from "node:path";
+import { isIPv4, isIPv6 } from "node:net";
 import * as z from "zod";
 import { STRATEGIES, type StrategyName } from "../../builder/strategies.ts";
 import type { MarketsSwitch } from "../../ledger/ledger.ts";
@@ -11,6 +11,7 @@ import type { Checkpoint } from "../../replica/joining/interface.ts";
 import type { BuilderEndpoint } from "../../types/builder.ts";
 import { type BlockHash, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "./returned_lanes.ts";
@@ -89,6 +90,21 @@ const multiaddr = z.string({ error: 'must be a multiaddr such as "/ip4/127.0.0.1
   error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0", "/dns4/host.example/tcp/4001" or one of these with "/ws"',
 });
 
+/** What is impossible in an address that has the form of a multiaddr. */
+function addressMistakeOf(address: string): string | undefined {
+  if (!MULTIADDR.test(address)) return undefined;
+  const [, kind, host = "", , port] = address.split("/");
+  if (Number(port) > 65_535) return `has port ${port}, and ports end at 65535`;
+  if (kind === "ip4" && !isIPv4(host)) return `has no IPv4 address: ${JSON.stringify(host)}; a host name follows "/dns4/"`;
+  if (kind === "ip6" && (!isIPv6(host) || host.includes("%")))
+    return `has no IPv6 address: ${JSON.stringify(host)}; write it without brackets or zone`;
+  return undefined;
+}
+
+const ownAddress = multiaddr.refine((address) => addressMistakeOf(address) === undefined, {
+  error: ({ input }) => addressMistakeOf(String(input)),
+});
+
 /** The node serves no TLS: it has no place for a certificate, and its own connections are encrypted anyway. */
 const TLS_ADDRESS = /\/(wss|tls\/ws)(\/|$)/;
 const TLS_ADVICE =
@@ -156,9 +172,9 @@ export const configSchema = strict({
   counterFile: path("a file outside the data directory").optional(),
   listen: addresses(
     1,
-    multiaddr.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_ADVICE }),
+    ownAddress.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_ADVICE }),
   ),
-  announce: addresses(0).default([]),
+  announce: addresses(0, ownAddress).default([]),
   peers: z
     .array(strict({ validator: integer(0, VALIDATORS_MAX - 1).optional(), addresses: addresses(1) }), {
       error: 'must be a list of { "validator": index, "addresses": [multiaddr] }',
@@ -217,7 +233,12 @@ export type ConfigFile = z.input<typeof configSchema>;
 /** Reads and checks a configuration file. Throws CommandFailure "usage" naming every mistake by its path. `warn` hears of what should be mended. */
 export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig> {
   const parsed = await readJsonFile(file, "configuration", configSchema, warn);
-  const base = dirname(resolve(file));
+  const pathOf = (key: string, path: string): string => resolveConfigPath(path, { file, key, warn });
+  // The node runs without that peer, so a configuration that worked is not refused.
+  for (const [peer, { addresses }] of parsed.peers.entries()) {
+    for (const [index, mistake] of addresses.map(addressMistakeOf).entries())
+      if (mistake !== undefined) warn?.(`configuration ${file}: peers[${peer}].addresses[${index}]: ${mistake}; it cannot be dialled`);
+  }
   return {
     ...parsed,
     signatureWorkers: parsed.signatureWorkers,
@@ -231,10 +252,10 @@ export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig>
     // A builder follows the chain as an observer does.
     observer: parsed.observer || parsed.builder !== undefined,
     builder: parsed.builder === undefined ? undefined : { strategy: parsed.builder.strategy, endpoint: parsed.builder.endpoint },
-    genesis: resolve(base, parsed.genesis),
-    keyFile: resolve(base, parsed.keyFile),
-    dataDirectory: resolve(base, parsed.dataDirectory),
-    counterFile: parsed.counterFile === undefined ? undefined : resolve(base, parsed.counterFile),
+    genesis: pathOf("genesis", parsed.genesis),
+    keyFile: pathOf("keyFile", parsed.keyFile),
+    dataDirectory: pathOf("dataDirectory", parsed.dataDirectory),
+    counterFile: parsed.counterFile === undefined ? undefined : pathOf("counterFile", parsed.counterFile),
   };
 }
 

@@ -32,6 +32,7 @@ t.test("validator: help and mistakes on the command line, exit codes 0 and 1 wit
     [["--", "keygen"], /--out FILE is needed/],
     [["keygen", "--out", file("k"), "--cost", "99"], /--cost must be a whole number from 10 to 20/],
     [["genesis", "--out", file("g"), "--name", "x"], /at least one validator/],
+    [["genesis", "--out", file("g"), "--name", "x", file("v.json")], /--template FILE is needed.*The smallest template is/],
     [
       ["genisis", "--config", file("none.json")],
       /"genisis" is no command or option of this program \(did you mean "genesis"\?\); see --help/,
