@@ -104,6 +104,8 @@ function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, 
   let count = 0;
   for (const stored of operations.entries(from)) {
     if (stored.entry.height < live.oldestHeight) continue;
+    if (stored.entry.height > live.finalHeight)
+      throw corruptError(`The operation log holds height ${stored.entry.height}, which is not final.`);
     addFinality(stored.entry.height);
     index.addOperations([stored]);
     // Otherwise a long history would become one range.

@@ -59,6 +59,8 @@ export class SegmentedLog {
   static open(options: LogOptions, opening: LogOpening): { readonly log: SegmentedLog; readonly cutBytes: number } {
     const { files, directory } = options;
     const { start, committed } = opening;
+    if (committed.segment < start.segment)
+      throw corruptError(`The journal names an end of the ${options.log} log that lies before its start.`);
     const present = segmentsAmong(files.list(directory), options.log);
     const pruned = present.filter((segment) => segment < start.segment);
     for (let segment = start.segment; segment <= committed.segment; segment++) {
