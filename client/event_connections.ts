@@ -1,14 +1,15 @@
 /** Two ways in which events of a node arrive: a WebSocket, and the body of an answer. Each ends when it is lost, silent for long, or aborted. Never throws. */
 
-import { type Fetch, type RpcFailure, refusalOf } from "./http.ts";
+import { type Fetch, malformed, type RpcFailure, readAnswer, refusalOf } from "./http.ts";
 import { type JsonObject, objectOf } from "./json.ts";
+import type { Target } from "./node_address.ts";
 
 export interface EventConnection {
   /** As the node tells them, with their `type`. */
   readonly events: AsyncIterable<JsonObject>;
   /** Known at the end: did anything ever come? */
   hasWorked(): boolean;
-  /** Known at the end: why it will not begin next time either. */
+  /** Known at the end: why the node did not let it begin. */
   refusal(): RpcFailure | undefined;
 }
 
@@ -25,7 +26,8 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
     let waiting: JsonObject[] = [];
     let isOpen = true;
     let news = Promise.withResolvers<void>();
-    const socket = new Socket(url.replace(/^http/, "ws"));
+    const socket = connect(Socket, url);
+    if (socket === undefined) return;
     const end = (): void => {
       isOpen = false;
       news.resolve();
@@ -61,7 +63,16 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
   return { events: listen(), hasWorked: () => hasWorked, refusal: () => undefined };
 }
 
-export function openStream(fetchLike: Fetch, url: string, signal: AbortSignal | undefined): EventConnection {
+/** Undefined: the runtime refuses the address, as a page over HTTPS refuses `ws:`. */
+function connect(Socket: typeof WebSocket, url: string): WebSocket | undefined {
+  try {
+    return new Socket(url.replace(/^http/i, "ws"));
+  } catch {
+    return undefined;
+  }
+}
+
+export function openStream(fetchLike: Fetch, target: Target, signal: AbortSignal | undefined): EventConnection {
   let hasWorked = false;
   let refusal: RpcFailure | undefined;
   async function* read(): AsyncGenerator<JsonObject> {
@@ -70,13 +81,10 @@ export function openStream(fetchLike: Fetch, url: string, signal: AbortSignal | 
     let silence = setTimeout(end, SILENCE_MS_MAX);
     signal?.addEventListener("abort", end, { once: true });
     try {
-      const headers = { accept: "text/event-stream" };
-      const response = await fetchLike(url, { method: "GET", headers, signal: ending.signal, redirect: "error" });
-      if (!response.ok) {
-        const failure = refusalOf({ httpStatus: response.status, json: await response.json().catch(() => undefined) });
-        refusal = failure.type === "refused" && failure.canRetry ? undefined : failure;
-        return;
-      }
+      const headers = { ...target.headers, accept: "text/event-stream" };
+      const response = await fetchLike(target.url, { method: "GET", headers, signal: ending.signal, redirect: "manual" });
+      refusal = await refusalIn(response);
+      if (refusal !== undefined) return;
       const decoder = new TextDecoder();
       let text = "";
       for await (const bytes of response.body ?? []) {
@@ -97,6 +105,16 @@ export function openStream(fetchLike: Fetch, url: string, signal: AbortSignal | 
     }
   }
   return { events: read(), hasWorked: () => hasWorked, refusal: () => refusal };
+}
+
+/** Undefined: events follow. A page or a document with status 200 is what an address gives that is not that of a node. */
+async function refusalIn(response: Response): Promise<RpcFailure | undefined> {
+  if (response.ok)
+    return /html|json/.test(response.headers.get("content-type") ?? "")
+      ? malformed("the answer is no stream of events").failure
+      : undefined;
+  const answer = await readAnswer(response);
+  return answer.ok ? refusalOf(answer.value) : answer.failure;
 }
 
 function eventsIn(text: string): readonly JsonObject[] {

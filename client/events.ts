@@ -4,9 +4,10 @@
 
 import type { AccountId, BlockHash, Height, TimestampMs, TransactionHash } from "../types/ids.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
-import { type Fetch, type RpcFailure, request } from "./http.ts";
+import { type Answer, BAD_ADDRESS, canRetry, type Fetch, malformed, type RpcFailure, refusalOf, request, retryAfterMsOf } from "./http.ts";
 import { bytesOf, hashOf, integerOf, type JsonObject, listOf, objectOf, textOf } from "./json.ts";
 import { type MarketChange, marketChangeOf } from "./market_answers.ts";
+import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 
 export type ChainEvent =
   /** The last event of its height. */
@@ -33,11 +34,11 @@ export type ChainEvent =
   | MarketChange
   /** Encoded header and the commit certificate over it: `verify` of a light client judges them. */
   | { readonly type: "finality"; readonly height: Height; readonly header: Uint8Array; readonly certificate: Uint8Array }
-  /** The last event: the node does not let itself be followed like this, as when it no longer has the blocks. */
+  /** The last event: asking again would not help, as with a wrong address or password, or a node that no longer has the blocks. */
   | { readonly type: "refused"; readonly failure: RpcFailure };
 
 export interface FollowEventsOptions {
-  /** Of the node, as for `createRpc`. */
+  /** Of the node, as for `createRpc`. With `user:password@` no WebSocket is tried, since it can carry no header. */
   readonly baseUrl: string;
   /** Left out: the next block. */
   readonly from?: Height | undefined;
@@ -62,31 +63,50 @@ const OPERATIONS_MAX = 4_096;
 
 /** Goes on until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
 export async function* followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
-  const { signal, WebSocket: Socket = globalThis.WebSocket as typeof WebSocket | undefined } = options;
+  const { signal } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
-  const base = options.baseUrl.replace(/\/+$/, "");
+  const base = options.baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
+  const events = targetOf(`${base}/v1/events`);
+  if (events === undefined || !isReachable(events, options)) return yield { type: "refused", failure: BAD_ADDRESS };
+  const Socket =
+    "authorization" in events.headers ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
   const place = createPlace(options.from);
   let pauseMs = PAUSE_MS_MIN;
   let isSocketGood = Socket !== undefined;
-  while (signal?.aborted !== true) {
-    place.next ??= await nextHeight(fetchLike, base, signal);
-    if (place.next !== undefined) {
-      const url = `${base}/v1/events?${queryOf(options, place.next)}`;
-      const connection: EventConnection =
-        isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, url, signal);
-      for await (const item of connection.events) {
-        pauseMs = PAUSE_MS_MIN;
-        const event = place.take(item);
-        if (event !== undefined) yield event;
-      }
-      const failure = connection.refusal();
-      if (failure !== undefined) return yield { type: "refused", failure };
-      // Proxies and nodes of older releases may know no sockets.
-      if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
+
+  /** One connection, to its end. Returns why it did not begin, where that is known. */
+  async function* connect(target: Target): AsyncGenerator<ChainEvent, RpcFailure | undefined, undefined> {
+    if (place.next === undefined) {
+      const first = await nextHeight(fetchLike, base, signal);
+      if (!first.ok) return first.failure;
+      place.next = first.value;
     }
-    await pause(pauseMs, signal);
+    const url = `${target.url}?${queryOf(options, place.next)}`;
+    const connection: EventConnection =
+      isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
+    for await (const item of connection.events) {
+      pauseMs = PAUSE_MS_MIN;
+      const event = place.take(item);
+      if (event !== undefined) yield event;
+    }
+    // Proxies and nodes of older releases may know no sockets.
+    if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
+    return connection.refusal();
+  }
+
+  while (signal?.aborted !== true) {
+    const failure = yield* connect(events);
+    if (failure?.type === "aborted") return;
+    if (failure !== undefined && !canRetry(failure)) return yield { type: "refused", failure };
+    await pause(Math.max(pauseMs, failure === undefined ? 0 : retryAfterMsOf(failure)), signal);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
   }
+}
+
+/** A relative address counts from the page, and the caller's own `fetch` may take any. */
+function isReachable({ url }: Target, options: FollowEventsOptions): boolean {
+  const page = (globalThis as { readonly location?: { readonly href: string } }).location;
+  return options.fetch !== undefined || httpUrlOf(url, page?.href) !== undefined;
 }
 
 function queryOf({ types, account, market }: FollowEventsOptions, from: Height): string {
@@ -97,11 +117,12 @@ function queryOf({ types, account, market }: FollowEventsOptions, from: Height):
   return query.toString();
 }
 
-/** Undefined: the node does not answer. */
-async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | undefined): Promise<Height | undefined> {
+async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | undefined): Promise<Answer<Height>> {
   const answer = await request(fetchLike, { url: `${base}/v1/status`, body: undefined, deadlineMs: DEADLINE_MS, signal });
-  const executed = answer.ok ? integerOf(objectOf(answer.value.json)?.executedHeight) : undefined;
-  return executed === undefined ? undefined : ((executed + 1) as Height);
+  if (!answer.ok) return answer;
+  if (answer.value.httpStatus >= 400) return { ok: false, failure: refusalOf(answer.value) };
+  const executed = integerOf(objectOf(answer.value.json)?.executedHeight);
+  return executed === undefined ? malformed("the answer to /status is of another shape") : { ok: true, value: (executed + 1) as Height };
 }
 
 /** How far events were handed on. After half of a height all of it comes again. */

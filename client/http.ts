@@ -4,16 +4,24 @@ import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import { Height } from "../types/ids.ts";
 import { integerOf, objectOf, textOf } from "./json.ts";
+import { NO_ADDRESS, targetOf } from "./node_address.ts";
 
 /** What `fetch` is used for; a test brings its own. */
 export type Fetch = (
   url: string,
-  init: { method: string; headers: Record<string, string>; body?: Uint8Array<ArrayBuffer>; signal: AbortSignal; redirect: "error" },
+  init: {
+    method: string;
+    headers: Record<string, string>;
+    body?: Uint8Array<ArrayBuffer>;
+    signal: AbortSignal;
+    redirect: "manual" | "error";
+  },
 ) => Promise<Response>;
 
 /** Why there is no answer to use.
  *  unreachable: no connection, or it broke. deadline: no complete answer in time; after a submission the node may still have taken it.
- *  aborted: by the caller's signal. refused: the node said no and why. malformed: an answer that this version does not understand. */
+ *  aborted: by the caller's signal. refused: the node said no and why. malformed: an answer that this version does not understand, or a
+ *  redirect. An address that no request can be sent to is refused with the code "badAddress". */
 export type RpcFailure =
   | { readonly type: "unreachable"; readonly message: string }
   | { readonly type: "deadline"; readonly deadlineMs: number }
@@ -46,6 +54,8 @@ export interface HttpAnswer {
   readonly httpStatus: number;
   /** Undefined for a refusal without JSON, as proxies give it. */
   readonly json: unknown;
+  /** What the header `Retry-After` of a refusal asks for. */
+  readonly retryAfterMs?: number | undefined;
 }
 
 export interface RequestBody {
@@ -64,6 +74,17 @@ export interface HttpRequest {
 
 /** Longer answers are given up; the largest that a node gives to a client of this SDK is a genesis. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+/** CL5: nobody can verify how long a node says that it is busy, so no longer wait is honoured. */
+export const RETRY_AFTER_MS_MAX = 60_000;
+
+export const BAD_ADDRESS: RpcFailure = {
+  type: "refused",
+  httpStatus: 400,
+  code: "badAddress",
+  message: NO_ADDRESS,
+  canRetry: false,
+  advice: "correct the address; nothing was sent",
+};
 
 /** Could the same request succeed a little later? */
 export function canRetry(failure: RpcFailure): boolean {
@@ -83,12 +104,14 @@ export function canRetry(failure: RpcFailure): boolean {
 
 /** How long the node asked to be left alone; 0: it did not say. */
 export function retryAfterMsOf(failure: RpcFailure): number {
-  return failure.type === "refused" ? (failure.retryAfterMs ?? 0) : 0;
+  return failure.type === "refused" ? Math.min(failure.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX) : 0;
 }
 
 /** Any HTTP status is an answer; see `refusalOf` for those that say no. */
 export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Answer<HttpAnswer>> {
-  const { url, body, deadlineMs, signal } = given;
+  const { body, deadlineMs, signal } = given;
+  const target = targetOf(given.url);
+  if (target === undefined) return { ok: false, failure: BAD_ADDRESS };
   // A timer of our own: one of AbortSignal.timeout goes on after the answer and keeps some runtimes alive.
   const ending = new AbortController();
   let isLate = false;
@@ -100,26 +123,50 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
   signal?.addEventListener("abort", abort, { once: true });
   if (signal?.aborted === true) abort();
   try {
-    const response = await fetchLike(url, {
+    const response = await fetchLike(target.url, {
       method: body === undefined ? "GET" : "POST",
-      headers: body === undefined ? {} : { "content-type": body.contentType },
+      headers: { ...target.headers, ...(body === undefined ? {} : { "content-type": body.contentType }) },
       ...(body === undefined ? {} : { body: new Uint8Array(body.bytes) }),
       signal: ending.signal,
-      redirect: "error",
+      redirect: "manual",
     });
-    const text = await readText(response, ANSWER_BYTES_MAX);
-    if (text === undefined) return malformed(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
-    const json = parseJson(text);
-    if (json === undefined && response.ok) return malformed(`HTTP ${response.status} without JSON`);
-    return { ok: true, value: { httpStatus: response.status, json } };
+    return await readAnswer(response);
   } catch (cause) {
     if (signal?.aborted === true) return { ok: false, failure: { type: "aborted" } };
     if (isLate) return { ok: false, failure: { type: "deadline", deadlineMs } };
-    return { ok: false, failure: { type: "unreachable", message: cause instanceof Error ? cause.message : String(cause) } };
+    // Runtimes name the URL, and a password with an unencoded / or # is still in it.
+    const message = target.url.includes("@") ? "no connection" : cause instanceof Error ? cause.message : String(cause);
+    return { ok: false, failure: { type: "unreachable", message } };
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);
   }
+}
+
+/** CL12: a redirect is never followed, since it would carry a body and a password to another host. Requests ask for "manual", because
+ *  Cloudflare Workers know no "error". Browsers then show an opaque response with status 0. */
+const isRedirect = ({ type, status }: Response): boolean => type === "opaqueredirect" || (status >= 300 && status < 400);
+
+/** Reads the whole body, up to the bound. Rejects when the connection breaks. */
+export async function readAnswer(response: Response): Promise<Answer<HttpAnswer>> {
+  if (isRedirect(response)) {
+    await response.body?.cancel();
+    return malformed("the address redirects, which is not followed; give the address of the node itself");
+  }
+  const text = await readText(response, ANSWER_BYTES_MAX);
+  if (text === undefined) return malformed(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
+  const json = parseJson(text);
+  if (json === undefined && response.ok) return malformed(`HTTP ${response.status} without JSON`);
+  const retryAfterMs = response.ok ? undefined : retryAfterIn(response.headers);
+  return { ok: true, value: { httpStatus: response.status, json, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) } };
+}
+
+/** RFC 9110, 10.2.3: seconds, or a date. A date counts from the response's own `Date` where that can be read, as clocks differ. */
+function retryAfterIn(headers: Headers): number | undefined {
+  const text = headers.get("retry-after") ?? "";
+  const untilDateMs = /^[a-z]{3}/i.test(text) ? Date.parse(text) - (Date.parse(headers.get("date") ?? "") || Date.now()) : Number.NaN;
+  const ms = /^\d+$/.test(text) ? 1_000 * Number(text) : untilDateMs;
+  return Number.isNaN(ms) ? undefined : Math.max(0, Math.min(ms, RETRY_AFTER_MS_MAX));
 }
 
 export function malformed(message: string): { readonly ok: false; readonly failure: RpcFailure } {
@@ -127,9 +174,10 @@ export function malformed(message: string): { readonly ok: false; readonly failu
 }
 
 /** What a node answers when it says no: `{ error: { code, message, canRetry, advice } }`. A proxy's own 5xx may be tried again. */
-export function refusalOf({ httpStatus, json }: HttpAnswer): RpcFailure {
+export function refusalOf({ httpStatus, json, retryAfterMs: ofHeader }: HttpAnswer): RpcFailure {
   const error = objectOf(objectOf(json)?.error) ?? {};
-  const retryAfterMs = integerOf(error.retryAfterMs);
+  // The header has whole seconds only.
+  const retryAfterMs = integerOf(error.retryAfterMs) ?? ofHeader;
   return {
     type: "refused",
     httpStatus,

@@ -33,7 +33,7 @@ import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
 
 export interface RpcOptions {
-  /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept. */
+  /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept, and `user:password@` is sent as basic authentication. */
   readonly baseUrl: string;
   /** For each request, its answer included; `waitMs` comes on top. */
   readonly deadlineMs: number;
