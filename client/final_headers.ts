@@ -28,7 +28,7 @@ export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: Validato
   let proven: ReadonlySet<BlockHash> = new Set();
 
   async function isCertified({ header, certificate }: Decoded): Promise<true | HeaderRefusal> {
-    const known = await sets.of(header);
+    const known = await sets.of(header, certificate);
     if (!known.ok) return known;
     const flaw = flawOfCertificate(certificate, header, known.trust);
     return flaw === undefined ? true : { ok: false, reason: flaw };

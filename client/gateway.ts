@@ -3,14 +3,17 @@
  *  node, only whoever runs this. */
 
 import { type ChainId, parseHash } from "../types/ids.ts";
+import { createChainKnowledge } from "./chain_knowledge.ts";
+import { type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
-import { type Fetch, type HttpAnswer, type HttpRequest, readBody, request as send } from "./http.ts";
-import { type JsonObject, objectOf } from "./json.ts";
-import { AGE_MS_MAX, createLightClient, type LightClient, type LightClientOptions } from "./light_client.ts";
+import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
+import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
+import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
+import { withoutCredentials } from "./node_address.ts";
 import { createRpc } from "./rpc.ts";
 
 export interface GatewayOptions {
-  /** Addresses of nodes, such as `https://v0.example`. */
+  /** Addresses of nodes, such as `https://v0.example`, as `createRpc` takes them. */
   readonly nodes: readonly string[];
   readonly chainId: ChainId;
   /** As a light client takes it. */
@@ -26,21 +29,14 @@ export interface GatewayOptions {
   readonly nowMs?: () => number;
 }
 
-interface Source {
-  readonly url: string;
-  readonly light: LightClient;
-  /** It failed or lied, and is asked last until then. */
-  pausedUntilMs: number;
-}
-
-/** `isLast`: no other node would do better. Else it is passed on only if none does. */
-type Attempt = { readonly httpStatus: number; readonly json: JsonObject; readonly isLast: boolean } | string;
+type Sent = Pick<HttpRequest, "body" | "signal">;
 
 const DEADLINE_MS = 5_000;
 const WAIT_MS_MAX = 60_000;
-const PAUSE_MS = 10_000;
+/** In deadlines: the time for all the requests of one proof, since a node chooses how many it takes; and that for a second opinion. */
+const [PROOF_DEADLINES, SECOND_OPINION_DEADLINES] = [3, 0.2];
 const BODY_BYTES_MAX = 1024 * 1024;
-const HEADERS = { "access-control-allow-origin": "*", "cache-control": "no-store" };
+const HEADERS = { "access-control-allow-origin": "*", "access-control-expose-headers": "retry-after", "cache-control": "no-store" };
 const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch"];
 const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing; and POST ${SUBMISSIONS.join(", ")}`;
 
@@ -53,43 +49,57 @@ const RETIRED_SET = {
     advice: 'ask a gateway or a light client with `checkpoint: "genesis"`, which believes all validator sets',
   },
 };
+/** For the 429 of a proxy, which has no JSON. */
+const RATE_LIMITED: JsonObject = {
+  error: { code: "busy", message: "the nodes limit this gateway's requests", canRetry: true, advice: "ask again later" },
+};
 /** Reasons that all honest nodes give to a gateway that is set up wrongly. */
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
 export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
-  const { nodes, chainId, deadlineMs = DEADLINE_MS, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
+  const { nodes, chainId, deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
-  const sources = nodes.map((url): Source => {
-    const rpc = createRpc({ baseUrl: url, deadlineMs, fetch: options.fetch });
-    return { url: url.replace(/\/+$/, ""), light: createLightClient({ ...options, rpc }), pausedUntilMs: 0 };
-  });
+  const knowledge = createChainKnowledge();
+  const search = createNodeSearch(
+    nodes.map((node) => node.replace(/\/+$/, "")),
+    nowMs,
+  );
 
-  async function ask(source: Source, url: URL, { body, signal }: Pick<HttpRequest, "body" | "signal">): Promise<Attempt> {
-    const waitMs = Math.max(0, Math.min(WAIT_MS_MAX, Number(url.searchParams.get("waitMs")) || 0));
-    const asked = { url: `${source.url}${url.pathname}${url.search}`, body, signal, deadlineMs: deadlineMs + waitMs };
-    const answer = await send(fetchLike, asked);
-    if (!answer.ok) return "message" in answer.failure ? answer.failure.message : answer.failure.type;
-    const told = attemptOf(answer.value);
-    if (typeof told === "string" || told.httpStatus >= 400 || body !== undefined) return told;
-    const proven = await proveAnswer(url, told.json, { light: source.light, chainId, oldestMs: nowMs() - ageMsMax });
-    if (proven === TOO_OLD) return { httpStatus: 410, json: RETIRED_SET, isLast: false };
-    return typeof proven === "string" ? proven : { ...told, json: { ...told.json, proven } };
+  function prove(node: string, { url, json, signal }: { readonly url: URL; readonly json: JsonObject; readonly signal: Sent["signal"] }) {
+    const untilMs = nowMs() + PROOF_DEADLINES * deadlineMs;
+    const whileInTime: Fetch = (to, init) =>
+      signal?.aborted === true || nowMs() > untilMs ? Promise.reject(new Error("the proof takes too long")) : fetchLike(to, init);
+    const rpc = createRpc({ baseUrl: node, deadlineMs, fetch: whileInTime });
+    return proveAnswer(url, json, { light: createNodeLightClient({ ...options, rpc }, knowledge), chainId });
   }
 
-  /** Whoever did not answer well lately comes last. The same bytes can be executed only once, so any node may get them again. */
-  async function firstGood(url: URL, sent: Pick<HttpRequest, "body" | "signal">): Promise<Response> {
-    const failures: { node: string; reason: string }[] = [];
-    let refused: Response | undefined;
-    for (const source of sources.toSorted((left, right) => left.pausedUntilMs - right.pausedUntilMs)) {
-      const told = await ask(source, url, sent).catch((error: unknown) => (error instanceof Error ? error.message : String(error)));
-      if (sent.signal?.aborted === true) break;
-      const isGood = typeof told !== "string" && told.isLast;
-      source.pausedUntilMs = isGood ? 0 : nowMs() + PAUSE_MS;
-      if (isGood) return answerOf(told.httpStatus, told.json);
-      if (typeof told === "string") failures.push({ node: source.url, reason: told });
-      else refused ??= answerOf(told.httpStatus, told.json);
-    }
-    return refused ?? answerOf(502, noProvenAnswer(failures));
+  async function ask(node: string, given: Sent & { readonly url: URL; readonly isSecondOpinion: boolean }): Promise<Attempt> {
+    const { body, signal, isSecondOpinion } = given;
+    const url = new URL(given.url);
+    if (isSecondOpinion) url.searchParams.delete("waitMs");
+    const waitMs = Math.max(0, Math.min(WAIT_MS_MAX, Number(url.searchParams.get("waitMs")) || 0));
+    const withinMs = isSecondOpinion ? SECOND_OPINION_DEADLINES * deadlineMs : deadlineMs + waitMs;
+    const answer = await send(fetchLike, { url: `${node}${url.pathname}${url.search}`, body, signal, deadlineMs: withinMs });
+    if (!answer.ok) return { type: "failed", reason: "message" in answer.failure ? answer.failure.message : answer.failure.type };
+    const told = attemptOf(answer.value);
+    if (told.type !== "unproven" || body !== undefined) return told;
+    const { httpStatus, json } = told.response;
+    const proven = await prove(node, { url, json, signal });
+    if (proven === TOO_OLD) return { type: "refused", response: { httpStatus: 410, json: RETIRED_SET }, rank: 0, claim: TOO_OLD };
+    if (typeof proven === "string") return { type: "failed", reason: proven };
+    const response = { httpStatus, json: { ...json, proven } };
+    if (Object.keys(proven).length === 0) return { ...told, response };
+    return { type: "index" in proven && !("code" in proven) ? "partial" : "proven", response };
+  }
+
+  /** The same bytes can be executed only once, so any node may get them again. Of more than a third of the nodes, one that accepts them is honest. */
+  async function firstGood(url: URL, sent: Sent): Promise<Response> {
+    const found = await search({
+      ask: (node, { isSecondOpinion }) => ask(node, { ...sent, url, isSecondOpinion }).catch(failedBy),
+      successesEnough: sent.body === undefined ? nodes.length : Math.max(2, Math.floor((nodes.length - 1) / 3) + 1),
+      signal: sent.signal,
+    });
+    return Array.isArray(found) ? answerOf(502, noProvenAnswer(found)) : passOn(found);
   }
 
   return {
@@ -109,11 +119,12 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
   };
 }
 
-function noProvenAnswer(nodes: readonly { readonly node: string; readonly reason: string }[]): JsonObject {
+function noProvenAnswer(failures: readonly NodeFailure[]): JsonObject {
+  const nodes = failures.map(({ node, reason }) => ({ node: withoutCredentials(node), reason }));
   const canRetry = nodes.length === 0 || !nodes.every(({ reason }) => OF_SETTINGS.includes(reason));
   const advice = canRetry
     ? "ask again later; `nodes` tells why each one failed"
-    : "tell whoever runs it to check the gateway's `checkpoint` and `chainId`";
+    : "tell whoever runs it to check the gateway's `checkpoint` and `chainId`; a checkpoint expires after ten days";
   return { error: { code: "noProvenAnswer", message: "no node gave an answer that its validators certified", canRetry, advice, nodes } };
 }
 
@@ -124,12 +135,37 @@ function isRead({ pathname }: URL): boolean {
   return ["accounts", "transactions"].includes(kind) && parseHash(name) !== undefined;
 }
 
-/** A refusal proves nothing and binds nobody: one that may pass is left to the next node. `proven` is the gateway's word alone. */
-function attemptOf({ httpStatus, json }: HttpAnswer): Attempt {
-  const { proven: _, ...told } = objectOf(json) ?? {};
-  const mayPass = httpStatus === 503 || httpStatus === 429;
-  if (objectOf(json) === undefined || (httpStatus >= 500 && !mayPass)) return `HTTP ${httpStatus}`;
-  return { httpStatus, json: told, isLast: !mayPass };
+const failedBy = (error: unknown): Attempt => ({ type: "failed", reason: error instanceof Error ? error.message : String(error) });
+
+/** What a response is worth before any proof. `proven` is the gateway's word alone. */
+function attemptOf(answer: HttpAnswer): Attempt {
+  const { httpStatus } = answer;
+  const given = objectOf(answer.json);
+  const { proven: _, ...json } = given ?? (httpStatus === 429 ? RATE_LIMITED : {});
+  const error = objectOf(json.error);
+  if (httpStatus === 429 || (httpStatus === 503 && given !== undefined))
+    return { type: "busy", response: { httpStatus, json, retryAfterMs: integerOf(error?.retryAfterMs) ?? answer.retryAfterMs } };
+  if (given === undefined || httpStatus >= 500) return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
+  const response = { httpStatus, json };
+  if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
+  return { type: "unproven", response, rank: rankOf(json), claim: `${textOf(json.status)} ${textOf(json.hash)}` };
+}
+
+/** Of a batch, how much was accepted. A node that does not know a transaction says less than one that does. */
+function rankOf({ results, status, dropped }: JsonObject): number {
+  if (Array.isArray(results)) return results.filter((result: unknown) => objectOf(result)?.status === "accepted").length;
+  if (status !== "unknown") return 2;
+  return objectOf(dropped) === undefined ? 0 : 1;
+}
+
+/** The wait is bounded in the body too, which clients prefer to the header. */
+function passOn({ httpStatus, json, retryAfterMs: askedMs }: NodeResponse): Response {
+  if (askedMs === undefined) return answerOf(httpStatus, json);
+  const retryAfterMs = Math.min(askedMs, RETRY_AFTER_MS_MAX);
+  const error = objectOf(json.error);
+  const response = answerOf(httpStatus, error?.retryAfterMs === undefined ? json : { ...json, error: { ...error, retryAfterMs } });
+  response.headers.set("retry-after", String(Math.ceil(retryAfterMs / 1_000)));
+  return response;
 }
 
 const answerOf = (status: number, json: JsonObject): Response =>

@@ -3,12 +3,10 @@
 import "./codecs.ts";
 
 import type { AccountId, ChainId, TransactionHash } from "../types/ids.ts";
-import { verifyAccount } from "./account_proof.ts";
 import { accountStatusOf, type ExecutedStatus, nodeStatusOf, sealingOf, transactionStatusOf } from "./answers.ts";
 import { genesisAnswerOf } from "./genesis.ts";
 import type { JsonObject } from "./json.ts";
-import { verifyKeyProof } from "./key_proof.ts";
-import type { LightClient, ProvenOutcome } from "./light_client.ts";
+import type { LightClient, NodeLightClient, ProvenOutcome } from "./light_client.ts";
 
 /** What is added as `proven`, or why the answer is not passed on. */
 export type Verdict = JsonObject | string;
@@ -17,10 +15,8 @@ export type Verdict = JsonObject | string;
 export const TOO_OLD = "tooOld";
 
 export interface Judge {
-  readonly light: LightClient;
+  readonly light: NodeLightClient;
   readonly chainId: ChainId;
-  /** A block of an earlier time is stale. */
-  readonly oldestMs: number;
 }
 
 export async function proveAnswer(url: URL, json: JsonObject, judge: Judge): Promise<Verdict> {
@@ -45,19 +41,19 @@ async function proveAccount(query: { readonly account: AccountId; readonly asset
   const told = accountStatusOf(json);
   if (told === undefined) return "malformed";
   if (told.account !== query.account || told.asset !== query.asset) return "otherAnswer";
-  const signers = await judge.light.trustOf(told.certified);
-  const verdict = signers.ok ? verifyAccount(told, signers.trust) : signers;
+  const verdict = await judge.light.verifyBalance(told);
   if (!verdict.ok) return verdict.reason;
   const { executedHeight: height, timeMs } = verdict.header;
-  return timeMs < judge.oldestMs ? "stale" : { available: verdict.available?.toString() ?? null, height, timeMs };
+  return { available: verdict.value?.toString() ?? null, height, timeMs };
 }
 
 async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict> {
   const answer = sealingOf(json);
   if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
-  const signers = await light.trustOf(answer.proof);
-  const verdict = signers.ok ? verifyKeyProof(answer.proof, signers.trust) : signers;
-  return verdict.ok ? { keyId: verdict.key.keyId } : verdict.reason;
+  // CL1: on every chain, since one may get members without a genesis that says so. A node that hides a fresh key cannot show a recent header.
+  const head = await light.head();
+  const verdict = head.ok ? await light.sealingKey(answer.proof) : head;
+  return verdict.ok ? { keyId: verdict.value.keyId } : verdict.reason;
 }
 
 /** What is not final yet is named by nothing, what a bundle executed by no header, and results only by some chains, a few blocks later. */

@@ -29,6 +29,7 @@ export {
   type LightClientOptions,
   type LightFlaw,
   type Proven,
+  type ProvenKey,
   type ProvenOutcome,
 } from "./light_client.ts";
 export type {

@@ -4,18 +4,28 @@
 import "./codecs.ts";
 
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
+import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/block.ts";
 import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
+import type { SealingKey } from "../types/sealing.ts";
 import { signedTransactionCodec, type TransactionPayload } from "../types/transaction.ts";
+import { certificateCodec } from "../types/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
-import type { CertifiedBlock } from "./answers.ts";
+import type { CertifiedBlock, KeyProof } from "./answers.ts";
 import type { CertificateFlaw, ChainTrust } from "./certified_header.ts";
+import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
 import type { RpcFailure } from "./http.ts";
+import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
 import { type ProvenReceipt, verifyReceipt } from "./market_proof.ts";
 import type { Rpc } from "./rpc.ts";
-import { type BoundaryFlaw, type Checkpoint, createValidatorSets, type ValidatorSets } from "./validator_sets.ts";
+import {
+  type BoundaryFlaw,
+  type Checkpoint,
+  createValidatorSets,
+  type ValidatorSets,
+  type ValidatorSetsOptions,
+} from "./validator_sets.ts";
 
 /** unanswered: no answer at all, see `failure`. otherChain: the genesis is that of another chain. stale: older than it may be, or than what was proven
  *  before. otherBody: the transactions are not those that the header names. notFinal: the node does not say that the transaction is final. inBundle: the
@@ -26,6 +36,9 @@ export type Proven<Value> =
   | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }
   | { readonly ok: false; readonly reason: LightFlaw }
   | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
+
+/** replacedKey: a later header names another key. */
+export type ProvenKey = Proven<SealingKey> | { readonly ok: false; readonly reason: KeyProofFlaw | "replacedKey" };
 
 export interface ProvenOutcome {
   /** Of the final block that has the transaction. */
@@ -38,8 +51,8 @@ export interface LightClientOptions {
   readonly rpc: Pick<Rpc, "genesis" | "status" | "certificate" | "blockTransactions" | "account" | "transaction"> &
     Partial<Pick<Rpc, "boundaries" | "receiptProof" | "transactionBytes">>;
   readonly chainId: ChainId;
-  /** E25: where the validators have changed long ago, an epoch whose set you know from somebody whom you trust; earlier sets then prove nothing. "genesis": you
-   *  believe all sets since. */
+  /** CL9: a chain with members that is older than ten days needs an epoch whose set you know from somebody whom you trust; earlier sets then prove nothing.
+   *  "genesis": you believe all sets since, for ever. */
   readonly checkpoint?: Checkpoint | "genesis" | undefined;
   /** How old the newest block may be, by our clock; 30 s when left out. An idle chain has a block each second. */
   readonly ageMsMax?: number;
@@ -64,63 +77,119 @@ export interface LightClient {
   receipt(hash: TransactionHash): Promise<Proven<ProvenOutcome>>;
   /** What a final transaction says: sender, nonce, operations. Undefined: it is no open one, or the node does not show it. */
   content(hash: TransactionHash): Promise<Proven<TransactionPayload | undefined>>;
-  /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt`, `verifyKeyProof` and the like. */
-  trustOf(shown: { readonly header: Uint8Array } | undefined): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
+  /** CL1: the key to seal to, from what `rpc.sealing` shows. Where the validators can change, a header of the last five minutes must not name another. */
+  sealingKey(proof: KeyProof): Promise<ProvenKey>;
+  /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt` and the like. They count for this header alone. */
+  trustOf(
+    shown: { readonly header: Uint8Array; readonly certificate?: Uint8Array } | undefined,
+  ): Promise<{ readonly ok: true; readonly trust: ChainTrust } | Refusal>;
+}
+
+/** The light client of one node among several. */
+export interface NodeLightClient extends LightClient {
+  /** As `balance`, for a response that the caller has fetched. */
+  verifyBalance(shown: Parameters<typeof verifyAccount>[0]): Promise<Proven<bigint | undefined>>;
 }
 
 export const AGE_MS_MAX = 30_000;
 /** Accounts are proven some blocks below the newest one; the age by the clock bounds the rest. */
 const CERTIFIED_BLOCKS_MAX = 1_000;
+/** Long enough for a clock that is somewhat wrong: it would keep its user from trading. */
+const KEY_AGE_MS_MAX = 300_000;
+/** A node's newest block may be final under the certificate of one that it is about to show. */
+const HEAD_RETRIES = { countMax: 10, pauseMs: 100 } as const;
 
 export function createLightClient(options: LightClientOptions): LightClient {
-  const { rpc, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
-  const chain = createChain({ ...options, nowMs });
-  /** The highest block that was proven, and the highest of those that events brought: these lag behind answers. */
-  const highest = { any: 0, event: 0 };
+  return createNodeLightClient(options, createChainKnowledge());
+}
 
-  /** `lowest` is of the moment of asking: answers to questions at the same time come in any order. */
-  function fresh<Value>(value: Value, header: BlockHeader, lowest: number): Proven<Value> {
-    if (nowMs() - header.timeMs > ageMsMax || header.height < lowest) return refuse("stale");
-    highest.any = Math.max(highest.any, header.height);
+/** All that share `knowledge` must have the same chain id, checkpoint and clock. */
+export function createNodeLightClient(options: LightClientOptions, knowledge: ChainKnowledge): NodeLightClient {
+  const { rpc, ageMsMax = AGE_MS_MAX, nowMs = () => Date.now() } = options;
+  const chain = createChain({ ...options, nowMs }, knowledge);
+  /** The newest of the headers that events brought: these lag behind answers. */
+  const events = createChainKnowledge();
+
+  /** `bound` is of the moment of asking: answers to questions at the same time come in any order. */
+  function fresh<Value>(value: Value, header: BlockHeader, bound: Parameters<typeof isBehind>[1]): Proven<Value> {
+    if (nowMs() - header.timeMs > ageMsMax || isBehind(header, bound)) return refuse("stale");
+    noteProven(knowledge, header);
     return { ok: true, value, header };
+  }
+
+  async function verifyBalance(shown: Parameters<typeof verifyAccount>[0], newest = knowledge.newest): Promise<Proven<bigint | undefined>> {
+    const known = await chain.trustOf(shown.certified);
+    if (!known.ok) return known;
+    const proven = verifyAccount(shown, known.trust);
+    return proven.ok ? fresh(proven.available, proven.header, { newest, blocks: CERTIFIED_BLOCKS_MAX }) : proven;
   }
 
   return {
     ...{ block: chain.block, trustOf: chain.trustOf },
     ...createTransactionProofs(rpc, chain),
+    verifyBalance,
+    sealingKey: (proof) => proveKey(proof, { chain, knowledge, nowMs }),
     async head() {
-      const lowest = highest.any;
-      const status = await rpc.status();
-      if (!status.ok) return unanswered(status);
-      const header = await chain.headerAt(status.value.finalHeight);
-      return "ok" in header ? header : fresh(header.height, header, lowest);
+      const { newest } = knowledge;
+      const header = await chain.headHeader();
+      return "ok" in header ? header : fresh(header.height, header, { newest, blocks: 0 });
     },
     async balance(query) {
-      const lowest = highest.any - CERTIFIED_BLOCKS_MAX;
+      const { newest } = knowledge;
       const began = await chain.learn();
       if ("ok" in began) return began;
       const shown = await rpc.account(query, { nonces: 0 });
-      if (!shown.ok) return unanswered(shown);
-      const known = await chain.trustOf(shown.value.certified);
-      if (!known.ok) return known;
-      const proven = verifyAccount({ ...query, certified: shown.value.certified }, known.trust);
-      return proven.ok ? fresh(proven.available, proven.header, lowest) : proven;
+      return shown.ok ? verifyBalance({ ...query, certified: shown.value.certified }, newest) : unanswered(shown);
     },
     async verify(block) {
-      const lowest = highest.event;
+      const { newest } = events;
       const known = await chain.learn();
       const header = "ok" in known ? known : await known.prove(block);
       if ("ok" in header) return header;
-      const verdict = fresh(header.height, header, lowest);
-      if (verdict.ok) highest.event = Math.max(highest.event, header.height);
+      const verdict = fresh(header.height, header, { newest, blocks: 0 });
+      if (verdict.ok) noteProven(events, header);
       return verdict;
     },
   };
 }
 
+/** The proof of a key is as old as its epoch, and stays valid when the key is replaced. Only the validators of today can certify a recent header. */
+async function proveKey(
+  proof: KeyProof,
+  { chain, knowledge, nowMs }: { readonly chain: Chain; readonly knowledge: ChainKnowledge; readonly nowMs: () => number },
+): Promise<ProvenKey> {
+  const isRecent = (): boolean => knowledge.newest !== undefined && nowMs() - knowledge.newest.timeMs <= KEY_AGE_MS_MAX;
+  const followed = await chain.trustOf(proof);
+  if (!followed.ok) return followed;
+  if (knowledge.sets?.canExpire() === true && !isRecent()) {
+    const head = await awaitHead(chain);
+    if ("ok" in head) return head;
+    noteProven(knowledge, head);
+    if (!isRecent()) return refuse("stale");
+  }
+  // That header may have shown that the epoch of the proof has ended.
+  const known = await chain.trustOf(proof);
+  const proven = known.ok ? verifyKeyProof(proof, known.trust) : known;
+  if (!proven.ok) return proven;
+  noteProven(knowledge, proven.header);
+  // E3: around the end of an epoch, headers name no key.
+  const named = knowledge.newest?.keyId;
+  if (named !== proven.key.keyId && named !== PLAIN_BLOCK.keyId) return { ok: false, reason: "replacedKey" };
+  return { ok: true, value: proven.key, header: proven.header };
+}
+
+async function awaitHead(chain: Chain): Promise<BlockHeader | Refusal> {
+  for (let count = 1; ; count++) {
+    const head = await chain.headHeader();
+    if (!("ok" in head) || head.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
+    await new Promise((resolve) => setTimeout(resolve, HEAD_RETRIES.pauseMs));
+  }
+}
+
 interface Chain extends Pick<LightClient, "block" | "trustOf"> {
   learn(): Promise<Learned | Refusal>;
-  headerAt(height: Height): Promise<BlockHeader | Refusal>;
+  /** Of the block that the node calls its newest. */
+  headHeader(): Promise<BlockHeader | Refusal>;
 }
 
 interface Learned {
@@ -129,18 +198,23 @@ interface Learned {
 }
 
 /** What does not depend on how new it is. */
-function createChain({ rpc, chainId, checkpoint, bls, nowMs }: LightClientOptions & { readonly nowMs: () => number }): Chain {
+function createChain(options: LightClientOptions & { readonly nowMs: () => number }, knowledge: ChainKnowledge): Chain {
+  const { rpc, chainId, checkpoint, bls, nowMs } = options;
+  const ask: ValidatorSetsOptions["ask"] = async (from) => (await rpc.boundaries?.(from)) ?? { ok: true, value: [] };
   let learned: Learned | undefined;
 
   async function learn(): Promise<Learned | Refusal> {
     if (learned !== undefined) return learned;
-    const answer = await rpc.genesis();
-    if (!answer.ok) return unanswered(answer);
-    if (answer.value.chainId !== chainId) return refuse("otherChain");
-    const sets = createValidatorSets({
-      ...{ genesis: { chainId, validators: validatorsOf(answer.value.genesis), bls }, checkpoint, nowMs },
-      ask: async (from) => (await rpc.boundaries?.(from)) ?? { ok: true, value: [] },
-    });
+    if (knowledge.sets === undefined) {
+      const answer = await rpc.genesis();
+      if (!answer.ok) return unanswered(answer);
+      if (answer.value.chainId !== chainId) return refuse("otherChain");
+      const { genesis } = answer.value;
+      const trust = { chainId, validators: validatorsOf(genesis), bls };
+      const membersSinceMs = genesis.members === undefined ? undefined : genesis.timeMs;
+      knowledge.sets ??= createValidatorSets({ genesis: trust, membersSinceMs, checkpoint, nowMs, ask });
+    }
+    const sets = knowledge.sets.through(ask);
     learned ??= { sets, prove: createHeaderProver(rpc, sets) };
     return learned;
   }
@@ -153,7 +227,11 @@ function createChain({ rpc, chainId, checkpoint, bls, nowMs }: LightClientOption
   }
 
   return {
-    ...{ learn, headerAt },
+    learn,
+    async headHeader() {
+      const status = await rpc.status();
+      return status.ok ? headerAt(status.value.finalHeight) : unanswered(status);
+    },
     async block(height) {
       const header = await headerAt(height);
       if ("ok" in header) return header;
@@ -166,7 +244,8 @@ function createChain({ rpc, chainId, checkpoint, bls, nowMs }: LightClientOption
       const header = blockHeaderCodec.decode(shown.header);
       if (!header.ok) return refuse("malformedHeader");
       const known = await learn();
-      return "ok" in known ? known : known.sets.of(header.value);
+      const certificate = shown.certificate && certificateCodec.decode(shown.certificate);
+      return "ok" in known ? known : known.sets.of(header.value, certificate?.ok === true ? certificate.value : undefined);
     },
   };
 }

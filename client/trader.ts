@@ -12,7 +12,7 @@ import type { ChainTrust } from "./certified_header.ts";
 import { type FollowResult, submitAndFollow } from "./follow.ts";
 import type { GenesisAnswer } from "./genesis.ts";
 import type { RpcFailure } from "./http.ts";
-import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
+import type { KeyProofFlaw } from "./key_proof.ts";
 import type { Account } from "./keys.ts";
 import { createLightClient, type LightClientOptions, type LightFlaw } from "./light_client.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
@@ -20,10 +20,11 @@ import { type PreparedTransaction, signOpen } from "./open.ts";
 import type { OperationFlaw } from "./operations.ts";
 import type { Rpc } from "./rpc.ts";
 import { feeFor, type Sealer, type SealFlaw, sealTransaction } from "./seal.ts";
+import { RENEWAL_MS } from "./validator_sets.ts";
 
 /** otherChain: the node runs another chain. generating: the validators make their sealing key. emptyBook: there is nobody to trade with. Others: the key is
  *  not the validators', or the operations cannot be signed. */
-export type TradeFlaw = "generating" | "emptyBook" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
+export type TradeFlaw = "generating" | "emptyBook" | "replacedKey" | LightFlaw | KeyProofFlaw | SealFlaw | OperationFlaw;
 
 export type TradeResult =
   | Executed
@@ -45,6 +46,8 @@ export interface TraderOptions {
   readonly bls?: ChainTrust["bls"];
   /** As for the light client, which tells whose sealing key counts. */
   readonly checkpoint?: LightClientOptions["checkpoint"];
+  /** Left out: the runtime's clock. */
+  readonly nowMs?: (() => number) | undefined;
 }
 
 export interface SendOptions {
@@ -78,8 +81,9 @@ const unsent = (reason: TradeFlaw): Unsent => ({ type: "notSent", reason });
 const unanswered = (failure: RpcFailure): Unsent => ({ type: "notSent", reason: "unanswered", failure });
 
 export function createTrader(options: TraderOptions): Trader {
-  const { rpc, chainId, account, deadlineMs = DEADLINE_MS } = options;
-  const light = createLightClient({ rpc, chainId, bls: options.bls, checkpoint: options.checkpoint });
+  const { rpc, chainId, account, deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
+  const light = createLightClient({ rpc, chainId, bls: options.bls, checkpoint: options.checkpoint, nowMs });
+  let renewedMs: number | undefined;
   let chain: GenesisAnswer | undefined;
   let key: { readonly value: SealingKey; readonly untilMs: number } | undefined;
 
@@ -97,11 +101,9 @@ export function createTrader(options: TraderOptions): Trader {
     const answer = await rpc.sealing();
     if (!answer.ok) return unanswered(answer.failure);
     if (answer.value.type === "generating") return unsent("generating");
-    const known = await light.trustOf(answer.value.proof);
-    if (!known.ok) return known.reason === "unanswered" ? unanswered(known.failure) : unsent(known.reason);
-    const proven = verifyKeyProof(answer.value.proof, known.trust);
-    if (!proven.ok) return unsent(proven.reason);
-    key = { value: proven.key, untilMs: performance.now() + KEY_MS };
+    const proven = await light.sealingKey(answer.value.proof);
+    if (!proven.ok) return proven.reason === "unanswered" ? unanswered(proven.failure) : unsent(proven.reason);
+    key = { value: proven.value, untilMs: performance.now() + KEY_MS };
     return key.value;
   }
 
@@ -112,6 +114,12 @@ export function createTrader(options: TraderOptions): Trader {
     const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset: parameters.feeAsset })]);
     if (!status.ok) return unanswered(status.failure);
     if (!own.ok) return unanswered(own.failure);
+    renewedMs ??= nowMs();
+    if (nowMs() - renewedMs > RENEWAL_MS) {
+      renewedMs = nowMs();
+      // CL9: a trader that seals nothing for ten days has followed the validators all the same. An open order needs no verdict.
+      await light.trustOf(own.value.certified);
+    }
     const { finalHeight } = status.value;
     const { base, used } = own.value.nonces ?? { base: 0, used: [] };
     const expiryHeight = Height.plus(finalHeight, EXPIRES_AFTER);

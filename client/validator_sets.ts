@@ -1,24 +1,28 @@
-/** E25: from the validators of genesis to those of today, by the proofs of how each epoch ended. Each is certified by the set before it, so none can be skipped.
+/** E25, CL9: from a trusted validator set to that of today, by the proofs of how each epoch ended. Each is certified by the set before it, so none can be
+ *  skipped.
  *
- *  Validators of long ago may have lost their keys since, to somebody who ends their epoch in another way. So an end that is older than `BOUNDARY_AGE_MS_MAX` is believed
- *  only below a checkpoint: an epoch whose validators the user knows from somebody whom he trusts. A checkpoint names a set and no block, so earlier sets could still sign another end that
- *  leads to it: they show the way there, and certify nothing else. */
+ *  Validators of long ago may have lost their keys since, and a node can hide that they have left. So a set is believed for `BOUNDARY_AGE_MS_MAX` after it
+ *  was last known to be active: by genesis, by a checkpoint, or by a header that it certified while it was believed. Sets from before a checkpoint are
+ *  never believed, so nothing that they signed is verified or kept. */
 
 import { nextSetOf, provenHeaderOf } from "../crypto/boundary.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, isTail } from "../types/block.ts";
-import { BOUNDARY_AGE_MS_MAX, type BoundaryProof, boundaryCodec } from "../types/boundary.ts";
+import { BOUNDARY_AGE_MS_MAX, boundaryCodec } from "../types/boundary.ts";
 import { Epoch } from "../types/ids.ts";
+import type { Certificate } from "../types/vote.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 import type { Answer, RpcFailure } from "./http.ts";
 
-/** As `sealstone validator status` tells it at a node that you trust. */
+/** As `sealstone checkpoint --client` prints it for a node that you trust. */
 export interface Checkpoint {
   readonly epoch: number;
   readonly validatorSetHash: string;
+  /** When this set was active, in ms since 1970; the checkpoint expires ten days later. Left out: you vouch that it is active when the client first uses it. */
+  readonly timeMs?: number | undefined;
 }
 
-/** malformedBoundary: no proof of how an epoch ended. checkpointNeeded: the chain is too old to be followed from its genesis alone. otherCheckpoint: that epoch had
+/** malformedBoundary: no proof of how an epoch ended. checkpointNeeded: all that the client trusts is more than ten days old. otherCheckpoint: that epoch had
  *  other validators, on the chain that this node shows. retiredSet: signed by validators from before the checkpoint, or whose epoch ended more than ten days ago. */
 export type BoundaryFlaw = CertificateFlaw | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint" | "retiredSet";
 
@@ -30,101 +34,161 @@ export type TrustAnswer =
 export interface ValidatorSets {
   /** Asks the node for what it does not know yet. */
   at(epoch: Epoch): Promise<TrustAnswer>;
-  /** Who can certify this header. E6: nobody, where it comes after the end of its epoch. */
-  of(header: BlockHeader): Promise<TrustAnswer>;
+  /** Who can certify this header. E6: nobody, where it comes after the end of its epoch. A valid `certificate` over it renews the trust in that set. */
+  of(header: BlockHeader, certificate?: Certificate): Promise<TrustAnswer>;
   /** E6, E7: is this the block with which its epoch ended, by the proof of that end? Its certificate may be over a tail block, which no node shows as a block. */
   hasEndedWith(header: BlockHeader): Promise<boolean>;
+  /** The chain is known to have members, and not all sets are believed. */
+  canExpire(): boolean;
+  /** The same sets, asking another node: what one node has proven holds for all (CL10). */
+  through(ask: AskBoundaries): ValidatorSets;
+}
+
+type AskBoundaries = (from: Epoch) => Promise<Answer<readonly Uint8Array[]>>;
+type Refusal = Exclude<TrustAnswer, { readonly ok: true }>;
+
+export interface ValidatorSetsOptions {
+  readonly genesis: ChainTrust;
+  /** The time of a genesis that has members. Left out: its set is taken to stay, until a checkpoint or the end of an epoch shows otherwise. */
+  readonly membersSinceMs?: number | undefined;
+  /** "genesis": all sets are believed, however old. */
+  readonly checkpoint: Checkpoint | "genesis" | undefined;
+  readonly ask: AskBoundaries;
+  readonly nowMs: () => number;
 }
 
 /** The first headers of an epoch name no sealing key (E3), so for a moment the newest proof of it is one of the epoch before. */
 const HANDOVER_MS = 60_000;
+/** Renewing costs a second check of a certificate, so it is done no more often than this. */
+export const RENEWAL_MS = 3_600_000;
 
-export function createValidatorSets(options: {
-  readonly genesis: ChainTrust;
-  /** "genesis": all ends are believed, however old. */
-  readonly checkpoint: Checkpoint | "genesis" | undefined;
-  readonly ask: (from: Epoch) => Promise<Answer<readonly Uint8Array[]>>;
-  readonly nowMs: () => number;
-}): ValidatorSets {
-  const { genesis, checkpoint } = options;
-  const first = genesis.validators.set.epoch;
+export function createValidatorSets(options: ValidatorSetsOptions): ValidatorSets {
+  return setsThrough(options.ask, createKnownSets(options), options.nowMs);
+}
+
+/** What is verified, whichever node showed it. */
+interface KnownSets {
+  /** The epoch of the checkpoint, or of genesis. */
+  readonly first: number;
+  /** Undefined: the set of the checkpoint has yet to be fetched. */
+  newestEpoch(): Epoch | undefined;
+  trustIn(epoch: Epoch): ChainTrust | undefined;
+  closingOf(epoch: Epoch): BlockHeader | undefined;
+  /** Takes the end of the newest epoch; at first, the one that names the set of the checkpoint. */
+  follow(bytes: Uint8Array): BoundaryFlaw | undefined;
+  renew(header: BlockHeader, isCertified: () => boolean): void;
+  /** Why no set is believed. */
+  flaw(): BoundaryFlaw | undefined;
+  isRetired(epoch: Epoch): boolean;
+  canExpire(): boolean;
+}
+
+function createKnownSets({ genesis, membersSinceMs, checkpoint, nowMs }: ValidatorSetsOptions): KnownSets {
   const trusted = typeof checkpoint === "object" ? checkpoint : undefined;
-  /** How each epoch ended from the first on, and who came then. */
-  const ends: { readonly closing: BlockHeader; readonly next: ChainTrust; readonly isOld: boolean }[] = [];
-  const trustIn = (epoch: number): ChainTrust | undefined => (epoch === first ? genesis : ends[epoch - first - 1]?.next);
-  const newest = (): ChainTrust => ends.at(-1)?.next ?? genesis;
+  const genesisEpoch = genesis.validators.set.epoch;
+  const first = trusted?.epoch ?? genesisEpoch;
+  const isAboveGenesis = Number.isSafeInteger(first) && first > genesisEpoch;
+  const isOfGenesis = first === genesisEpoch && (trusted === undefined || trusted.validatorSetHash === genesis.validators.hash);
+  /** Both by epoch, from the first on. */
+  const sets: ChainTrust[] = isOfGenesis ? [genesis] : [];
+  const closings: BlockHeader[] = [];
+  /** When a believed set was last known to be active. */
+  let activeMs = Math.min(nowMs(), (trusted === undefined ? membersSinceMs : trusted.timeMs) ?? nowMs());
+
+  const canChange = (): boolean => membersSinceMs !== undefined || trusted?.timeMs !== undefined || isAboveGenesis || closings.length > 0;
+  /** By the clock of now: a client may run for longer than a set is believed. What is no number is old. */
+  const isOld = (timeMs: number): boolean => checkpoint !== "genesis" && !(nowMs() - timeMs <= BOUNDARY_AGE_MS_MAX);
+  const isExpired = (): boolean => canChange() && isOld(activeMs);
 
   function follow(bytes: Uint8Array): BoundaryFlaw | undefined {
     const decoded = boundaryCodec.decode(bytes);
-    if (!decoded.ok) return "malformedBoundary";
-    const proof: BoundaryProof = decoded.value;
-    const { closing } = proof;
-    const validators = nextSetOf(proof);
-    if (validators === undefined || closing.epoch !== newest().validators.set.epoch) return "malformedBoundary";
-    const flaw = flawOfCertificate(proof.certificate, provenHeaderOf(proof), newest());
-    if (flaw !== undefined) return flaw;
-    ends.push({ closing, next: { ...genesis, validators }, isOld: options.nowMs() - closing.timeMs > BOUNDARY_AGE_MS_MAX });
+    const validators = decoded.ok ? nextSetOf(decoded.value) : undefined;
+    if (!decoded.ok || validators === undefined) return "malformedBoundary";
+    const { closing, certificate } = decoded.value;
+    const newest = sets.at(-1);
+    if (closing.epoch !== first + sets.length - 1) return "malformedBoundary";
+    if (newest === undefined) {
+      // The hash decides alone: whoever has the keys of the set before chooses the rest of this proof, its time too.
+      if (validators.hash !== trusted?.validatorSetHash) return "otherCheckpoint";
+    } else {
+      if (isExpired()) return "checkpointNeeded";
+      const flaw = flawOfCertificate(certificate, provenHeaderOf(decoded.value), newest);
+      if (flaw !== undefined) return flaw;
+      closings.push(closing);
+      // An old end shows that the set had left, whatever a checkpoint without a time said of it.
+      activeMs = isOld(closing.timeMs) ? closing.timeMs : Math.max(activeMs, Math.min(nowMs(), closing.timeMs));
+    }
+    sets.push({ ...genesis, validators });
     return undefined;
   }
 
-  async function followTo(epoch: number): Promise<TrustAnswer | undefined> {
-    for (let from = newest(); from.validators.set.epoch < epoch; from = newest()) {
-      const answer = await options.ask(from.validators.set.epoch);
+  return {
+    first,
+    follow,
+    canExpire: () => canChange() && checkpoint !== "genesis",
+    newestEpoch: () => sets.at(-1)?.validators.set.epoch,
+    trustIn: (epoch) => sets[epoch - first],
+    closingOf: (epoch) => closings[epoch - first],
+    renew(header, isCertified) {
+      const timeMs = Math.min(nowMs(), header.timeMs);
+      if (!isExpired() && timeMs - activeMs > RENEWAL_MS && isCertified()) activeMs = timeMs;
+    },
+    flaw() {
+      if (!isOfGenesis && !isAboveGenesis) return "otherCheckpoint";
+      return isExpired() ? "checkpointNeeded" : undefined;
+    },
+    isRetired(epoch) {
+      const closing = closings[epoch - first];
+      return closing !== undefined && isOld(closing.timeMs);
+    },
+  };
+}
+
+function setsThrough(ask: AskBoundaries, known: KnownSets, nowMs: () => number): ValidatorSets {
+  async function followTo(epoch: Epoch): Promise<Refusal | undefined> {
+    for (let from = known.newestEpoch(); known.flaw() === undefined && (from === undefined || from < epoch); from = known.newestEpoch()) {
+      const answer = await ask(from ?? Epoch.of(known.first - 1));
       // Another call has come further meanwhile.
-      if (newest().validators.set.epoch > from.validators.set.epoch) continue;
+      if (known.newestEpoch() !== from) continue;
       if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
-      if (answer.value.length === 0) return { ok: false, reason: "wrongEpoch" };
+      if (answer.value.length === 0) return refuse("wrongEpoch");
       for (const bytes of answer.value) {
-        const flaw = follow(bytes);
-        if (flaw !== undefined) return { ok: false, reason: flaw };
+        const flaw = known.follow(bytes);
+        if (flaw !== undefined) return refuse(flaw);
       }
     }
-    return undefined;
-  }
-
-  /** The checkpoint has to fit however young the ends say they are: whoever forges one chooses its time. */
-  function flawOfCheckpoint(): BoundaryFlaw | undefined {
-    if (trusted !== undefined && trustIn(trusted.epoch)?.validators.hash !== trusted.validatorSetHash) {
-      // The next node that answers may be on the right chain.
-      ends.length = 0;
-      return "otherCheckpoint";
-    }
-    const isOldAbove = ends.some(({ closing, isOld }) => isOld && closing.epoch >= (trusted?.epoch ?? first));
-    return isOldAbove && checkpoint !== "genesis" ? "checkpointNeeded" : undefined;
+    const flaw = known.flaw();
+    return flaw === undefined ? undefined : refuse(flaw);
   }
 
   async function at(epoch: Epoch): Promise<TrustAnswer> {
-    const refused = await followTo(Math.max(epoch, trusted?.epoch ?? first));
+    const refused = await followTo(epoch);
     if (refused !== undefined) return refused;
-    const flaw = flawOfCheckpoint();
-    if (flaw !== undefined) return { ok: false, reason: flaw };
-    const trust = trustIn(epoch);
-    return trust === undefined ? { ok: false, reason: "wrongEpoch" } : { ok: true, trust };
-  }
-
-  /** By the clock of now: a client may run for longer than a set is believed. */
-  function isRetired(epoch: Epoch): boolean {
-    const closing = ends[epoch - first]?.closing;
-    if (checkpoint === "genesis" || closing === undefined) return false;
-    return epoch < (trusted?.epoch ?? first) || options.nowMs() - closing.timeMs > BOUNDARY_AGE_MS_MAX;
+    const trust = known.trustIn(epoch);
+    return trust === undefined ? refuse(known.canExpire() ? "retiredSet" : "wrongEpoch") : { ok: true, trust };
   }
 
   return {
     at,
-    async of(header) {
+    canExpire: known.canExpire,
+    through: (other) => setsThrough(other, known, nowMs),
+    async of(header, certificate) {
       const answer = await at(header.epoch);
       if (!answer.ok) return answer;
-      const closing = ends[header.epoch - first]?.closing;
+      const closing = known.closingOf(header.epoch);
       const isAfterEnd = closing !== undefined && (header.height > closing.height || header.timeMs > closing.timeMs);
-      if (isAfterEnd || isTail(header)) return { ok: false, reason: "wrongEpoch" };
-      if (isRetired(header.epoch)) return { ok: false, reason: "retiredSet" };
-      const isReplaced = closing !== undefined && options.nowMs() - closing.timeMs > HANDOVER_MS;
+      if (isAfterEnd || isTail(header)) return refuse("wrongEpoch");
+      if (known.isRetired(header.epoch)) return refuse("retiredSet");
+      known.renew(header, () => certificate !== undefined && flawOfCertificate(certificate, header, answer.trust) === undefined);
+      const isReplaced = closing !== undefined && nowMs() - closing.timeMs > HANDOVER_MS;
       return isReplaced ? { ok: true, trust: { ...answer.trust, isReplaced } } : answer;
     },
     async hasEndedWith(header) {
       const next = await at(Epoch.next(header.epoch));
-      const closing = ends[header.epoch - first]?.closing;
-      return next.ok && closing !== undefined && !isRetired(header.epoch) && hashHeader(closing) === hashHeader(header);
+      const closing = known.closingOf(header.epoch);
+      return next.ok && closing !== undefined && !known.isRetired(header.epoch) && hashHeader(closing) === hashHeader(header);
     },
   };
 }
+
+const refuse = (reason: BoundaryFlaw): Refusal => ({ ok: false, reason });

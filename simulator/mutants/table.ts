@@ -6,6 +6,7 @@ import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
 import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
 import { CERTIFICATE_MUTANTS } from "./table_certificates.ts";
+import { CLIENT_MUTANTS } from "./table_client.ts";
 import { CONDUCT_MUTANTS } from "./table_conduct.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
 import { HEARING_MUTANTS } from "./table_hearing.ts";
@@ -38,6 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...OPENING_MUTANTS,
   ...BUILDER_MUTANTS,
   ...MARKET_MUTANTS,
+  ...CLIENT_MUTANTS,
   ...CONDUCT_MUTANTS,
   ...EPOCH_MUTANTS,
   ...LINK_MUTANTS,

@@ -123,7 +123,10 @@ t.test("E25: a client that runs for long stops believing a set ten days after it
     const sets = createValidatorSets({ genesis: trust, checkpoint, ask, nowMs: () => nowMs });
     await sets.at(nextSet.epoch);
     t.match(await sets.of(old), { ok: true });
-    nowMs += 11 * 86_400_000;
+    nowMs += 6 * 86_400_000;
+    const seen = header({ epoch: nextSet.epoch, height: Height.of(99), timeMs: TimestampMs.of(nowMs) });
+    await sets.of(seen, certify(genesis, seen, { signers: [0, 1, 2], set: next }));
+    nowMs += 5 * 86_400_000;
     t.match(await sets.of(old), later);
     t.match(await sets.of({ ...old, epoch: nextSet.epoch }), { ok: true }, "the present set is believed as before");
   }

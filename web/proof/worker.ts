@@ -3,8 +3,9 @@
 
 import type { CertifiedAccount } from "../../client/answers.ts";
 import { type ChainTrust, hashHeader } from "../../client/certified_header.ts";
+import { createChainKnowledge } from "../../client/chain_knowledge.ts";
 import type { Answer } from "../../client/http.ts";
-import { createLightClient, type LightClient } from "../../client/light_client.ts";
+import { createNodeLightClient, type LightClient } from "../../client/light_client.ts";
 import { type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../client/market_proof.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -29,6 +30,8 @@ const NO_PROOF = { ok: false, reason: "noProof" } as const;
 const DEADLINE_MS = 10_000;
 const nodes = new Map<string, Promise<Node | undefined>>();
 let chainId: ChainId | undefined;
+/** CL10: the page of a testnet asks several nodes. */
+const knowledge = createChainKnowledge();
 
 async function open(path: string): Promise<Node | undefined> {
   const rpc = createRpc({ baseUrl: path, deadlineMs: DEADLINE_MS });
@@ -36,7 +39,9 @@ async function open(path: string): Promise<Node | undefined> {
   if (!genesis.ok) return undefined;
   chainId ??= genesis.value.chainId;
   const known: Rpc = { ...rpc, genesis: async () => genesis };
-  return { rpc: known, chainId, light: createLightClient({ rpc: known, chainId, checkpoint: "genesis" }) };
+  // A node of another chain shares nothing, so that it is told apart by its genesis.
+  const shared = genesis.value.chainId === chainId ? knowledge : createChainKnowledge();
+  return { rpc: known, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
 }
 
 async function answer({ path, message }: Asked): Promise<Checked<Question["type"]> | Done> {

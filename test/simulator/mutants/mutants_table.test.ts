@@ -53,7 +53,7 @@ t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file sti
   }
 });
 
-const SPECIFIED = ["consensus", "ledger", "mempool", "sealing", "builder", "replica", "node", "storage", "ledger/markets"];
+const SPECIFIED = ["consensus", "ledger", "mempool", "sealing", "builder", "replica", "node", "storage", "ledger/markets", "client"];
 
 /** Rules open a heading or a list item with their id. */
 const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ |- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");

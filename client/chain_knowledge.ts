@@ -1,0 +1,28 @@
+/** CL10: what is verified about a chain, whichever node showed it. The light clients of several nodes share one, so that no node can take back what
+ *  another has proven. */
+
+import type { BlockHeader } from "../types/block.ts";
+import type { ValidatorSets } from "./validator_sets.ts";
+
+export interface ChainKnowledge {
+  /** Undefined until a node has shown the genesis. */
+  sets: ValidatorSets | undefined;
+  /** The newest header that was proven. */
+  newest: BlockHeader | undefined;
+}
+
+export const createChainKnowledge = (): ChainKnowledge => ({ sets: undefined, newest: undefined });
+
+/** Is `header` more than `blocks` below `newest`? A later epoch never is, whatever height an earlier set has signed. */
+export function isBehind(
+  header: BlockHeader,
+  { newest, blocks }: { readonly newest: BlockHeader | undefined; readonly blocks: number },
+): boolean {
+  return newest !== undefined && header.epoch <= newest.epoch && header.height < newest.height - blocks;
+}
+
+export function noteProven(knowledge: ChainKnowledge, header: BlockHeader): void {
+  const { newest } = knowledge;
+  const isNewer = newest === undefined || header.epoch > newest.epoch || (header.epoch === newest.epoch && header.height > newest.height);
+  if (isNewer) knowledge.newest = header;
+}

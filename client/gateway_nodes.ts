@@ -1,0 +1,121 @@
+/** CL11: which nodes a gateway asks, in which order, and whose response it passes on. Only a proof ends the search: nothing that one node merely says
+ *  keeps the others from being asked. */
+
+import { RETRY_AFTER_MS_MAX } from "./http.ts";
+import { type JsonObject, objectOf } from "./json.ts";
+
+export interface NodeResponse {
+  readonly httpStatus: number;
+  readonly json: JsonObject;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/** What came of asking one node.
+ *  proven: no other node would do better. partial: proven, though another node may prove more. unproven: a success on the node's word; a higher `rank`
+ *  says more, and equal `claim`s say the same. refused: it says that asking again will not help. busy: it says that it may. failed: no response, or a
+ *  false one. */
+export type Attempt =
+  | { readonly type: "proven" | "partial" | "busy"; readonly response: NodeResponse }
+  | { readonly type: "unproven" | "refused"; readonly response: NodeResponse; readonly rank: number; readonly claim: string }
+  | { readonly type: "failed"; readonly reason: string; readonly retryAfterMs?: number | undefined };
+
+export interface NodeFailure {
+  readonly node: string;
+  readonly reason: string;
+}
+
+export interface Search {
+  /** `isSecondOpinion`: there is an unproven success already, so the caller should not be kept waiting. Never rejects. */
+  readonly ask: (node: string, how: { readonly isSecondOpinion: boolean }) => Promise<Attempt>;
+  /** So many unproven successes end the search. */
+  readonly successesEnough: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+interface Source {
+  readonly node: string;
+  /** 0: it is in good standing. Otherwise it is asked last, and for no second opinion until then. */
+  pausedUntilMs: number;
+  /** Its 429 with `Retry-After`: it is not asked at all until then. */
+  limit: { readonly untilMs: number; readonly response: NodeResponse } | undefined;
+}
+
+interface Tried {
+  readonly source: Source;
+  readonly attempt: Attempt;
+}
+
+const PAUSE_MS = 10_000;
+
+/** The result is the response to pass on, or why each node failed. */
+export function createNodeSearch(nodes: readonly string[], nowMs: () => number): (search: Search) => Promise<NodeResponse | NodeFailure[]> {
+  let sources = nodes.map((node): Source => ({ node, pausedUntilMs: 0, limit: undefined }));
+
+  function note({ source, attempt }: Tried): void {
+    // It takes its turn after the others, so a caller who asks again hears another node first.
+    if (attempt.type !== "proven") sources = [...sources.filter((each) => each !== source), source];
+    const askedMs = attempt.type === "failed" ? attempt.retryAfterMs : attempt.response.retryAfterMs;
+    const untilMs = nowMs() + Math.min(askedMs ?? PAUSE_MS, RETRY_AFTER_MS_MAX);
+    if (attempt.type === "failed" || (attempt.type === "busy" && !isAboutRequest(attempt.response))) source.pausedUntilMs = untilMs;
+    else if (attempt.type !== "refused" && attempt.type !== "busy") source.pausedUntilMs = 0;
+    const isLimit = attempt.type === "busy" && attempt.response.httpStatus === 429 && askedMs !== undefined;
+    if (isLimit) source.limit = { untilMs, response: attempt.response };
+  }
+
+  /** A refusal counts against a node only where another one proved it wrong: a bad request must not pause the honest ones. */
+  function pauseRefusers(tried: readonly Tried[]): void {
+    for (const { source, attempt } of tried) if (attempt.type === "refused") source.pausedUntilMs = nowMs() + PAUSE_MS;
+  }
+
+  return async ({ ask, successesEnough, signal }) => {
+    const tried: Tried[] = [];
+    let successes = 0;
+    for (const source of sources.toSorted((left, right) => left.pausedUntilMs - right.pausedUntilMs)) {
+      if (successes >= successesEnough) break;
+      if (successes > 0 && source.pausedUntilMs > nowMs()) continue;
+      const { limit } = source;
+      if (limit !== undefined && limit.untilMs > nowMs()) {
+        tried.push({ source, attempt: { type: "busy", response: { ...limit.response, retryAfterMs: limit.untilMs - nowMs() } } });
+        continue;
+      }
+      const attempt = await ask(source.node, { isSecondOpinion: successes > 0 });
+      if (signal?.aborted === true) break;
+      note({ source, attempt });
+      if (attempt.type === "proven" || attempt.type === "partial") {
+        pauseRefusers(tried);
+        return attempt.response;
+      }
+      tried.push({ source, attempt });
+      if (attempt.type === "unproven") successes++;
+    }
+    return (
+      choose(tried.map(({ attempt }) => attempt)) ?? tried.map(({ source, attempt }) => ({ node: source.node, reason: reasonOf(attempt) }))
+    );
+  };
+}
+
+/** Such as a nonce that is too far ahead. Any caller can cause that, so it must not pause the node. */
+function isAboutRequest({ httpStatus, json }: NodeResponse): boolean {
+  const code = objectOf(json.error)?.code;
+  return httpStatus === 503 && code !== undefined && code !== "busy" && code !== "standstill";
+}
+
+/** A refusal makes the caller give up, so it needs half of the nodes, and more of them than say that they are busy. */
+function choose(attempts: readonly Attempt[]): NodeResponse | undefined {
+  const [success] = mostCommon(attempts, "unproven");
+  if (success !== undefined) return success;
+  const busy = attempts.flatMap((attempt) => (attempt.type === "busy" ? [attempt.response] : []));
+  const refusals = attempts.filter(({ type }) => type === "refused").length;
+  if (refusals > busy.length && 2 * refusals >= attempts.length) return mostCommon(attempts, "refused")[0];
+  // The node that is ready first decides how long the caller waits.
+  return busy.toSorted((left, right) => (left.retryAfterMs ?? 0) - (right.retryAfterMs ?? 0))[0];
+}
+
+/** By rank, then by how many nodes say the same, then in the order of asking. */
+function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused"): readonly NodeResponse[] {
+  const said = attempts.flatMap((attempt) => (attempt.type === type ? [attempt] : []));
+  const countOf = (claim: string): number => said.filter((each) => each.claim === claim).length;
+  return said.sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim)).map(({ response }) => response);
+}
+
+const reasonOf = (attempt: Attempt): string => (attempt.type === "failed" ? attempt.reason : `HTTP ${attempt.response.httpStatus}`);
