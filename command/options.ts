@@ -163,6 +163,9 @@ export function printResult(value: unknown): void {
   process.stdout.write(`${JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? each.toString() : each), 2)}\n`);
 }
 
+/** An error repeats the word that was wrong, which may be an address with `user:password@`. */
+export const withoutPasswords = (message: string): string => message.replace(/([a-z]+:\/\/)?[^\s"'=:]*:\S*@/gi, "$1");
+
 function usage(message: string, cause?: unknown): CommandFailure {
-  return new CommandFailure("usage", message, cause === undefined ? {} : { cause });
+  return new CommandFailure("usage", withoutPasswords(message), cause === undefined ? {} : { cause });
 }

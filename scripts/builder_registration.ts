@@ -1,6 +1,7 @@
 /** `npm run builder -- register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
 
 import { accountFromSeed } from "../client/keys.ts";
+import { withoutCredentials } from "../client/node_address.ts";
 import { createRpc } from "../client/rpc.ts";
 import { CommandFailure, reportFailure } from "../command/failure.ts";
 import { printResult, readOptions, required } from "../command/options.ts";
@@ -41,7 +42,14 @@ async function register(command: RegistrationCommand, arguments_: readonly strin
   const account = accountFromSeed(keys.ed25519Seed);
   assert(account !== undefined, "a key file holds a seed of 32 bytes");
   const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
-  const { output, exitCode } = await runBuilderOperation({ command: asked, genesis, account, rpc, baseUrl, follow: FOLLOW });
+  const { output, exitCode } = await runBuilderOperation({
+    command: asked,
+    genesis,
+    account,
+    rpc,
+    baseUrl: withoutCredentials(baseUrl),
+    follow: FOLLOW,
+  });
   printResult(output);
   return exitCode;
 }

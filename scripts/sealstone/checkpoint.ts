@@ -1,19 +1,38 @@
-/** `sealstone checkpoint`: the newest final block of a node, for the configuration of another one (E25). */
+/** `sealstone checkpoint`: the newest final block of a node, for the configuration of another one (E25); or its validator set, for a client (CL9). */
 
 import type { Command } from "commander";
+import * as z from "zod";
+import type { Checkpoint } from "../../client/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { printResult } from "../../command/options.ts";
-import { type NodeChoice, nodeOption } from "./node_option.ts";
+import { type NodeChoice, nameOf, nodeOption } from "./node_option.ts";
 import { fetchJson } from "./query.ts";
+
+const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string() });
+const blockSchema = z.object({ timeMs: z.int() });
+const membersSchema = z.object({ epoch: z.int(), validatorSetHash: z.string() });
 
 export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
     .description('the newest final block of a node that you trust, for "checkpoint" in the configuration of a new one')
+    .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
     .addOption(nodeOption())
-    .action(async (options: NodeChoice) => {
-      const { finalHeight: height, finalHash: hash } = (await fetchJson(options, "status")) as { finalHeight: number; finalHash: string };
+    .action(async (options: NodeChoice & { readonly client?: true }) => {
+      const { finalHeight: height, finalHash: hash } = await read(options, "status", statusSchema);
       if (height === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can begin with genesis");
-      printResult({ checkpoint: { height, hash } });
+      printResult({ checkpoint: options.client === true ? await clientCheckpoint(options, height) : { height, hash } });
     });
+}
+
+/** The time is that of the node's newest block, since the node may be behind. The set is asked for afterwards, so it is no older than that. */
+async function clientCheckpoint(options: NodeChoice, height: number): Promise<Checkpoint> {
+  const { timeMs } = await read(options, `blocks/${height}`, blockSchema);
+  return { ...(await read(options, "members", membersSchema)), timeMs };
+}
+
+async function read<Value>(options: NodeChoice, path: string, schema: z.ZodType<Value>): Promise<Value> {
+  const parsed = schema.safeParse(await fetchJson(options, path));
+  if (parsed.success) return parsed.data;
+  throw new CommandFailure("environment", `${nameOf(options.node)} does not answer /v1/${path} as a node does; is --node right?`);
 }

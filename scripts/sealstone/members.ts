@@ -30,7 +30,7 @@ import {
 import { readAccount } from "./keys.ts";
 import { whoGoes, whyNeeded, whyNoAddress, whyNoOwner, whyNoSender, whyNoUnbond, whyRotationIsVain } from "./member_advice.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";
-import { answered, baseUrlOf } from "./node_option.ts";
+import { answered, baseUrlOf, nameOf, requestJson } from "./node_option.ts";
 import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";
 
 type Members = ReturnType<typeof membersJson>;
@@ -83,7 +83,8 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
   }
   const { values, words } = readOptionsAndWords(rest, OPTIONS);
   const surplus = words[WORDLESS.includes(command) ? 0 : 1];
-  if (surplus !== undefined) throw new CommandFailure("usage", `"${surplus}" is a word too many for ${command}; --help has examples`);
+  if (surplus !== undefined)
+    throw new CommandFailure("usage", `"${nameOf(surplus)}" is a word too many for ${command}; --help has examples`);
   if (values.expel === true && command !== "approve") throw new CommandFailure("usage", "--expel belongs to approve");
   const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
   const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
@@ -127,15 +128,10 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
 const warn = (message: string): void => void process.stderr.write(`${message}\n`);
 
 async function membersOf(node: string): Promise<Members> {
-  const response = await fetch(`${node}/v1/members`, { signal: AbortSignal.timeout(REQUEST_DEADLINE_MS) }).catch((cause: unknown) => {
-    throw new CommandFailure(
-      "environment",
-      `${node} does not answer; start the node of this configuration first, or name another with --node`,
-      { cause },
-    );
-  });
-  const answer = (await response.json()) as Members & { readonly error?: { readonly message: string } };
-  if (!response.ok) throw new CommandFailure("usage", `${node}: ${answer.error?.message ?? response.status}`);
+  const advice = "start the node of this configuration first, or name another with --node";
+  const { httpStatus, json } = await requestJson(node, { path: "members", advice });
+  const answer = json as Members & { readonly error?: { readonly message: string } };
+  if (httpStatus >= 300) throw new CommandFailure("usage", `${nameOf(node)}: ${answer.error?.message ?? httpStatus}`);
   return answer;
 }
 
@@ -270,7 +266,7 @@ async function send(
   const { finalHeight, isCatchingUp } = await statusInStep({ rpc, node });
   // Its height would make a request that has expired, and its members are those of the past.
   if (isCatchingUp === true)
-    throw new CommandFailure("environment", `${node} is catching up, at height ${finalHeight}; ask again when it has caught up`);
+    throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
   const { nonces, available } = answered(await rpc.account({ account: owner.id, asset: feeAsset }), { node });
   const unfit = whyNoSender({ owner: owner.id, available, isIssuer, fee, isRegistration: operation.type === "register" }, members);
   if (unfit !== undefined) throw new CommandFailure("usage", unfit);

@@ -1,6 +1,7 @@
 /** Which node a command asks, and how its answers fail. */
 
 import { Option } from "commander";
+import { type HttpAnswer, request } from "../../client/http.ts";
 import {
   type Answer,
   type ChainId,
@@ -10,6 +11,7 @@ import {
   type Rpc,
   type RpcFailure,
 } from "../../client/index.ts";
+import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
 import { CommandFailure } from "../../command/failure.ts";
 
 export interface NodeChoice {
@@ -30,12 +32,37 @@ export function rpcOf({ node }: NodeChoice): Rpc {
 /** Follows the validator sets of the chain that the node has named. Its word was taken for the chain id, so no checkpoint would add anything. */
 export const lightClientOf = (rpc: Rpc, chainId: ChainId): LightClient => createLightClient({ rpc, chainId, checkpoint: "genesis" });
 
-/** People leave out the protocol, or paste an address with its path. */
+/** What people paste behind the address of a node: one of its own routes. */
+const ROUTE =
+  /\/(v1(\/(accounts|blocks|boundaries|builder|bundles|certificates|events|genesis|markets|members|openapi\.json|sealing|status|transactions|views)(\/.*)?)?|health|ready|metrics|index\.html)\/*$/;
+
+/** People leave out the protocol, or paste the URL of a route. Any other path is kept, and so are user and password: show only `nameOf` it. */
 export function baseUrlOf(text: string): string {
-  const url = URL.parse(/^https?:\/\//i.test(text) ? text : `http://${text}`);
-  if (url === null || url.hostname === "")
-    throw new CommandFailure("usage", `--node must be an address such as http://127.0.0.1:8080, not ${JSON.stringify(text)}`);
-  return url.origin;
+  const url = httpUrlOf(/^[a-z]+:\/\//i.test(text) ? text : `http://${text}`);
+  // An @ behind the host is the end of a password whose / ? or # was not encoded.
+  if (url === undefined || /:[^/?#]*[/?#].*@/.test(text.replace(/^[a-z]+:\/\//i, ""))) {
+    const encoding = text.includes("@") ? "; percent-encode / ? # in a password" : "";
+    throw new CommandFailure(
+      "usage",
+      `--node must be an address such as http://127.0.0.1:8080, not ${JSON.stringify(nameOf(text))}${encoding}`,
+    );
+  }
+  url.search = "";
+  url.hash = "";
+  url.pathname = url.pathname.replace(ROUTE, "");
+  return url.href.replace(/\/+$/, "");
+}
+
+/** A node's address for messages (CL12). */
+export const nameOf = withoutCredentials;
+
+/** What the node answers at `/v1/PATH`. Throws CommandFailure; `advice` is for a node that does not answer. */
+export async function requestJson(node: string, { path, advice }: { readonly path: string; readonly advice: string }): Promise<HttpAnswer> {
+  const url = `${baseUrlOf(node)}/v1/${path}`;
+  const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: REQUEST_DEADLINE_MS, signal: undefined });
+  if (answer.ok && answer.value.json !== undefined) return answer.value;
+  const why = answer.ok ? `HTTP ${answer.value.httpStatus}` : reasonOf(answer.failure);
+  throw new CommandFailure("environment", `${nameOf(url)} does not answer; ${advice} (${why})`);
 }
 
 /** The value, or CommandFailure with what the node or the network said. */
@@ -45,5 +72,7 @@ export function answered<T>(answer: Answer<T>, { node }: NodeChoice): T {
 }
 
 export function describeFailure(failure: RpcFailure, node: string): string {
-  return `${node}: ${"message" in failure ? failure.message : failure.type}`;
+  return `${nameOf(node)}: ${reasonOf(failure)}`;
 }
+
+const reasonOf = (failure: RpcFailure): string => ("message" in failure ? failure.message : failure.type);

@@ -16,12 +16,11 @@ import {
   signOpen,
   submitAndFollow,
   transfer,
-  verifyKeyProof,
 } from "../../client/index.ts";
 import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
 import { integerOf, printResult } from "../../command/options.ts";
 import { readAccount } from "./keys.ts";
-import { answered, describeFailure, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "./node_option.ts";
 import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";
 import type { Ending } from "./program.ts";
 
@@ -51,7 +50,10 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--open", "open the payee's account in this asset first, if it has none; you pay its deposit")
     .option("--chain <id>", "refuse to pay on any other chain")
     .option("--sealed", "nobody can read the payment before its place in the order is final")
-    .option("--checkpoint <epoch:hash>", 'with --sealed, where validators changed long ago: a set that you trust, or "genesis"')
+    .option(
+      "--checkpoint <epoch:hash[:timeMs]>",
+      'with --sealed, on a chain with members that is older than ten days: a set that you trust, or "genesis"',
+    )
     .addOption(nodeOption())
     .action(async (options: PayOptions) => {
       const result = await pay(options);
@@ -78,7 +80,7 @@ async function pay(options: PayOptions): Promise<FollowResult> {
   const rpc = rpcOf(options);
   const { chainId, genesis } = answered(await rpc.genesis(), options);
   if (options.chain !== undefined && options.chain.toLowerCase() !== chainId) {
-    throw new CommandFailure("usage", `${options.node} runs chain ${chainId}, not the one that you named`);
+    throw new CommandFailure("usage", `${nameOf(options.node)} runs chain ${chainId}, not the one that you named`);
   }
   const { parameters } = genesis;
   const asset = integerOf(options.asset, { name: "--asset", min: 1, max: 0xffff_ffff, fallback: parameters.feeAsset });
@@ -105,23 +107,30 @@ async function pay(options: PayOptions): Promise<FollowResult> {
 /** E25. Who names no chain believes the node's genesis, and loses nothing by believing all sets since. */
 function checkpointOf({ chain, checkpoint = chain === undefined ? "genesis" : undefined }: PayOptions): Checkpoint | "genesis" | undefined {
   if (checkpoint === undefined || checkpoint === "genesis") return checkpoint;
-  const [, epoch, validatorSetHash] = /^(\d{1,15}):([0-9a-f]{64})$/.exec(checkpoint) ?? [];
+  const [, epoch, validatorSetHash, timeMs] = /^(\d{1,15}):([0-9a-f]{64})(?::(\d{1,15}))?$/.exec(checkpoint) ?? [];
   if (validatorSetHash === undefined)
     throw new CommandFailure("usage", `--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
-  return { epoch: Number(epoch), validatorSetHash };
+  return { epoch: Number(epoch), validatorSetHash, timeMs: timeMs === undefined ? undefined : Number(timeMs) };
 }
 
-const CHECKPOINT = 'EPOCH:HASH, as `validator status` shows epoch and validatorSetHash at a node that you trust, or "genesis"';
+const CHECKPOINT = 'EPOCH:HASH[:TIME_MS], as `sealstone checkpoint --client` shows them for a node that you trust, or "genesis"';
 
 async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
   const light = createLightClient({ rpc, chainId, checkpoint: checkpointOf(choice) });
   const answer = answered(await rpc.sealing(), choice);
   if (answer.type === "generating") throw new CommandFailure("environment", `nothing can be sealed yet: ${answer.detail}`);
-  const known = await light.trustOf(answer.proof);
-  const proven = known.ok ? verifyKeyProof(answer.proof, known.trust) : known;
-  if (proven.ok) return proven.key;
+  const proven = await light.sealingKey(answer.proof);
+  if (proven.ok) return proven.value;
+  if (proven.reason === "stale" || proven.reason === "notCertified")
+    throw new CommandFailure(
+      "liveness",
+      `${nameOf(choice.node)} shows no recent block, so its sealing key may be an old one; check your clock, or ask another node`,
+    );
   if (proven.reason === "unanswered") throw new CommandFailure("environment", describeFailure(proven.failure, choice.node));
   if (proven.reason === "checkpointNeeded")
-    throw new CommandFailure("usage", `the validators changed long ago; give --checkpoint ${CHECKPOINT}`);
-  throw new CommandFailure("safety", `${choice.node} shows a key that the validators have not certified (${proven.reason})`);
+    throw new CommandFailure(
+      "usage",
+      `the validators may have changed since what you trust, which is over ten days old; give --checkpoint ${CHECKPOINT}`,
+    );
+  throw new CommandFailure("safety", `${nameOf(choice.node)} shows a key that the validators have not certified (${proven.reason})`);
 }

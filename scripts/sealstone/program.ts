@@ -1,10 +1,9 @@
 /** The small commands of `sealstone`: an account's keys, payments, trading, questions to a node. */
 
-import process from "node:process";
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError } from "commander";
 import { EXIT_CODES } from "../../command/failure.ts";
-import { type OptionTable, withOptions } from "../../command/options.ts";
+import { type OptionTable, withOptions, withoutPasswords } from "../../command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
@@ -50,8 +49,14 @@ export function createProgram(ending: Ending, options: readonly OptionTable[]): 
   addWhatAllHave(program);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
-  for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: (text) => void process.stderr.write(text) });
+  for (const command of program.commands) command.exitOverride();
+  hidePasswords(program);
   return program;
+}
+
+function hidePasswords(command: Command): void {
+  command.configureOutput({ outputError: (text, write) => write(withoutPasswords(text)) });
+  for (const each of command.commands) hidePasswords(each);
 }
 
 /** Examples, and `--json` also where nothing else is printed: a script need not know which commands those are. */

@@ -4,7 +4,7 @@ import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../../client/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { integerOf, printResult } from "../../command/options.ts";
-import { answered, baseUrlOf, lightClientOf, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { answered, baseUrlOf, lightClientOf, type NodeChoice, nameOf, nodeOption, requestJson, rpcOf } from "./node_option.ts";
 
 /** What each kind of question is asked about, and where the node answers. */
 const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; readonly path: (name: string) => string }>> = {
@@ -17,8 +17,6 @@ const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; re
   transaction: { needs: "a hash", path: (name) => `transactions/${name}` },
   bundle: { needs: "an id", path: (name) => `bundles/${name}` },
 };
-
-const REQUEST_DEADLINE_MS = 10_000;
 
 export function addQuery(program: Command): void {
   program
@@ -67,7 +65,7 @@ async function provenAccount(name: string | undefined, options: QueryOptions) {
   if (!signers.ok && signers.reason === "unanswered") answered(signers, options);
   const proven = signers.ok ? verifyAccount(shown, signers.trust) : signers;
   if (!proven.ok && proven.reason !== "notCertified") {
-    throw new CommandFailure("safety", `${options.node} shows a balance that the validators have not certified (${proven.reason})`);
+    throw new CommandFailure("safety", `${nameOf(options.node)} shows a balance that the validators have not certified (${proven.reason})`);
   }
   return {
     ...{ account, asset, chainId, available: shown.available?.toString() ?? null },
@@ -76,17 +74,8 @@ async function provenAccount(name: string | undefined, options: QueryOptions) {
 }
 
 export async function fetchJson({ node }: NodeChoice, path: string): Promise<unknown> {
-  const url = `${baseUrlOf(node)}/v1/${path}`;
-  let response: Response;
-  let answer: unknown;
-  try {
-    response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_DEADLINE_MS) });
-    answer = await response.json();
-  } catch (cause) {
-    throw new CommandFailure("environment", `${url} does not answer; is a node running there, and is --node right?`, { cause });
-  }
-  if (response.ok) return answer;
-  const said =
-    typeof answer === "object" && answer !== null && "error" in answer ? JSON.stringify(answer.error) : `HTTP ${response.status}`;
-  throw new CommandFailure("usage", `${url}: ${said}`);
+  const { httpStatus, json } = await requestJson(node, { path, advice: "is a node running there, and is --node right?" });
+  if (httpStatus < 300) return json;
+  const said = typeof json === "object" && json !== null && "error" in json ? JSON.stringify(json.error) : `HTTP ${httpStatus}`;
+  throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);
 }
