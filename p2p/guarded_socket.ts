@@ -12,8 +12,9 @@ export class GuardedSocket extends WebSocket {
   #isPongPending = false;
   #unansweredPing: Buffer | undefined;
 
-  constructor(...parameters: ConstructorParameters<typeof WebSocket>) {
-    super(...parameters);
+  /** A server passes null for `address`. */
+  constructor(address: string | URL | null, protocols?: unknown, options?: object) {
+    super(address as string, protocols as string[] | undefined, options);
     // An `error` without a listener ends the process. `ws` closes the socket after each one, and the owner acts on `close`.
     this.on("error", () => undefined);
     this.on("ping", (data) => this.#answerPing(data));

@@ -32,7 +32,7 @@ export function guardedWebSockets(limits: Limits): ReturnType<typeof webSockets>
  *  socket open after the dial's deadline. */
 async function connect(address: Multiaddr, { signal }: { readonly signal: AbortSignal }): Promise<GuardedSocket> {
   signal.throwIfAborted();
-  const socket = new GuardedSocket(multiaddrToUri(address), SOCKET_OPTIONS);
+  const socket = new GuardedSocket(multiaddrToUri(address), undefined, SOCKET_OPTIONS);
   socket.binaryType = "arraybuffer";
   try {
     await once(socket, "open", { signal });
