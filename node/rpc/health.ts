@@ -13,10 +13,15 @@ const BEHIND_MAX = 32;
 export function addHealthRoutes(app: Hono, core: NodeCore): void {
   app.get("/health", (context) => context.json({ status: "alive" }));
   app.get("/ready", (context) => {
-    const reason = whyNotReady(core) ?? whyValidatorNotLinked(core) ?? whyStalled(core, performance.now());
+    const reason = whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
     if (reason === undefined) return context.json({ status: "ready", height: core.replica.executedHeight });
     return context.json({ status: "notReady", reason }, 503, { "retry-after": "1" });
   });
+}
+
+/** The first says what finality waits for, the second what the operator can do. */
+function joined(stalled: string | undefined, unlinked: string | undefined): string | undefined {
+  return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
 export function whyNotReady({ replica, peers, genesis }: Pick<NodeCore, "replica" | "peers" | "genesis">): string | undefined {

@@ -5,7 +5,7 @@ import type { NodeCore } from "../../../node/rpc/core.ts";
 import { whyStalled } from "../../../node/rpc/health.ts";
 import { whyNotFinalOf } from "../../../node/rpc/why_not_final.ts";
 import type { ReplicaStatus } from "../../../replica/interface.ts";
-import { appOf, fakeCore } from "./fake_core.ts";
+import { appOf, fakeCore, hex } from "./fake_core.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -46,4 +46,11 @@ t.test("Z6: GET /ready when nothing becomes final, 503 with the message of whyNo
   const core = coreOf({ waitingFor: "timeouts", heartbeatMs: 1_000, executedAtMs: -HOUR_MS });
   const response = await appOf(core).request("/ready");
   t.strictSame([response.status, await response.json()], [503, { status: "notReady", reason: whyNotFinalOf(core) }]);
+});
+
+t.test("Z6: GET /ready of a stalled validator without links with a quorum, both messages", async (t) => {
+  const core = coreOf({ waitingFor: "timeouts", heartbeatMs: 1_000, executedAtMs: -HOUR_MS });
+  const validators = core.genesis.validators.map((validator, index) => ({ ...validator, ed25519PublicKey: hex(`0${index}`) }));
+  const response = await appOf({ ...core, genesis: { ...core.genesis, validators }, linkedKeys: [hex("01")] }).request("/ready");
+  t.match(await response.json(), { reason: /^2 of 4 validators connected.*v2, v3\. This validator has links with 1 of the 3/ });
 });
