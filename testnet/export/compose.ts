@@ -50,7 +50,7 @@ function validatorFiles(folder: string, placed: PlacedValidator, parts: NetworkP
   const own = `${folder}/${nameOfValidator(placed.validator)}`;
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
   return [
-    { path: `${own}/config.json`, text: configurationOf(placed, parts, paths) },
+    { path: `${own}/config.json`, text: configurationOf(placed, parts.validators, paths) },
     { path: `${own}/keys.json`, text: parts.keys[placed.validator] ?? "", isSecret: true },
     { path: `${own}/passphrase`, text: `${parts.passphrases[placed.validator] ?? ""}\n`, isSecret: true },
   ];

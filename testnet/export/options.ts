@@ -32,7 +32,7 @@ const OPTIONS = {
   validators: { type: "string", value: "N", about: "dealt out over the machines in turn (one for each machine; k8s: 4)" },
   application: { type: "string", value: "ledger|null", about: "what executes (ledger)" },
   source: { type: "string", value: "DIR", about: "where the machines have this project, for systemd (/opt/sealstone)" },
-  ipv6: { type: "boolean", about: "listen on IPv6 too, for names or pods with such addresses; an IPv6 address in --hosts implies it" },
+  ipv6: { type: "boolean", about: "containers reach each other over IPv6; an IPv6 address in --hosts implies it" },
   json: { type: "boolean", about: "one JSON object that lists the files" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;

@@ -13,7 +13,7 @@ export interface NetworkParts {
   readonly passphrases: readonly string[];
   /** Where the machines have this project. */
   readonly source: string;
-  /** Machines reach each other over IPv6. Not assumed, because listening there fails on a kernel without it. */
+  /** Machines reach each other over IPv6. Containers have to be told; the peer port listens there in any case. */
   readonly usesIpv6: boolean;
 }
 
@@ -38,11 +38,12 @@ export interface NodeSettings {
   readonly historyGb?: number;
 }
 
-export function configurationOf(own: PlacedValidator, { validators: all, usesIpv6 }: NetworkParts, settings: NodeSettings): string {
+export function configurationOf(own: PlacedValidator, all: readonly PlacedValidator[], settings: NodeSettings): string {
   const { rpcHost, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
-    listen: [`/ip4/0.0.0.0/tcp/${own.port}`, ...(usesIpv6 ? [`/ip6/::/tcp/${own.port}`] : [])],
+    // A name may have an IPv6 address only. On a machine without IPv6, libp2p goes on with the first.
+    listen: [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`],
     announce: [addressOf(own)],
     peers: all.filter((other) => other !== own).map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
     rpc: { host: rpcHost, port: own.rpcPort },

@@ -10,8 +10,7 @@ const SETTINGS = "/etc/sealstone";
 /** ProtectHome hides the first three from the service, and the private /tmp of DynamicUser the others. */
 const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 
-export const systemdFiles: Engine = (parts) => {
-  const { validators, genesis, keys, passphrases, source } = parts;
+export const systemdFiles: Engine = ({ validators, genesis, keys, passphrases, source }) => {
   const hosts = [...new Set(validators.map(({ host }) => host))];
   const shared = hosts.map((host) => ({ path: `${folderOf(host)}/genesis.json`, text: genesis }));
   const own = validators.flatMap((placed) => {
@@ -25,7 +24,7 @@ export const systemdFiles: Engine = (parts) => {
     };
     return [
       { path: `${folder}/${unitOf(name)}`, text: unitText(name, source) },
-      { path: `${folder}/${name}/config.json`, text: configurationOf(placed, parts, paths) },
+      { path: `${folder}/${name}/config.json`, text: configurationOf(placed, validators, paths) },
       { path: `${folder}/${name}/keys.json`, text: keys[placed.validator] ?? "", isSecret: true as const },
       { path: `${folder}/${name}/passphrase`, text: `${passphrases[placed.validator] ?? ""}\n`, isSecret: true as const },
     ];

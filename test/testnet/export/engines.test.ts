@@ -45,9 +45,9 @@ t.test("kubernetesFiles: /ready decides readiness, and a pod that is not ready i
   );
 });
 
-t.test("all engines: a network on IPv6 listens there too, and no other does", async (t) => {
+t.test("all engines: validators listen on IPv6 too, and containers get it on request", async (t) => {
   for (const usesIpv6 of [false, true]) {
-    const listen = ["/ip4/0.0.0.0/tcp/4001", ...(usesIpv6 ? ["/ip6/::/tcp/4001"] : [])];
+    const listen = ["/ip4/0.0.0.0/tcp/4001", "/ip6/::/tcp/4001"];
     for (const engine of [systemdFiles, composeFiles])
       t.same(configSchema.parse(JSON.parse(fileOf(engine, "a/v0/config.json", { usesIpv6 }))).listen, listen);
     const { config } = kubernetesObjects({ usesIpv6 });

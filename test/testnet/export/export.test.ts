@@ -40,7 +40,7 @@ t.test("TN13: export systemd: a folder for each machine, units that systemd acce
   t.same(await readdir(join(path, "b.example")), ["genesis.json", "sealstone-v1.service", "v1"]);
   t.equal((await stat(join(path, "b.example", "v1", "keys.json"))).mode & 0o777, 0o600);
   t.match(JSON.parse(await readFile(join(path, "203.0.113.1", "v2", "config.json"), "utf8")), {
-    listen: ["/ip4/0.0.0.0/tcp/4002"],
+    listen: ["/ip4/0.0.0.0/tcp/4002", "/ip6/::/tcp/4002"],
     peers: [{ addresses: ["/ip4/203.0.113.1/tcp/4001"] }, { addresses: ["/dns/b.example/tcp/4001"] }],
     rpc: { host: "127.0.0.1", port: 8_081 },
   });
