@@ -60,6 +60,7 @@ export function createGossip(options: {
   readonly peers: PeerTable;
   readonly nowMs: () => number;
   readonly isPoor: (peer: PeerKey) => boolean;
+  readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
   /** Of the consensus topic. */
   readonly onMessage: (peer: Peer, message: Message) => void;
   /** Resolves to whether they may be passed on. */
@@ -90,6 +91,7 @@ export function createGossip(options: {
 
   /** Does somebody we know of lack a link with the peer that sent this? */
   function isForwardNeeded(source: Peer): boolean {
+    if (options.isCutOff?.(source.key) === true) return false;
     const author = source.identity.validator;
     for (const peer of peers.all) {
       if (peer === source || isDeaf(peer)) continue;

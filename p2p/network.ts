@@ -80,14 +80,14 @@ class LibP2pNetwork implements Network {
 
   constructor(parts: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
     const { options, host, scores } = parts;
-    const { limits, self, nowMs } = options;
+    const { limits, self, nowMs, isCutOff } = options;
     this.#options = options;
     this.#host = host;
     this.#scores = scores;
     this.self = host.peerId.toString() as PeerKey;
     const isBuilder = (account: AccountId): boolean => options.handlers.isBuilder(account);
     this.#peers = createPeerTable({ self, limits, isBuilder, nowMs });
-    const shared = { self, limits, nowMs, peers: this.#peers, isPoor: (peer: PeerKey) => scores.isPoor(peer, nowMs()) };
+    const shared = { self, limits, nowMs, isCutOff, peers: this.#peers, isPoor: (peer: PeerKey) => scores.isPoor(peer, nowMs()) };
     const penalize = (peer: Peer, reason: PenaltyReason) => this.penalize(peer.sender, reason);
     this.#gossip = createGossip({
       ...shared,
@@ -316,7 +316,7 @@ class LibP2pNetwork implements Network {
       return this.#drop(peer, message);
     }
     if (role !== "peerBuilder") this.#gossip.noteDirectFrame(body);
-    if (this.#statuses.isRelayNeeded(message)) this.#gossip.publishConsensus(body);
+    if (this.#statuses.isRelayNeeded(message) && this.#options.isCutOff?.(peer.key) !== true) this.#gossip.publishConsensus(body);
     if (role === "peerValidator") this.#builderRelay.passOn(peer, message, body);
     if (message.type === "transactions") {
       if (role === "peerBuilder") return this.#builderRelay.takeTransactions(peer, message.transactions);

@@ -3,6 +3,7 @@
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
 import type { MarketsPlan } from "../types/markets_plan.ts";
 import type { Message } from "../types/message.ts";
+import type { PeerKey } from "../types/sender.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
 import type { NetworkHandlers } from "./interface.ts";
@@ -56,6 +57,8 @@ export interface NetworkOptions {
   readonly nowMs: () => number;
   /** Frames of messages, for a testnet that sends what no codec makes; left out: as every node encodes them. */
   readonly encodeFrame?: (message: Message) => Uint8Array;
+  /** For a testnet whose faults cut this peer off: what it sends is not passed on by gossip. Left out: no peer is cut off. */
+  readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
   /** The clock that blocks are dated by; the system's where it is left out. */
   readonly wallMs?: () => number;
   /** Many nodes share one address: bounds per address are lifted. */

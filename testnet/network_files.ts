@@ -19,8 +19,10 @@ import { toHex } from "../types/bytes.ts";
 import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../types/ids.ts";
 import type { MarketParameters } from "../types/markets.ts";
+import type { MembersParameters } from "../types/members.ts";
 import type { SealingSuite } from "../types/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
+import { writeRoster } from "./facts/roster.ts";
 import { baseAssetOf, marketParametersOf } from "./markets/parameters.ts";
 import type { ApplicationName } from "./options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
@@ -76,6 +78,18 @@ export interface GivenChain {
   readonly assets: readonly GenesisAsset[];
   readonly balances: readonly GenesisBalance[];
   readonly builders: readonly GivenBuilder[];
+  /** Left out: the validator set never changes. */
+  readonly members?: GivenMembers | undefined;
+}
+
+export interface GivenMembers {
+  /** The first so many nodes are the validators of genesis. */
+  readonly seats: number;
+  /** E38. Left out: the chain begins with members. */
+  readonly fromHeight?: number | undefined;
+  readonly parameters: MembersParameters;
+  /** Of the Ed25519 keys, by node. */
+  readonly seeds: readonly Uint8Array[];
 }
 
 export interface GivenBuilder {
@@ -108,7 +122,7 @@ export interface NetworkPlan {
 /** Generates keys, genesis, accounts and configurations; the directory exists and holds none yet. */
 export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles> {
   const { directory } = plan;
-  const keys = Array.from({ length: plan.validators }, () => generateKeys(plan.bls));
+  const keys = Array.from({ length: plan.validators }, (_, index) => generateKeys(plan.bls, plan.chain?.members?.seeds[index]));
   const builderKeys = Array.from({ length: plan.builders }, (_, index) => generateKeys(plan.bls, plan.chain?.builders[index]?.seed));
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), plan.accounts + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");
@@ -127,6 +141,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
       return writeKeyFile(join(directory, name, "keys.json"), key, passphrase, { cost: plan.protection?.cost ?? KEY_FILE_COST_MIN });
     }),
   ]);
+  if (plan.chain?.members !== undefined) await writeMembersFiles(directory, plan.chain.members, [...validators, ...builders]);
   const { takesBids, route, isForOlderNodes = false } = plan;
   const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, route, isForOlderNodes };
   await writeConfigurations(files);
@@ -198,6 +213,21 @@ async function findConfiguration(path: string): Promise<ConfigFile | undefined> 
   return existsSync(path) ? (readJsonFile(path, "configuration", z.looseObject({})) as Promise<ConfigFile>) : undefined;
 }
 
+/** The roster, and the part of each configuration that gives the chain its members at a height; `writeConfigurations` keeps that part. */
+async function writeMembersFiles(
+  directory: string,
+  { seeds, fromHeight, parameters }: GivenMembers,
+  nodes: readonly ValidatorFiles[],
+): Promise<void> {
+  writeRoster(
+    directory,
+    seeds.map((seed) => toHex(ed25519PublicKeyOf(seed))),
+  );
+  if (fromHeight === undefined) return;
+  const text = JSON.stringify({ history: HISTORY_GB_DEFAULT, members: { fromHeight, ...parameters } });
+  await Promise.all(nodes.map(({ configPath }) => writeFile(configPath, text)));
+}
+
 function strategyIn(chain: GivenChain | undefined, builder: number): Partial<BuilderFiles> {
   const given = chain?.builders[builder];
   return given === undefined ? {} : { strategy: given.strategy };
@@ -253,13 +283,14 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owner
     markets: plan.markets === undefined ? undefined : marketParametersOf(issuer.account),
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
+  const members = plan.chain?.members;
   return {
     name: "sealstone-testnet",
     application: plan.application,
     timeMs: TimestampMs.of(Date.now()),
     epoch: Epoch.ZERO,
     parameters: plan.chain?.parameters ?? plan.parameters,
-    validators: keys.map((key, index) => ({
+    validators: keys.slice(0, members?.seats).map((key, index) => ({
       blsPublicKey: plan.bls.publicKeyOf(key.blsSecretKey),
       blsPossession: plan.bls.provePossession(key.blsSecretKey),
       ed25519PublicKey: toHex(ed25519PublicKeyOf(key.ed25519Seed)),
@@ -268,6 +299,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owner
     })),
     ...{ assets: given, balances },
     ...(markets === undefined ? {} : { markets }),
+    ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
 }
 

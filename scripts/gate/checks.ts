@@ -26,8 +26,8 @@ export interface CheckResult {
 /** Folders whose promises typescript-eslint watches. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "command", "node", "client", "simulator", "testnet", "scripts", "web"];
 const CHECK_DEADLINE_MS = 480_000;
-/** One about messages, one about connections, one about processes; together less than a minute. */
-const DRILLS = ["halves", "broken_connections", "one_key_twice"];
+/** One about messages, one about connections, one about processes, one about a changing validator set; together about a minute. */
+const DRILLS = ["halves", "broken_connections", "one_key_twice", "members_partition"];
 
 /** All checks, in the order in which they are started. Without Deno its compiler's check is left out. */
 export function listChecks(deno: Runtime | undefined): Check[] {
@@ -65,7 +65,7 @@ function simulations(tool: MakeCheck): Check[] {
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
-    tool("chaos, three drills on real processes", "simulate", "scripts/chaos.ts", ...DRILLS.flatMap((name) => ["--scenario", name])),
+    tool("chaos, four drills on real processes", "simulate", "scripts/chaos.ts", ...DRILLS.flatMap((name) => ["--scenario", name])),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
   ];
 }

@@ -62,7 +62,12 @@ export function createCheckers({
   const { cluster, chain, checkers } =
     scenario.members === undefined
       ? createConductCheckers({ cluster: whole, scenario, genesisTimeMs: GENESIS_TIME_MS })
-      : createChangingSetCheckers(whole, scenario);
+      : createChangingSetCheckers({
+          cluster: whole,
+          scenario,
+          genesisTimeMs: GENESIS_TIME_MS,
+          more: (seated) => [createGrowthChecker(seated, scenario)],
+        });
   const isUndisturbed = scenario.faults.length === 0;
   const ofOneSet = (): readonly Checker[] => [
     ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed })),
@@ -82,15 +87,24 @@ export function createCheckers({
   ];
 }
 
-/** What rests on one set of keys and one row of views is judged for each epoch by itself; what goes by height, over the whole chain. */
-function createChangingSetCheckers(cluster: CheckedCluster, scenario: Scenario): Omit<ConductCheckers, "offences"> {
+/** What rests on one set of keys and one row of views is judged for each epoch by itself; what goes by height, over the whole chain. Includes the
+ *  checkers of sealing. `more`: further checkers for each epoch. */
+export function createChangingSetCheckers(given: {
+  readonly cluster: CheckedCluster;
+  readonly scenario: Scenario;
+  readonly genesisTimeMs: number;
+  readonly more: (seated: CheckedCluster) => readonly Checker[];
+}): ConductCheckers {
+  const { cluster, scenario, genesisTimeMs, more } = given;
+  const epochs: ConductCheckers[] = [];
   const chain = createFinalChain(cluster);
   // A lane leaves out what the blocks below it have ordered, in whichever epoch.
   const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
   const ofEpoch = (seated: CheckedCluster): readonly Checker[] => {
-    const conduct = createConductCheckers({ cluster: seated, scenario, genesisTimeMs: GENESIS_TIME_MS });
+    const conduct = createConductCheckers({ cluster: seated, scenario, genesisTimeMs });
+    epochs.push(conduct);
     const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(conduct.cluster, { ...sealed, chain: conduct.chain });
-    return [...conduct.checkers, ...sealing, createGrowthChecker(conduct.cluster, scenario)];
+    return [...conduct.checkers, ...sealing, ...more(conduct.cluster)];
   };
   const checkers = [
     createBoundariesChecker(cluster, scenario),
@@ -100,7 +114,14 @@ function createChangingSetCheckers(cluster: CheckedCluster, scenario: Scenario):
     createStateRootsChecker(cluster, chain),
     createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined }),
   ];
-  return { cluster, chain, checkers };
+  return {
+    cluster,
+    chain,
+    checkers,
+    get offences() {
+      return epochs.flatMap(({ offences }) => offences);
+    },
+  };
 }
 
 export interface ConductCheckers {

@@ -171,8 +171,9 @@ export function reservedAccounts({ builderBondMin, accountDeposit, assetDeposit 
 }
 
 /** Accounts that are open in the fee asset from the beginning, in the order in which they are opened. */
-export function standingAccounts({ parameters, validators }: Genesis): readonly string[] {
+export function standingAccounts({ parameters, validators, members }: Genesis): readonly string[] {
   const [bond, ...deposits] = parameters.builderBondMin > 0n ? reservedAccounts(parameters) : [];
   const proposers = validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
-  return bond === undefined ? [FEE_ACCOUNT, ...reservedAccounts(parameters)] : [FEE_ACCOUNT, bond, ...proposers, ...deposits];
+  const owners = members === undefined ? [] : proposers;
+  return bond === undefined ? [FEE_ACCOUNT, ...owners, ...reservedAccounts(parameters)] : [FEE_ACCOUNT, bond, ...proposers, ...deposits];
 }

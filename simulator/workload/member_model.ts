@@ -98,6 +98,10 @@ export class MemberModel {
     if (own === undefined) return OP.memberNotFound;
     if (operation.type === "rotate") return this.#changeKeys(own, operation);
     if (operation.type === "approve") return this.#approve(own, operation);
+    if (operation.type === "address") {
+      own.address = operation.address;
+      return OP.ok;
+    }
     assert(operation.type === "leave", "scenarios ask for nothing else");
     own.leavingMs = this.#nowMs;
     return OP.ok;

@@ -27,7 +27,13 @@ const AGAIN_US = 500_000;
 /** E16. */
 const SEATS_MIN = 4;
 
-export function startMemberTraffic(scenario: Scenario, { chainId, cast, courier }: Traffic, keyChangeOf: KeyChangeOf): MemberTraffic {
+/** `addressOf`: where a node listens; simulated nodes have no address. */
+export function startMemberTraffic(
+  scenario: Scenario,
+  { chainId, cast, courier }: Traffic,
+  keyChangeOf: KeyChangeOf,
+  addressOf?: (node: number) => string,
+): MemberTraffic {
   const changes = scenario.members?.changes ?? [];
   const lasting = lastingHonest(scenario);
   const client = scenario.workload.clients + (scenario.builders?.length ?? 0);
@@ -66,10 +72,17 @@ export function startMemberTraffic(scenario: Scenario, { chainId, cast, courier 
       polls.push(change);
       vote(change, fromUs);
     };
+    if (change.type === "rotate" && change.to !== validator && addressOf !== undefined)
+      ask(validator, { type: "address", address: addressOf(change.to) }, { atUs });
     if (change.type === "rotate") ask(validator, { ...keyChangeOf(change.to, account), type: "rotate" }, { atUs });
     else if (change.type === "leave") ask(validator, { type: "leave" }, { atUs });
     else if (change.type === "expel") poll(atUs);
-    else ask(validator, { ...keyChangeOf(validator, account), type: "register", address: "" }, { atUs, onFinal: poll });
+    else
+      ask(
+        validator,
+        { ...keyChangeOf(validator, account), type: "register", address: addressOf?.(validator) ?? "" },
+        { atUs, onFinal: poll },
+      );
   }
 
   function isOwed(change: MemberChange): boolean {

@@ -49,6 +49,8 @@ export interface WorkloadOptions {
   readonly sealing?: SealingParts;
   /** Needed where the validator set changes. */
   readonly keyChangeOf?: KeyChangeOf;
+  /** Needed where the set changes among real nodes. */
+  readonly addressOf?: (node: number) => string;
 }
 
 /** Transactions still begin so long after the fault phase, for the core to have work. */
@@ -102,7 +104,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
   const sealed = startSealedTraffic(options, traffic, () => endsAtUs);
   registerBuilders(options, traffic);
   const hearTrade = startMarketTraffic(scenario, { traffic, sealed, endsAtUs: () => endsAtUs });
-  const members = scenario.members && options.keyChangeOf && startMemberTraffic(scenario, traffic, options.keyChangeOf);
+  const members = scenario.members && options.keyChangeOf && startMemberTraffic(scenario, traffic, options.keyChangeOf, options.addressOf);
   return {
     get owedChanges() {
       return members?.owed ?? [];

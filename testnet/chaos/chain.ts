@@ -2,8 +2,9 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
 import type { GivenBuilder, GivenChain } from "../network_files.ts";
+import { firstWeightsOf } from "./present_set.ts";
 
 export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 
@@ -14,5 +15,6 @@ export function chainOf(scenario: Scenario): GivenChain {
     const bidsUnheld = strategy === "unheldTails";
     return { seed: seeds[index] as Uint8Array, strategy: strategy === "aggressive" ? "aggressive" : "plain", bidsUnheld };
   });
-  return { weights: scenario.weights, parameters: chainParametersOf(scenario), ...owned, builders };
+  const members = scenario.members && { ...scenario.members, seeds: validatorKeysOf(scenario) };
+  return { weights: firstWeightsOf(scenario), parameters: chainParametersOf(scenario), ...owned, builders, members };
 }

@@ -4,11 +4,12 @@
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { MemberChange, Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
+import { readMemberRequest } from "../../simulator/workload/member_requests.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { readTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { createWorkload, type Submission } from "../../simulator/workload/workload.ts";
@@ -21,6 +22,7 @@ import type { FactReader } from "../facts/fact_reader.ts";
 import { nowUs } from "../facts/now.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { ED25519 } from "./chain.ts";
+import type { MemberNodes } from "./member_nodes.ts";
 import { createBundleTraffic } from "./searchers.ts";
 
 export interface Clients {
@@ -32,6 +34,8 @@ export interface Clients {
   readonly isSettled: boolean;
   /** Transactions without an outcome. */
   readonly openCount: number;
+  /** Changes of the validator set that were asked for and are still due. */
+  readonly owedChanges: readonly MemberChange[];
   stop(): void;
 }
 
@@ -45,6 +49,10 @@ export interface ClientsOptions {
   readonly servingBuilders: () => readonly ServingBuilder[];
   /** Of the facts in `CLIENT_FACTS`. */
   readonly reader: FactReader;
+  /** Needed where the validator set changes. */
+  readonly members?: MemberNodes | undefined;
+  /** Gets what `reader` reads, as soon as the clients do. */
+  readonly onFact?: (fact: Fact) => void;
   /** What was submitted and answered. */
   readonly tell: (fact: Fact) => void;
 }
@@ -65,6 +73,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     stream: createStream(scenario.seed, "workload"),
     ed25519: ED25519,
     sealing: { suite: await loadSealingSuite(), liar: createLyingSealer(nobleGroup), truths },
+    ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
   const bundles = createBundleTraffic({ scenario, genesis, rpc, serving: options.servingBuilders });
   let startUs = 0;
@@ -101,6 +110,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
       timer = setInterval(() => {
         for (const fact of reader.read(Number.POSITIVE_INFINITY)) {
           if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
+          options.onFact?.(fact);
           hear(fact);
         }
         const elapsedUs = nowUs() - startUs;
@@ -119,6 +129,9 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get openCount() {
       return workload.openCount;
     },
+    get owedChanges() {
+      return workload.owedChanges;
+    },
     stop() {
       clearInterval(timer);
       rpc.close();
@@ -129,6 +142,8 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
 /** Undefined: no validator can read it. */
 function hashOf(bytes: Uint8Array, application: Scenario["application"]): TransactionHash | undefined {
   if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
-  const isRead = application === "null" || (isEnvelope(bytes) ? readEnvelope(bytes) : readTransaction(bytes)) !== undefined;
+  const isRead =
+    application === "null" ||
+    (isEnvelope(bytes) ? readEnvelope(bytes) : (readTransaction(bytes) ?? readMemberRequest(bytes))) !== undefined;
   return isRead ? hashTransaction(bytes) : undefined;
 }

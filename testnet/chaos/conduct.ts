@@ -1,6 +1,11 @@
 /** Judges what the validators of a drill sign, store and show, by the simulator's checkers: at the end of the run, and now and then during a long one. */
 
+import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { createCustody } from "../../sealing/keygen/custody.ts";
+import type { Keygen } from "../../sealing/keygen/interface.ts";
+import { createKeygen } from "../../sealing/keygen/keygen.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
+import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import { decisiveOf } from "../../simulator/checks/expectation.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -13,6 +18,7 @@ import { checkedClusterOf } from "../facts/checked_cluster.ts";
 import { createFactReader } from "../facts/fact_reader.ts";
 import { createJudge } from "../facts/judge.ts";
 import { nowUs } from "../facts/now.ts";
+import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
 export interface Conduct {
@@ -62,10 +68,13 @@ export async function createConduct(options: {
   readonly scenario: Scenario;
   readonly directories: readonly string[];
   readonly truths: SealedTruths;
+  /** Needed where the validator set changes. */
+  readonly members?: Pick<MemberNodes, "keys"> | undefined;
 }): Promise<Conduct> {
   const { genesis, scenario, truths } = options;
-  const cluster = await checkedClusterOf(genesis, scenario);
-  const auditor = createAuditor({ cluster, scenario, genesis, chainId: cluster.chainId, truths, answersAreLate: true });
+  const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
+  const keygen = scenario.members && scenario.sealing && (await observerKeygenOf(genesis, cluster));
+  const auditor = createAuditor({ cluster, scenario, genesis, chainId: cluster.chainId, truths, keygen, answersAreLate: true });
   const judge = createJudge({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
   const reader = createFactReader(options.directories, { removesFiles: true });
   const begunAtUs = new Map<number, number>();
@@ -124,6 +133,13 @@ export async function createConduct(options: {
       };
     },
   };
+}
+
+/** E27: where the set changes, the state root covers the key generation, so the auditor follows it as a full node does. */
+async function observerKeygenOf(genesis: Genesis, { domain, verifyEd25519: verify }: CheckedCluster): Promise<Keygen> {
+  const suite = await loadSealingSuite();
+  const { validators, parameters } = genesis;
+  return createCustody({ suite, verify, domain, validators, windowMs: parameters.keygenWindowMs, own: undefined, createKeygen });
 }
 
 export function describeGuilty(guilty: readonly Offence[]): string {

@@ -54,7 +54,6 @@ export function planProcesses(scenario: Scenario): PlanResult {
     ...PARTS.flatMap((part) => part.obstacles(scenario)),
     ...faults.flatMap((fault) => (typeof fault === "string" ? [fault] : [])),
     ...overlaps(scenario),
-    ...(scenario.members === undefined ? [] : ["members: only the simulator changes validator sets by a scenario"]),
   ];
   if (obstacles.length > 0) return { ok: false, obstacles };
   const planned = faults.filter((fault) => typeof fault !== "string");

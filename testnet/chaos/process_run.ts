@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { Output } from "../../command/output.ts";
 import type { RuntimeChoice } from "../../command/runtimes.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
 import { readGenesis } from "../../node/operator/genesis_file.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
@@ -19,7 +20,9 @@ import { CLIENT_FACTS, type Clients, createClients } from "./clients.ts";
 import { type Conduct, createConduct, describeGuilty } from "./conduct.ts";
 import { createCutCheck } from "./cut_check.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
+import { readMemberNodes } from "./member_nodes.ts";
 import type { ProcessPlan } from "./plan.ts";
+import { createPresentSet, type PresentSet } from "./present_set.ts";
 import { createRecovery, type Recovery } from "./recovery.ts";
 import { wordsOfAction } from "./report/faults.ts";
 import { stageOf, tellStory } from "./stories/stage.ts";
@@ -76,7 +79,17 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const directory = placeOf(name).network;
     const genesis = await readGenesis(join(directory, "genesis.json"));
     const directories = factsOf(directory, { validators, builders: scenario.builders?.length ?? 0 });
-    const about = { genesis, scenario, truths: createSealedTruths() };
+    const members =
+      scenario.members && (await readMemberNodes({ directory, chainId: chainIdOf(genesis), count: validators, serving: testnet.serving }));
+    const present = createPresentSet(scenario, {
+      keys: members?.keys.map(({ ed25519PublicKey }) => ed25519PublicKey) ?? [],
+      onChange(change) {
+        testnet.setWeights(present.weights);
+        output.say(`epoch ${change.epoch} begins after height ${change.height}: the validators are ${change.validators.join(", ")}`);
+        output.event({ type: "epoch", ...change });
+      },
+    });
+    const about = { genesis, scenario, members, truths: createSealedTruths() };
     const conduct = await createConduct({ ...about, directories });
     const reader = createFactReader(directories.slice(0, validators), { types: CLIENT_FACTS, removesFiles: false });
     clients = await createClients({
@@ -84,11 +97,12 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       reader,
       serving: () => testnet.serving,
       servingBuilders: () => testnet.servingBuilders,
+      onFact: present.observe,
       tell: conduct.tell,
     });
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const drilling = createDrill(testnet, { plan, tell, conduct, clients, output, signal: ended, healNow });
+    const drilling = createDrill(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
     schedule = drilling.schedule;
     const { judgedUntilUs, ...result } = await untilAborted(drilling.run(), ended);
     output.live("judging what the validators did");
@@ -107,6 +121,7 @@ interface DrillContext {
   readonly plan: ProcessPlan;
   readonly conduct: Conduct;
   readonly clients: Clients;
+  readonly present: PresentSet;
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly healNow: AbortSignal | undefined;
@@ -160,13 +175,9 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
     output.event({ type: "healed", atMs: atMs() });
     const untilMs = performance.now() + (expect === "break" ? 0 : plan.settleMsMax);
     recovery.require(performance.now());
-    while (!(recovery.isOver && clients.isSettled) && performance.now() < untilMs)
+    while (!(recovery.isOver && clients.isSettled && findOwed(context).length === 0) && performance.now() < untilMs)
       await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
-    const unanswered: Finding = {
-      ...{ invariant: "everyTransactionAnswered", kind: "liveness", validators: [] },
-      detail: `${clients.openCount} transactions have no outcome ${plan.settleMsMax} ms after the heal.`,
-    };
-    const waiting = clients.openCount > 0 ? [unanswered] : [];
+    const waiting = findOwed(context);
     const watched = await watcher.end();
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const crashes = [...last.ended, ...failures].map((detail): Finding => {
@@ -196,6 +207,17 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
   return { schedule, run };
 }
 
+/** What clients and owners still wait for. */
+function findOwed({ clients, present, plan }: DrillContext): readonly Finding[] {
+  const late = `${plan.settleMsMax} ms after the heal`;
+  const finding = (invariant: Finding["invariant"], detail: string): Finding => ({ invariant, kind: "liveness", validators: [], detail });
+  return [
+    ...clients.owedChanges.map(({ type, validator }) => finding("progress", `The ${type} of member ${validator} is still due ${late}.`)),
+    ...(present.hasFinalized ? [] : [finding("progress", `The newest validator set has made no block final ${late}.`)]),
+    ...(clients.openCount === 0 ? [] : [finding("everyTransactionAnswered", `${clients.openCount} transactions have no outcome ${late}.`)]),
+  ];
+}
+
 const EDGE_WORDS = { begin: "begins", over: "is over", missed: "never began" } as const;
 
 interface Watcher {
@@ -204,9 +226,9 @@ interface Watcher {
 }
 
 function watch(testnet: LiveTestnet, context: DrillContext & { readonly recovery: Recovery; readonly onBroken: () => void }): Watcher {
-  const { plan, conduct, recovery, output, signal } = context;
+  const { plan, conduct, present, recovery, output, signal } = context;
   const cut = createCutCheck(plan.graceMs);
-  const goOn = createGoOnCheck(plan.stillMsMax);
+  const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
   let isOver = false;
   let isStalled = false;
 
@@ -219,7 +241,7 @@ function watch(testnet: LiveTestnet, context: DrillContext & { readonly recovery
     goOn.observe(
       {
         states: validators.map(({ state }) => state),
-        weights: plan.scenario.weights,
+        weights: present.weights,
         faults: testnet.faults.map(({ action }) => action),
         finalHeight,
       },

@@ -42,15 +42,17 @@ export interface GoOnCheck {
   readonly findings: readonly Finding[];
 }
 
-/** `stillMsMax`: for so long they may need for a block. The first one after a time without such a set is a matter of recovery, and not judged here. */
-export function createGoOnCheck(stillMsMax: number): GoOnCheck {
+/** `stillMsMax`: for so long they may need for a block. The first one after a time without such a set is a matter of recovery, and not judged here.
+ *  `knowsSet`: does one of these nodes know the validator set that the weights describe? If none does, they owe no block. */
+export function createGoOnCheck(stillMsMax: number, knowsSet: (nodes: readonly number[]) => boolean = () => true): GoOnCheck {
   let last: { readonly sinceMs: number; readonly height: number; readonly names: string } | undefined;
   let isGoing = false;
   let found: Finding | undefined;
 
   return {
     observe({ finalHeight, ...view }, nowMs) {
-      const whole = findWhole(view);
+      const connected = findWhole(view);
+      const whole = knowsSet(connected) ? connected : [];
       const names = whole.join(", ");
       const isNew = last !== undefined && finalHeight > last.height;
       isGoing = whole.length > 0 && (isGoing || isNew);

@@ -86,6 +86,8 @@ export interface LiveTestnet {
   readonly servingBuilders: readonly ServingBuilder[];
   /** Those of links alone. */
   readonly faults: readonly ActiveFault[];
+  /** The validator set has changed: quorums count by these weights, which are by node. */
+  setWeights(weights: readonly number[]): void;
   /** Have two validators shown different final blocks, or different states? */
   isBroken(): boolean;
   /** The load ends. Resolves with what is wrong when every transaction has its answer and all validators show the same blocks, or when the time is over. */
@@ -116,6 +118,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let lastFinal = { height: 0, atMs: nowMs() };
   let load: Load | undefined;
   let loadPerSecond = options.load;
+  let weights = drill?.chain?.weights;
   let isStopping = false;
 
   const markets = createLiveMarkets({ ...options, loadMax: LIVE_LOAD_MAX });
@@ -149,7 +152,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       name: options.name,
       sample: { ...sample, finalHeight: lastFinal.height },
       states: shown,
-      weights: drill?.chain?.weights ?? shown.map(() => 1),
+      weights: weights ?? shown.map(() => 1),
       rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
       isOpen: (from, to) => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false,
       lastFinalMs: lastFinal.atMs,
@@ -351,6 +354,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
     get faults() {
       return [...ofLinks(faults.active), ...(connections?.stalls ?? [])];
+    },
+    setWeights(next) {
+      weights = next;
     },
     isBroken: () => monitor.agreement.divergences.length > 0,
     conclude(untilMs) {

@@ -106,7 +106,10 @@ function conflictSentence({ conflicts }: StatusView): string | undefined {
 
 /** Nobody can gather the votes of a quorum: certain, whatever the validators are waiting for. */
 function noQuorumSentence({ states, weights, isOpen }: StatusView): string | undefined {
-  const up = states.flatMap((state, validator) => (state === "up" || state === "byzantine" ? [validator] : []));
+  // A node outside the present validator set weighs 0.
+  const up = states.flatMap((state, validator) =>
+    (state === "up" || state === "byzantine") && weights[validator] !== 0 ? [validator] : [],
+  );
   const heardBy = up.map((to) => up.filter((from) => from === to || isOpen(from, to)));
   if (heardBy.some((heard) => isQuorumOf(heard, weights))) return undefined;
   const needed = quorumWords(weights);

@@ -8,23 +8,29 @@ import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { MemberKeys } from "../../types/members.ts";
 
-export async function checkedClusterOf(genesis: Genesis, { byzantine, expect }: Scenario): Promise<CheckedCluster> {
+/** `nodes`: the keys of all nodes, where some become validators only after genesis. */
+export async function checkedClusterOf(
+  genesis: Genesis,
+  { byzantine, expect }: Scenario,
+  nodes: readonly MemberKeys[] = genesis.validators,
+): Promise<CheckedCluster> {
   const [{ suite: bls }, sealingSuite] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
   const { epoch, validators } = genesis;
   const chainId = chainIdOf(genesis);
   const byzantineValidators = new Set(byzantine.map(({ validator }) => validator));
   return {
-    weights: validators.map(({ weight }) => weight),
+    weights: nodes.map((_, index) => validators[index]?.weight ?? 1),
     domain: { chainId, epoch, validatorSetHash: validatorSetContext({ epoch, validators }).hash },
     chainId,
-    blsPublicKeys: validators.map(({ blsPublicKey }) => blsPublicKey),
-    ed25519PublicKeys: validators.map(({ ed25519PublicKey }) => fromHex(ed25519PublicKey)),
+    blsPublicKeys: nodes.map(({ blsPublicKey }) => blsPublicKey),
+    ed25519PublicKeys: nodes.map(({ ed25519PublicKey }) => fromHex(ed25519PublicKey)),
     bls,
     verifyEd25519,
     sealingSuite,
     genesisHash: genesisBlockHash(chainId),
-    honest: new Set(validators.map((_, index) => index).filter((index) => !byzantineValidators.has(index))),
+    honest: new Set(nodes.map((_, index) => index).filter((index) => !byzantineValidators.has(index))),
     expect,
   };
 }

@@ -1,10 +1,11 @@
 /** The simulator's checkers on a real cluster: they hear what its validators tell, and the faults that the testnet tells. What a Byzantine validator says of
  *  itself proves nothing; its signatures count as honest ones got them. */
 
-import { createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
+import { createChangingSetCheckers, createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
+import { createSets, holderOf } from "../../simulator/checks/sets.ts";
 import { createStallChecker } from "../../simulator/checks/stall.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact, FactType } from "../../simulator/trace/facts.ts";
@@ -41,7 +42,9 @@ export function createJudge(options: {
   const { cluster, genesisTimeMs } = options;
   const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
   const scenario = { ...options.scenario, protocol };
-  const conduct = createConductCheckers({ cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS });
+  const judged = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
+  const hasOneSet = scenario.members === undefined;
+  const conduct = hasOneSet ? createConductCheckers(judged) : createChangingSetCheckers({ ...judged, more: () => [] });
   const violations: Violation[] = [];
   const events = new Map<Violation, Fact>();
   let current: Fact | undefined;
@@ -50,7 +53,7 @@ export function createJudge(options: {
   const checkers = [
     ...conduct.checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(conduct.cluster, scenario)] : []),
-    ...(scenario.sealing === undefined ? [] : createSealingCheckers(conduct.cluster, sealed)),
+    ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(conduct.cluster, sealed)),
     ...options.auditor,
   ];
   function report(checker: Checker, violation: Violation): void {
@@ -60,16 +63,19 @@ export function createJudge(options: {
     if (current !== undefined) events.set(violation, current);
   }
   const dispatch = createDispatcher(checkers, { validators: cluster.weights.length, report });
-  const isNewVote = createVotesOfOthers(cluster);
+  const sets = createSets(cluster, scenario);
+  const newSignerOf = createVotesOfOthers((epoch) => (hasOneSet ? cluster : sets.epochs[epoch]));
 
   return {
     observe(given) {
       const fact = { ...given, atUs: given.atUs - genesisTimeMs * 1_000 };
       if (!isBelieved(fact, cluster)) return;
       current = fact;
-      if (fact.type === "delivered" && fact.message.type === "vote" && isNewVote(fact.message.vote)) {
+      sets.read(fact);
+      if (fact.type === "delivered" && fact.message.type === "vote") {
         const { vote } = fact.message;
-        dispatch({ type: "signedVote", atUs: fact.atUs, validator: vote.validator, vote, isResend: true });
+        const validator = newSignerOf(vote);
+        if (validator !== undefined) dispatch({ type: "signedVote", atUs: fact.atUs, validator, vote, isResend: true });
       }
       dispatch(fact);
     },
@@ -96,15 +102,19 @@ function isBelieved(fact: Fact, { honest }: CheckedCluster): boolean {
   return !("validator" in fact) || honest.has(fact.validator) || TOLD_BY_OTHERS.includes(fact.type);
 }
 
-/** Is this the first time that an honest validator got this ballot from a Byzantine one, with a good signature? */
-function createVotesOfOthers({ honest, domain, bls, blsPublicKeys }: CheckedCluster): (vote: SignedVote) => boolean {
+/** Returns the Byzantine node that signed a vote, the first time that an honest validator gets this ballot with a good signature; otherwise undefined.
+ *  `clusterOf`: undefined for an epoch that has not begun. */
+function createVotesOfOthers(clusterOf: (epoch: number) => CheckedCluster | undefined): (vote: SignedVote) => number | undefined {
   const seen = createRecentSet<string>(VOTES_REMEMBERED);
   return ({ ballot, validator, signature }) => {
-    const publicKey = blsPublicKeys[validator];
-    const name = `${validator} ${ballot.kind} ${ballot.view} ${ballot.blockHash}`;
-    if (honest.has(validator) || publicKey === undefined || seen.has(name)) return false;
-    if (!bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature)) return false;
+    const cluster = clusterOf(ballot.epoch);
+    if (cluster === undefined) return undefined;
+    const node = holderOf(cluster, validator);
+    const publicKey = cluster.blsPublicKeys[node];
+    const name = `${node} ${ballot.epoch} ${ballot.kind} ${ballot.view} ${ballot.blockHash}`;
+    if (cluster.honest.has(node) || publicKey === undefined || seen.has(name)) return undefined;
+    if (!cluster.bls.verify(publicKey, ballotSigningBytes(cluster.domain, ballot), signature)) return undefined;
     seen.add(name);
-    return true;
+    return node;
   };
 }

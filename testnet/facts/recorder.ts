@@ -1,18 +1,23 @@
 /** Makes a real validator tell what it does, in the words of the simulator (`simulator/trace/facts.ts`), so that the simulator's checkers can judge it. It
  *  stands around the parts of the machine and changes nothing: what goes in, what is on disk, and each effect at the moment it is performed. */
 
+import { dirname } from "node:path";
 import type { DriverEffect } from "../../node/driver/driver.ts";
+import type { NodeEpochs } from "../../node/machine/epochs.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import type { Replica, ReplicaInput } from "../../replica/interface.ts";
 import { kindOf, viewOf } from "../../simulator/cluster/wire.ts";
 import type { Fact, WireMessage } from "../../simulator/trace/facts.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
+import { bytesEqual } from "../../types/bytes.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { withInstead } from "../faults/instead.ts";
 import { createFactWriter, FACT_FILES_LIMITS, type FactWriter } from "./fact_files.ts";
 import { factToText } from "./fact_text.ts";
 import { nowUs } from "./now.ts";
+import { openRoster } from "./roster.ts";
 import { openUnderWay, readInterrupted, type UnderWay } from "./under_way.ts";
 import { createWatches, type Watch, type Watches } from "./watches.ts";
 
@@ -31,6 +36,15 @@ export function withFacts(
 ): Partial<ReplaceableParts> {
   const { openStore = openFileStore, wrapMachine, wrapPerform } = parts;
   let writer: FactWriter | undefined;
+  const keys = openRoster(dirname(directory))?.keys;
+  let links: NodeEpochs["links"] | undefined;
+  const nodes: Nodes = {
+    ofKey: (key) => keys?.indexOf(key) ?? -1,
+    ofLink(link) {
+      const node = keys === undefined ? link : keys.indexOf(links?.keyOf(link) ?? "");
+      return ValidatorIndex.of(node < 0 ? validator : node);
+    },
+  };
   const watches = createWatches(watched, reached);
   const tell = (fact: Fact): void => {
     writer?.write(factToText(fact));
@@ -48,9 +62,10 @@ export function withFacts(
     wrapMachine(given) {
       const machine = wrapMachine?.(given) ?? given;
       const { executedHeight } = machine.replica.status;
-      const isSigning = machine.identity.self !== undefined;
+      const isSigning = machine.identity.isValidator;
+      links = machine.epochs?.links;
       tell({ type: "started", atUs: nowUs(), validator, life: writer?.life ?? 1, finalHeight: executedHeight, isSigning });
-      return watchInputs(machine, { tell, validator });
+      return watchInputs(machine, { tell, validator, nodes });
     },
     wrapPerform(given) {
       const perform = wrapPerform?.(given) ?? given;
@@ -58,12 +73,19 @@ export function withFacts(
         // What others do with a signature comes after it, by everybody's clock.
         const atUs = nowUs();
         const signed = perform(effect);
-        const fact = factOf(effect, signed, { atUs, validator });
+        const fact = factOf(effect, signed, { atUs, validator }, nodes);
         if (fact !== undefined) tell(fact);
         return signed;
       };
     },
   };
+}
+
+/** Facts name nodes by their index in the scenario. Without a roster that is the link number. */
+interface Nodes {
+  ofKey(ed25519PublicKey: string): number;
+  /** This node itself where the number has just been given up: nobody is to be blamed for it. */
+  ofLink(link: ValidatorIndex): ValidatorIndex;
 }
 
 interface StoreWatch {
@@ -90,9 +112,10 @@ function watchStore(store: Store, { writer, watches, underWay, validator }: Stor
 interface Told {
   readonly tell: (fact: Fact) => void;
   readonly validator: number;
+  readonly nodes: Nodes;
 }
 
-function watchInputs(machine: Machine, { tell, validator }: Told): Machine {
+function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machine {
   const { replica, keygen } = machine;
   let told: Replica["sealingKey"];
 
@@ -100,7 +123,9 @@ function watchInputs(machine: Machine, { tell, validator }: Told): Machine {
     const live = replica.sealingKey;
     if (live === undefined || live === told) return;
     told = live;
-    const isSharePublic = keygen?.status.revealed.some((index) => index === validator) === true;
+    const own = keygen?.secretShare && machine.identity.sealing?.suite.publicKeyOf(keygen.secretShare);
+    const shareIndex = live.key.shareKeys.findIndex((shareKey) => own !== undefined && bytesEqual(shareKey, own));
+    const isSharePublic = keygen?.status.revealed.some((index) => index === shareIndex) === true;
     tell({ type: "keyLive", atUs: nowUs(), validator, ...live, secretShare: keygen?.secretShare, isSharePublic });
   }
 
@@ -108,7 +133,7 @@ function watchInputs(machine: Machine, { tell, validator }: Told): Machine {
     step(input, moment) {
       const message = messageOf(input);
       if (message !== undefined) {
-        const from = "from" in input ? senderOf(input.from, validator) : validator;
+        const from = "from" in input ? senderOf(input.from, validator, nodes) : validator;
         tell({ type: "delivered", atUs: nowUs(), from, to: validator, kind: kindOf(message), view: viewOf(message), nth: 0, message });
       }
       const step = replica.step(input, moment);
@@ -138,14 +163,15 @@ function messageOf(input: ReplicaInput): WireMessage | undefined {
 }
 
 /** Who passed something on counts as the validator itself: nobody is to be blamed for it. */
-const senderOf = (from: PeerKey | Extract<ReplicaInput, { type: "vote" }>["from"], self: number): number =>
-  typeof from === "object" && from.type === "validator" ? from.validator : self;
+const senderOf = (from: PeerKey | Extract<ReplicaInput, { type: "vote" }>["from"], self: number, nodes: Nodes): number =>
+  typeof from === "object" && from.type === "validator" ? nodes.ofLink(from.validator) : self;
 
 /** Undefined for effects that no checker asks for. */
 function factOf(
   effect: DriverEffect,
   signed: ReplicaInput | undefined,
   by: { readonly atUs: number; readonly validator: number },
+  nodes: Nodes,
 ): Fact | undefined {
   const { atUs, validator } = by;
   switch (effect.type) {
@@ -155,7 +181,8 @@ function factOf(
       return signed?.type === "signedProposal" ? { type: "signedProposal", ...by, proposal: signed.proposal } : undefined;
     case "sendDirect": {
       // What it says counts, and not who gets it.
-      const { to = validator, message } = effect;
+      const { message } = effect;
+      const to = effect.to === undefined ? validator : nodes.ofLink(effect.to);
       return { type: "sent", atUs, from: validator, to, kind: kindOf(message), view: viewOf(message), nth: 0, message, delaysUs: [] };
     }
     case "broadcastCertificate":
@@ -168,8 +195,15 @@ function factOf(
     case "finalized":
     case "diverged":
       return { ...by, ...effect };
-    case "penalize":
-      return { ...by, ...effect, type: "penalized" };
+    case "epochBegan": {
+      const seats = effect.validators.set.validators.map(({ ed25519PublicKey }) => nodes.ofKey(ed25519PublicKey));
+      return { type: "epochBegan", ...by, domain: effect.domain, seats };
+    }
+    case "penalize": {
+      const { sender } = effect;
+      const blamed = sender.type === "validator" ? { ...sender, validator: nodes.ofLink(sender.validator) } : sender;
+      return { ...by, ...effect, type: "penalized", sender: blamed };
+    }
     default:
       return undefined;
   }

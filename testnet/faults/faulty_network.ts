@@ -11,13 +11,15 @@ import type { NetworkOptions } from "../../p2p/options.ts";
 import type { WireMessage } from "../../simulator/trace/facts.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
+import type { Roster } from "../facts/roster.ts";
 import { type FaultFeed, ofLinks } from "./in_force.ts";
 import { createFaultPort, type FaultPort } from "./port.ts";
 
 export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
 
-/** Stands in place of `open`, which it uses. Full nodes and builders have no index that a fault could name: theirs stays whole. */
-export function withFaults(open: OpenNetwork, feed: FaultFeed): OpenNetwork {
+/** Stands in place of `open`, which it uses. Full nodes and builders have no index that a fault could name: theirs stays whole.
+ *  With a roster faults name its nodes, whether they are validators now or not. */
+export function withFaults(open: OpenNetwork, feed: FaultFeed, roster?: Roster): OpenNetwork {
   return async (options) => {
     if (!options.isLocalCluster) {
       throw new CommandFailure(
@@ -25,32 +27,46 @@ export function withFaults(open: OpenNetwork, feed: FaultFeed): OpenNetwork {
         "this configuration has addresses beyond this machine: only a testnet on one machine may run with faults; start it with npm run validator",
       );
     }
-    const { self, handlers } = options;
+    const { handlers } = options;
+    const self = roster?.self ?? options.self;
     if (self === undefined) return open(options);
+    const notifyLink = (other: number, state: "up" | "down"): void => {
+      const link = roster === undefined ? ValidatorIndex.of(other) : options.numbers?.numberOf(roster.keys[other] ?? "");
+      if (link !== undefined && options.self !== undefined) handlers.onValidatorLink(link, state === "up");
+    };
     const port = createFaultPort({
       self,
-      count: options.validators.set.validators.length,
+      count: roster?.keys.length ?? options.validators.set.validators.length,
       seed: self,
       nowMs: options.nowMs,
       after: (ms, act) => void setTimeout(act, ms),
-      onOpen: (other) => handlers.onValidatorLink(ValidatorIndex.of(other), true),
+      onOpen: (other) => notifyLink(other, "up"),
     });
     const indices = new Map<PeerKey, ValidatorIndex>();
     let network: Network | undefined;
     /** Undefined for a peer that is no validator. A validator's peer key is the same for as long as it has its keys. */
-    const indexOf = (peer: PeerKey): ValidatorIndex | undefined => {
+    const indexOf = (peer: PeerKey): number | undefined => {
+      if (roster !== undefined) return roster.nodeOf(peer);
       const index = indices.get(peer) ?? network?.peers.find((other) => other.peer === peer)?.validator;
       if (index !== undefined) indices.set(peer, index);
       return index;
     };
     const from: Receive = (sender, message, arrive) => {
-      const index = sender.type === "validator" ? sender.validator : indexOf(sender.peer);
+      const index = roster === undefined && sender.type === "validator" ? sender.validator : indexOf(sender.peer);
       if (index === undefined) arrive();
       else port.carry({ from: index, to: self }, message, arrive);
     };
-    feed.follow((faults) => port.set(ofLinks(faults)));
-    network = await open({ ...options, handlers: faultyHandlers(handlers, from) });
-    return faultyRequests(network, { self, port, indexOf });
+    const isCutOff = (peer: PeerKey): boolean => !port.isOpen({ from: indexOf(peer) ?? self, to: self });
+    /** E2: where the set changes, a link that a fault cuts does not count for readiness, as in the simulator. */
+    const isWorking = (other: number): boolean =>
+      roster === undefined || (port.isOpen({ from: other, to: self }) && port.isOpen({ from: self, to: other }));
+    feed.follow((faults) => {
+      port.set(ofLinks(faults));
+      if (network !== undefined) for (const other of roster?.keys.keys() ?? []) if (!isWorking(other)) notifyLink(other, "down");
+    });
+    network = await open({ ...options, isCutOff, handlers: faultyHandlers(handlers, from) });
+    roster?.announce(network.self);
+    return faultyRequests(network, { self, port, indexOf, isWorking });
   };
 }
 
@@ -80,7 +96,17 @@ function faultyHandlers(handlers: NetworkHandlers, from: Receive): NetworkHandle
 /** The same network, but for requests: they and their answers pass the port, and what is lost there ends at the deadline. */
 function faultyRequests(
   network: Network,
-  { self, port, indexOf }: { readonly self: number; readonly port: FaultPort; readonly indexOf: (peer: PeerKey) => number | undefined },
+  {
+    self,
+    port,
+    indexOf,
+    isWorking,
+  }: {
+    readonly self: number;
+    readonly port: FaultPort;
+    readonly indexOf: (peer: PeerKey) => number | undefined;
+    readonly isWorking: (other: number) => boolean;
+  },
 ): Network {
   return {
     self: network.self,
@@ -88,7 +114,7 @@ function faultyRequests(
       return network.addresses;
     },
     get peers() {
-      return network.peers;
+      return network.peers.map((info) => (isWorking(indexOf(info.peer) ?? self) ? info : { ...info, isLinked: false }));
     },
     get unreachable() {
       return network.unreachable;

@@ -7,6 +7,7 @@ import { createNetwork } from "../../p2p/network.ts";
 import { type Conspire, createMisbehaviour } from "../byzantine/misbehaviour.ts";
 import { setClock } from "../clock.ts";
 import { createFaultyDisk } from "../disk/faulty_disk.ts";
+import { openRoster } from "../facts/roster.ts";
 import { withFaults } from "./faulty_network.ts";
 import type { FaultFeed } from "./in_force.ts";
 
@@ -24,7 +25,7 @@ export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOpti
   return {
     openStore: createFaultyDisk(feed, { self, directory }),
     wrapMachine: misbehaviour.wrapMachine,
-    openNetwork: misbehaviour.wrapNetwork(withFaults(createNetwork, feed)),
+    openNetwork: misbehaviour.wrapNetwork(withFaults(createNetwork, feed, openRoster(directory))),
   };
 }
 

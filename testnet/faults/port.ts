@@ -26,6 +26,8 @@ export interface FaultPort {
   set(faults: readonly ActiveFault[]): void;
   /** Calls `arrive` for each copy of the message that arrives: now, later, or never. */
   carry(way: Way, message: WireMessage, arrive: () => void): void;
+  /** False while a partition, a cut or a stall closes this way. */
+  isOpen(way: Way): boolean;
   /** Nothing arrives afterwards. */
   stop(): void;
 }
@@ -34,7 +36,7 @@ const DELAYED_MAX = 16_384;
 
 export function createFaultPort(options: {
   readonly self: number;
-  /** Validators of genesis. */
+  /** The nodes that faults can name: the validators of genesis, or those of a roster. */
   readonly count: number;
   readonly seed: number;
   readonly nowMs: () => number;
@@ -64,6 +66,7 @@ export function createFaultPort(options: {
 
   return {
     set(faults) {
+      if (isStopped) return;
       const closed = others.filter((other) => !openTo(other));
       const wanted = new Set(faults.map(({ id }) => id));
       for (const { id, action } of faults) {
@@ -81,7 +84,7 @@ export function createFaultPort(options: {
     carry(way, message, arrive) {
       if (isStopped) return;
       const { from, to } = way;
-      // No fault names a validator that came after genesis.
+      // No fault names a validator beyond these.
       if (active.size === 0 || Math.max(from, to) >= count) return arrive();
       const deliver = (): void => {
         if (!network.hold(from, to, deliver)) arrive();
@@ -92,6 +95,7 @@ export function createFaultPort(options: {
         else later(delayUs / 1_000, deliver);
       }
     },
+    isOpen: ({ from, to }) => Math.max(from, to) >= count || network.isOpen(from, to),
     stop() {
       isStopped = true;
     },

@@ -6,9 +6,10 @@ import { createWorld } from "../../../simulator/cluster/world.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario } from "../../../simulator/scenario/library.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import { factFromText, factToText } from "../../../testnet/facts/fact_text.ts";
 import { createJudge, type Judge } from "../../../testnet/facts/judge.ts";
+import type { BlockHash, StateRoot } from "../../../types/ids.ts";
 import { ALL_SAMPLES } from "../../simulator/report/sample_facts.ts";
 
 function scenarioOf(name: string): Scenario {
@@ -45,6 +46,44 @@ t.test("createJudge: nothing is wrong with a quiet run", async (t) => {
   const { violations, offences } = judge(scenario, factsOf(scenario));
   t.same({ violations, offences }, { violations: [], offences: [] });
 });
+
+t.test(
+  "TN11: createJudge: where the set changes, every epoch is judged, and the roots of newcomers and former validators too",
+  async (t) => {
+    const scenario = scenarioOf("members_partition");
+    // For speed, only the messages of the startup double-sign check are kept.
+    const facts = factsOf(scenario).filter((fact) =>
+      fact.type === "sent" || fact.type === "delivered" ? fact.kind === "signatures" : true,
+    );
+    const found = (given: readonly Fact[]) =>
+      judge(scenario, given).violations.map(({ invariant, validators }) => ({ invariant, validators }));
+    t.strictSame(found(facts), []);
+    for (const node of [0, 5]) {
+      const at = facts.findLastIndex((fact) => fact.type === "finalized" && fact.validator === node);
+      const last = facts[at] as FactOf<"finalized">;
+      t.ok(
+        last.blocks.every(({ header }) => header.epoch >= 2),
+        `node ${node} follows the last epoch`,
+      );
+      const blocks = last.blocks.map((block) => ({ ...block, stateRoot: "00".repeat(32) as StateRoot }));
+      t.ok(
+        found(facts.with(at, { ...last, blocks })).some(
+          ({ invariant, validators }) => invariant === "stateRoots" && validators.includes(node),
+        ),
+        `a wrong root of node ${node}`,
+      );
+    }
+    const at = facts.findLastIndex((fact) => fact.type === "signedVote" && fact.validator === 4 && fact.vote.ballot.kind === "vote");
+    const signed = facts[at] as FactOf<"signedVote">;
+    const vote = { ...signed.vote, ballot: { ...signed.vote.ballot, blockHash: "11".repeat(32) as BlockHash } };
+    t.ok(
+      found(facts.toSpliced(at + 1, 0, { ...signed, vote })).some(
+        ({ invariant, validators }) => invariant === "signedOnce" && validators.includes(4),
+      ),
+      "a newcomer votes twice",
+    );
+  },
+);
 
 t.test("TN11: createJudge: two chains, and the guilty by the votes that honest validators got of them", async (t) => {
   const scenario = scenarioOf("must_break_split_brain");

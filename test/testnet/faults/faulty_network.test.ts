@@ -1,9 +1,11 @@
 /** The port in a validator's network, between a network that does what the test says and handlers that write down what reaches them. */
 
+import { join } from "node:path";
 import t from "tap";
 import { runCommandLine } from "../../../node/operator/command_line.ts";
 import type { Network, NetworkHandlers } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
+import { openRoster, type Roster, writeRoster } from "../../../testnet/facts/roster.ts";
 import { withFaults } from "../../../testnet/faults/faulty_network.ts";
 import type { ActiveFault } from "../../../testnet/faults/port.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
@@ -17,10 +19,11 @@ const senderOf = (validator: number): Sender => ({
 });
 
 /** Only what the port touches; anything else would fail the test. */
-async function openFaulty(options: { readonly isLocalCluster: boolean }) {
+async function openFaulty(options: { readonly isLocalCluster: boolean } & Partial<NetworkOptions>, roster?: Roster) {
   const events: string[] = [];
   let setFaults: (faults: readonly ActiveFault[]) => void = () => undefined;
   let below: NetworkHandlers | undefined;
+  let isCutOff: NetworkOptions["isCutOff"];
   const handlers = {
     onMessage: (_: Sender, { type }: { readonly type: string }) => void events.push(type),
     onGossipedTransactions: async () => true,
@@ -28,13 +31,15 @@ async function openFaulty(options: { readonly isLocalCluster: boolean }) {
     onValidatorLink: (validator: ValidatorIndex, isUp: boolean) => void events.push(`link ${validator} ${isUp}`),
   } as unknown as NetworkHandlers;
   const network = {
-    peers: PEERS.map((peer, validator) => ({ peer, validator })),
+    self: PEERS[0],
+    peers: PEERS.map((peer, validator) => ({ peer, validator, isLinked: true })),
     request: async () => ({ type: "transactions", transactions: [] }),
     stop: async () => undefined,
   } as unknown as Network;
   const open = withFaults(
     async (given) => {
       below = given.handlers;
+      ({ isCutOff } = given);
       return network;
     },
     {
@@ -43,10 +48,11 @@ async function openFaulty(options: { readonly isLocalCluster: boolean }) {
         onFaults([]);
       },
     },
+    roster,
   );
-  const given = { ...options, self: 0, handlers, nowMs: () => performance.now(), validators: { set: { validators: PEERS } } };
+  const given = { self: 0, ...options, handlers, nowMs: () => performance.now(), validators: { set: { validators: PEERS } } };
   const faulty = await open(given as unknown as NetworkOptions);
-  return { faulty, events, setFaults, below: below as unknown as NetworkHandlers };
+  return { faulty, events, setFaults, isCutOff, below: below as unknown as NetworkHandlers };
 }
 
 const CUT_OFF: ActiveFault = {
@@ -96,4 +102,58 @@ t.test("TN8: a configuration with addresses beyond this machine does not start w
 
 t.test("TN8: scripts/validator.ts does not know the option that opens the port", async (t) => {
   t.equal(await runCommandLine(["--config", "config.json", "--control", "socket"]), 1);
+});
+
+/** This is node 4 of five. Behind the links 1, 2 and 3 stand the nodes 3, 1 and 0. */
+function rosterIn(directory: string): Roster | undefined {
+  writeRoster(directory, ["a", "b", "c", "d", "e"]);
+  for (const [link, node] of [
+    [1, 3],
+    [2, 1],
+    [3, 0],
+  ] as const)
+    openRoster(join(directory, `v${node}`))?.announce(PEERS[link] as PeerKey);
+  return openRoster(join(directory, "v4"));
+}
+
+const WITH_NODE_3: ActiveFault = {
+  id: 1,
+  action: {
+    type: "partition",
+    groups: [
+      [0, 1, 2],
+      [3, 4],
+    ],
+  },
+};
+
+t.test("withFaults: with a roster, a partition holds for a node outside the set, and gossip does not carry across it", async (t) => {
+  const directory = t.testdir();
+  t.equal(openRoster(join(directory, "v4")), undefined, "a network without members has no roster");
+  const { below, events, setFaults, isCutOff } = await openFaulty({ isLocalCluster: true, self: undefined }, rosterIn(directory));
+  t.equal(openRoster(join(directory, "v0"))?.nodeOf(PEERS[0] as PeerKey), 4, "the others know its peer id");
+  setFaults([WITH_NODE_3]);
+  below.onMessage(senderOf(1), { type: "signaturesRequest" });
+  for (const link of [2, 3]) below.onPeerStatus(PEERS[link] as PeerKey, {} as never);
+  t.strictSame(events, ["signaturesRequest"]);
+  t.strictSame(
+    [...PEERS.slice(1), "builder" as PeerKey].map((peer) => isCutOff?.(peer)),
+    [false, true, true, false],
+  );
+});
+
+t.test("E2: withFaults: with a roster, a link that is cut does not count as working", async (t) => {
+  const links = new Map([
+    ["d", 1],
+    ["b", 2],
+    ["a", 3],
+  ]);
+  const numbers = { numberOf: (key: string) => links.get(key) as ValidatorIndex | undefined, end: 4 };
+  const { faulty, events, setFaults } = await openFaulty({ isLocalCluster: true, numbers }, rosterIn(t.testdir()));
+  const working = () => faulty.peers.slice(1).map(({ isLinked }) => isLinked);
+  setFaults([WITH_NODE_3]);
+  t.strictSame(working(), [true, false, false]);
+  setFaults([]);
+  t.strictSame(working(), [true, true, true]);
+  t.strictSame(events, ["link 3 false", "link 2 false", "link 3 true", "link 2 true"]);
 });

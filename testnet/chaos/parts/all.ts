@@ -7,6 +7,7 @@ import { conspiracyPart } from "./conspiracy.ts";
 import { disksPart } from "./disks.ts";
 import { latePart } from "./late.ts";
 import { lossesPart } from "./losses.ts";
+import { membersPart } from "./members.ts";
 import type { ScenarioPart } from "./part.ts";
 import { protocolPart } from "./protocol.ts";
 import { sealingPart } from "./sealing.ts";
@@ -17,6 +18,7 @@ export const PARTS: readonly ScenarioPart[] = [
   protocolPart,
   sealingPart,
   buildersPart,
+  membersPart,
   workloadPart,
   byzantinePart,
   conspiracyPart,

@@ -2,6 +2,7 @@
 
 import { isQuorumOf } from "../../../simulator/checks/quorum.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import { firstWeightsOf } from "../present_set.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
 const lateIn = ({ faults }: Scenario): readonly number[] =>
@@ -11,7 +12,7 @@ export const latePart: ScenarioPart = {
   obstacles(scenario) {
     const late = lateIn(scenario);
     const early = scenario.weights.map((_, index) => index).filter((index) => !late.includes(index));
-    return obstacleIf(!isQuorumOf(early, scenario.weights), "faults: without those that start late there is no first final block");
+    return obstacleIf(!isQuorumOf(early, firstWeightsOf(scenario)), "faults: without those that start late there is no first final block");
   },
   drill: (scenario) => ({ late: lateIn(scenario) }),
 };

@@ -44,12 +44,12 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
 
 /** Why these scenarios cannot follow each other on one cluster; undefined: they can. */
 export function clusterMismatch(scenarios: readonly Scenario[]): string | undefined {
-  const clusterOf = ({ weights, topology, application, byzantine, workload, protocol }: Scenario): string =>
-    JSON.stringify([weights, topology, application, byzantine, workload, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
+  const clusterOf = ({ weights, topology, application, byzantine, workload, protocol, members }: Scenario): string =>
+    JSON.stringify([weights, topology, application, byzantine, workload, members, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
   const [first] = scenarios;
   const other = scenarios.find((each) => first !== undefined && clusterOf(each) !== clusterOf(first));
   if (first === undefined || other === undefined) return undefined;
-  return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload and Byzantine validators must be the same`;
+  return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload, members and Byzantine validators must be the same`;
 }
 
 /** A scenario's faults, each with its end: there is no heal to end them. Who would start late is killed instead. */

@@ -1,0 +1,84 @@
+/** What the owners of members need to know of real nodes in order to name them in requests (E13): keys, store and address. */
+
+import { join } from "node:path";
+import * as z from "zod";
+import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
+import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { readJsonFile } from "../../node/operator/json_file.ts";
+import { readKeyFile } from "../../node/operator/key_store.ts";
+import type { KeyChangeOf } from "../../simulator/workload/member_traffic.ts";
+import { assert } from "../../types/assert.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { ChainId, StoreId } from "../../types/ids.ts";
+import { keyProofBytes } from "../../types/member_request.ts";
+import type { MemberKeys } from "../../types/members.ts";
+import type { ServingValidator } from "../cluster.ts";
+import { TESTNET_PASSPHRASE } from "../parameters.ts";
+import { createRpcClient } from "../rpc_client.ts";
+
+export interface MemberNodes {
+  /** Public keys, by node. */
+  readonly keys: readonly MemberKeys[];
+  /** Names the store that the node had when the run began. */
+  readonly keyChangeOf: KeyChangeOf;
+  /** Where the node listens for peers. */
+  readonly addressOf: (node: number) => string;
+}
+
+const REQUEST_DEADLINE_MS = 30_000;
+const listenSchema = z.looseObject({ listen: z.tuple([z.string()]) });
+const membersSchema = z.looseObject({ own: z.looseObject({ store: z.string() }) });
+
+/** `directory`: of the network, which has `count` nodes. `serving`: those that run; only their stores can be named. */
+export async function readMemberNodes(network: {
+  readonly directory: string;
+  readonly chainId: ChainId;
+  readonly count: number;
+  readonly serving: readonly ServingValidator[];
+}): Promise<MemberNodes> {
+  const { directory, chainId, count } = network;
+  const [{ suite: bls }, sealing, stores] = await Promise.all([loadBlsSuite(), loadSealingSuite(), askStores(network.serving)]);
+  const nodes = await Promise.all(
+    Array.from({ length: count }, async (_, node) => {
+      const secret = await readKeyFile(join(directory, `v${node}`, "keys.json"), TESTNET_PASSPHRASE);
+      const { listen } = await readJsonFile(join(directory, `v${node}`, "config.json"), "configuration", listenSchema);
+      const keys: MemberKeys = {
+        blsPublicKey: bls.publicKeyOf(secret.blsSecretKey),
+        blsPossession: bls.provePossession(secret.blsSecretKey),
+        ed25519PublicKey: toHex(ed25519PublicKeyOf(secret.ed25519Seed)),
+        sealingPublicKey: sealingPublicKeyOf(sealing, secret.ed25519Seed),
+      };
+      return { secret, keys, address: listen[0] };
+    }),
+  );
+  const nodeAt = (node: number): (typeof nodes)[number] => {
+    const found = nodes[node];
+    assert(found !== undefined, "a scenario names only its own nodes");
+    return found;
+  };
+  return {
+    keys: nodes.map(({ keys }) => keys),
+    addressOf: (node) => nodeAt(node).address,
+    keyChangeOf(node, owner, store = stores.get(node)) {
+      assert(store !== undefined, "a node that a request names does not start late");
+      const { secret, keys } = nodeAt(node);
+      const message = keyProofBytes({ chainId, owner, store });
+      return { keys, store, proof: { bls: bls.sign(secret.blsSecretKey, message), ed25519: signEd25519(secret.ed25519Seed, message) } };
+    },
+  };
+}
+
+async function askStores(serving: readonly ServingValidator[]): Promise<ReadonlyMap<number, StoreId>> {
+  const client = createRpcClient();
+  try {
+    const asked = serving.map(async ({ validator, rpc }) => {
+      const { text } = await client.get(rpc, "/v1/members", REQUEST_DEADLINE_MS);
+      return [validator, membersSchema.parse(JSON.parse(text)).own.store as StoreId] as const;
+    });
+    return new Map(await Promise.all(asked));
+  } finally {
+    client.close();
+  }
+}
