@@ -210,4 +210,14 @@ export const PERSISTENCE_MUTANTS: readonly Mutant[] = [
     what: "A backup whose journal was cut short passes for a store after a crash.",
     test: "test/storage/backup_ends.test.ts",
   },
+  {
+    name: "journal-count-trusted",
+    rule: "R9",
+    class: "persistence",
+    file: "storage/journal_codec.ts",
+    find: "  const entries: StoredShares[] = [];\n  for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) {",
+    replace: "  const entries: StoredShares[] = [];\n  for (let left = reader.u32(); left > 0; left--) {",
+    what: "The journal's decoder reads as many shares as a record claims, also beyond its end.",
+    test: "test/fuzz/fuzz.test.ts",
+  },
 ];
