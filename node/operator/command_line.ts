@@ -25,6 +25,7 @@ import {
   validatorSchema,
   writeGenesis,
 } from "./genesis_file.ts";
+import { readTemplate } from "./genesis_template.ts";
 import { findSeat, requirePossession, sealingOf } from "./identity.ts";
 import { readJsonFile } from "./json_file.ts";
 import { newKeys, readKeyFile, writeKeyFile } from "./key_store.ts";
@@ -189,10 +190,7 @@ async function makeGenesis(arguments_: readonly string[]): Promise<number> {
   const warn = (message: string): void => void process.stderr.write(`${message}\n`);
   const { template: templateFile, "from-store": configFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
-  const template =
-    templateFile === undefined
-      ? genesisTemplateSchema.parse({})
-      : await readJsonFile(templateFile, "template", genesisTemplateSchema, warn);
+  const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn);
   const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path });
   const genesis = {

@@ -17,8 +17,9 @@ export function resolveConfigPath(
 ): string {
   const { file, key, warn } = context;
   const literal = resolve(dirname(file), path);
-  if (!SHELL_WORD.test(path)) return literal;
   const where = `configuration ${file}: ${key}: ${JSON.stringify(path)}`;
+  if (path !== path.trim()) warn?.(`${where} begins or ends with a space, which counts as part of the name`);
+  if (!SHELL_WORD.test(path)) return literal;
   // Earlier releases made a folder of that name. A validator that left its store there would forget what it has signed.
   if (existsSync(literal)) {
     warn?.(`${where} is read as ${literal}, which exists; write ${JSON.stringify(`./${path}`)}, or stop the node and move it`);

@@ -37,6 +37,12 @@ t.test("readConfig: the store that an earlier release made in a folder named ~ s
   }
 });
 
+t.test("readConfig: a space at the end of a path is kept, with a warning", async (t) => {
+  const { base, warnings, read } = reader(t);
+  t.equal((await read({ dataDirectory: "data " })).dataDirectory, join(base, "data "));
+  t.match(warnings.join(), 'dataDirectory: "data " begins or ends with a space');
+});
+
 t.test("readConfig: a path that only a shell could expand is refused", async (t) => {
   const { read } = reader(t);
   for (const path of ["~alice/data", "$HOME/data", `\${HOME}/data`, "%USERPROFILE%/data"]) {

@@ -1,0 +1,27 @@
+/** A genesis cannot be changed later, so a start time in the wrong unit must not pass in silence. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import { readTemplate } from "../../../node/operator/genesis_template.ts";
+
+t.test("readTemplate: a time in seconds or microseconds is kept, with a warning that shows the milliseconds", async (t) => {
+  const base = mkdtempSync(join(tmpdir(), "sealstone-template-"));
+  t.teardown(() => rmSync(base, { recursive: true, force: true }));
+  const file = join(base, "template.json");
+  const cases = [
+    [1_700_000_000, "seconds"],
+    [1_700_000_000_000_000, "microseconds"],
+    [1_700_000_000_000, undefined],
+    [0, undefined],
+    [undefined, undefined],
+  ] as const;
+  for (const [timeMs, unit] of cases) {
+    writeFileSync(file, JSON.stringify({ timeMs }));
+    const warnings: string[] = [];
+    t.equal((await readTemplate(file, (message) => warnings.push(message))).timeMs, timeMs);
+    const expected = `template ${file}: timeMs counts milliseconds, and ${timeMs} looks like ${unit}; for 2023-11-14T22:13:20.000Z write 1700000000000`;
+    t.strictSame(warnings, unit === undefined ? [] : [expected]);
+  }
+});
