@@ -109,10 +109,11 @@ function plainBytesOf(read: Uint8Array): Uint8Array {
   return read.length === read.buffer.byteLength ? new Uint8Array(read.buffer) : new Uint8Array(read);
 }
 
-function readRange(path: string, { position, length }: FileRange): Uint8Array {
+function readRange(path: string, range: FileRange): Uint8Array {
   const descriptor = openIfThere(path);
   if (descriptor === undefined) return new Uint8Array(0);
   try {
+    const { position, length } = within(descriptor, range);
     const bytes = unfilled(length);
     let filled = 0;
     for (let count = -1; count !== 0 && filled < length; filled += count)
@@ -123,10 +124,11 @@ function readRange(path: string, { position, length }: FileRange): Uint8Array {
   }
 }
 
-async function readRangeLater(path: string, { position, length }: FileRange): Promise<Uint8Array> {
+async function readRangeLater(path: string, range: FileRange): Promise<Uint8Array> {
   const descriptor = openIfThere(path);
   if (descriptor === undefined) return new Uint8Array(0);
   try {
+    const { position, length } = within(descriptor, range);
     const bytes = unfilled(length);
     let filled = 0;
     for (let count = -1; count !== 0 && filled < length; filled += count)
@@ -135,6 +137,11 @@ async function readRangeLater(path: string, { position, length }: FileRange): Pr
   } finally {
     fs.closeSync(descriptor);
   }
+}
+
+/** A length may come from a damaged file, and must not decide how much is allocated. */
+function within(descriptor: number, { position, length }: FileRange): FileRange {
+  return { position, length: Math.max(0, Math.min(length, fs.fstatSync(descriptor).size - position)) };
 }
 
 const unfilled = (length: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);

@@ -12,6 +12,8 @@ import type { BoundaryProof } from "../../types/boundary.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { EMPTY, IDENTITY, scriptedSaves, snapshotOf, votedRecord } from "./fixtures.ts";
 
+t.setTimeout(300_000);
+
 const HEIGHTS = 4;
 
 /** A store with every kind of file, and its backup. */

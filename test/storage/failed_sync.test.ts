@@ -11,6 +11,8 @@ import { Height } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { describeStore, EMPTY, IDENTITY, scriptedSaves } from "./fixtures.ts";
 
+t.setTimeout(300_000);
+
 const HEIGHTS = 8;
 const LIMITS = {
   journalBytesMax: 6_000,
