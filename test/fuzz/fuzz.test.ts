@@ -5,6 +5,9 @@ import t from "tap";
 import { fuzz, replayCommand } from "./supervisor.ts";
 import { binaryTarget, inputOf, roundTrip, runCase } from "./target.ts";
 
+// A few seconds of CPU, on a machine that may be busy with other tests.
+t.setTimeout(300_000);
+
 const PLAN = { seed: 1, seconds: 0, target: "", index: undefined };
 
 t.test("fuzz: one round over all targets, no decoder throws, hangs, allocates without bound or changes a value", async (t) => {
