@@ -2,6 +2,7 @@
 
 import { assert } from "../types/assert.ts";
 import type { ChainParameters, Genesis } from "../types/genesis.ts";
+import type { AccountId } from "../types/ids.ts";
 import { MARKETS_ACCOUNT, type MarketParameters } from "../types/markets.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transaction.ts";
 import { AMOUNT_WORDS, writeAmount } from "./amounts.ts";
@@ -143,4 +144,11 @@ export function accountKey(account: string, asset: number): Uint32Array {
   key.set(idWords(account));
   key[ACCOUNT.asset] = asset;
   return key;
+}
+
+/** L12: execution relies on these accounts, which genesis opens and nothing closes. */
+export function hasSystemAccounts(state: LedgerState, parameters: Genesis["parameters"]): boolean {
+  const isOpen = (account: AccountId): boolean => state.accounts.find(accountKey(account, parameters.feeAsset)) !== 0;
+  if (parameters.builderBondMin > 0n && !isOpen(BUILDER_BOND_ACCOUNT)) return false;
+  return isOpen(FEE_ACCOUNT) && (!takesDeposits(parameters) || isOpen(STORAGE_DEPOSIT_ACCOUNT));
 }

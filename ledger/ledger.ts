@@ -25,7 +25,7 @@ import type { MembersParameters } from "../types/members.ts";
 import { type OpenResult, SEALING_SUITES } from "../types/sealing.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord, type ProvenRecord } from "./account_proof.ts";
 import { type FrozenAccounts, freezeAccounts } from "./frozen_accounts.ts";
-import { accountKey, beginMarkets } from "./genesis_state.ts";
+import { accountKey, beginMarkets, hasSystemAccounts } from "./genesis_state.ts";
 import { GroupExecutor } from "./group_executor.ts";
 import { firstStateOf, type Inheritance } from "./inherited_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
@@ -216,6 +216,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
     if (restored?.meta.get(META.switchMark) !== markAt(snapshot.height)) return false;
+    if (!hasSystemAccounts(restored, genesis.parameters)) return false;
     state = restored;
     root = snapshot.root;
     ({ executor, groups, marketBlock } = executorsOf(state, genesis.parameters, { hasher, members }));

@@ -101,15 +101,16 @@ function emptyStore(): FaultyDisk {
 /** A StoreError is the declared refusal. A store that was opened and read in full shows the same at its next opening. */
 async function checkStore(image: Image): Promise<boolean> {
   const disk = new FaultyDisk(image);
+  // An odd size takes the opening that reads only the ends of the logs.
+  const options = [...image.values()].reduce((sum, { length }) => sum + length, 0) % 2 === 0 ? ({ verify: "all" } as const) : {};
   let first: string;
   try {
-    // An odd size takes the opening that reads only the ends of the logs.
-    first = await readStore(disk, [...image.values()].reduce((sum, { length }) => sum + length, 0) % 2 === 0 ? { verify: "all" } : {});
+    first = await readStore(disk, options);
   } catch (error) {
     if (error instanceof StoreError) return false;
     throw error;
   }
-  assert((await readStore(disk, {})) === first, "the store is the same when it is opened again");
+  assert((await readStore(disk, options)) === first, "the store is the same when it is opened again");
   return true;
 }
 

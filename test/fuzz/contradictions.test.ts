@@ -1,0 +1,36 @@
+/** Inputs that pass their checksums and contradict themselves. Each is refused in the declared way; the checks of the fuzz targets throw otherwise. */
+
+import t from "tap";
+import { RECORD_BYTES } from "../../ledger/record_layout.ts";
+import { decodeJournalFrame, encodeJournalFrame } from "../../storage/journal_codec.ts";
+import { decodeOperation, encodeOperation } from "../../storage/operation_codec.ts";
+import { Height } from "../../types/ids.ts";
+import { stateTargets } from "./state_targets.ts";
+import { storeTargets } from "./store_targets.ts";
+import type { Sample } from "./target.ts";
+
+t.setTimeout(300_000);
+
+const targets = [...stateTargets(), ...(await storeTargets())];
+const samplesOf = (name: string): readonly Sample[] => targets.find((target) => target.name === name)?.samples ?? [];
+
+t.test("openFileStore: the journal names an end before the start of a log, the store is refused", async (t) => {
+  const last = samplesOf("store/journal-rehashed").at(-1) as Sample;
+  const frame = decodeJournalFrame(last.bytes);
+  if (typeof frame === "string") throw new Error("the journal ends with a record");
+  const positions = { ...frame.positions, evidence: { ...frame.positions.evidence, segment: 0 } };
+  t.equal(await last.check(encodeJournalFrame({ ...frame, positions })), false);
+});
+
+t.test("openFileStore: the operation log holds a height that is not final, the store is refused", async (t) => {
+  const first = samplesOf("store/operations-rehashed").find(({ bytes }) => decodeOperation(bytes) !== undefined) as Sample;
+  const entry = decodeOperation(first.bytes);
+  t.equal(entry && (await first.check(encodeOperation({ ...entry, height: Height.of(1_000) }))), false);
+});
+
+t.test("L12: restore: a state that reaches its root and lacks the fee account is refused", async (t) => {
+  const [accounts] = samplesOf("snapshot/page-rehashed") as [Sample];
+  t.equal(await accounts.check(accounts.bytes), true);
+  // Record 0 is no account, and genesis opens the fee account first.
+  t.equal(await accounts.check(accounts.bytes.with(RECORD_BYTES, 0x55)), false);
+});
