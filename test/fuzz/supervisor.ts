@@ -9,6 +9,7 @@ import process from "node:process";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { OWN_RUNTIME } from "../../command/runtimes.ts";
+import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
 import type { Case } from "./target.ts";
 
 export interface FuzzPlan {
@@ -46,6 +47,7 @@ export interface Supervision {
 
 /** The slowest case takes well under a second; the rest is for a busy machine. */
 const SUPERVISION: Supervision = { worker: fileURLToPath(new URL("worker.ts", import.meta.url)), caseDeadlineMs: 30_000 };
+const MUTANT_PRELOAD = fileURLToPath(new URL("../../simulator/mutants/preload.ts", import.meta.url));
 const HEAP_FLAG = "--max-old-space-size=512";
 
 export function replayCommand({ seed, target, index }: Case): string {
@@ -58,6 +60,8 @@ export async function fuzz(plan: FuzzPlan, { worker, caseDeadlineMs }: Supervisi
   const progress = join(directory, "progress");
   writeFileSync(progress, "");
   const flags = OWN_RUNTIME === "deno" ? ["run", "-A", `--v8-flags=${HEAP_FLAG}`] : [HEAP_FLAG];
+  // A planted bug has to reach the process that runs the decoders.
+  if (process.env[MUTANT_VARIABLE] !== undefined) flags.push(OWN_RUNTIME === "deno" ? "--preload" : "--import", MUTANT_PRELOAD);
   const child = spawn(process.execPath, [...flags, worker, JSON.stringify(plan), progress], { stdio: ["ignore", "pipe", "pipe"] });
   const cleanUp = (): void => {
     child.kill("SIGKILL");
