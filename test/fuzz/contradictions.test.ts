@@ -1,10 +1,11 @@
 /** Inputs that pass their checksums and contradict themselves. Each is refused in the declared way; the checks of the fuzz targets throw otherwise. */
 
+import { Buffer } from "node:buffer";
 import t from "tap";
-import { RECORD_BYTES } from "../../ledger/record_layout.ts";
 import { decodeJournalFrame, encodeJournalFrame } from "../../storage/journal_codec.ts";
 import { decodeOperation, encodeOperation } from "../../storage/operation_codec.ts";
 import { Height } from "../../types/ids.ts";
+import { FEE_ACCOUNT } from "../../types/transaction.ts";
 import { stateTargets } from "./state_targets.ts";
 import { storeTargets } from "./store_targets.ts";
 import type { Sample } from "./target.ts";
@@ -34,9 +35,7 @@ t.test("openFileStore: the operation log holds a height that is not final, the s
 t.test("L12: restore: a state that reaches its root and lacks the fee account is refused", async (t) => {
   const [accounts] = samplesOf("snapshot/page-rehashed") as [Sample];
   t.equal(await accounts.check(accounts.bytes), true);
-  // Each record in turn gets another owner, so one of them is the fee account.
-  const accepted: boolean[] = [];
-  for (let at = RECORD_BYTES; at < accounts.bytes.length; at += RECORD_BYTES)
-    accepted.push(await accounts.check(accounts.bytes.with(at, 0x55)));
-  t.ok(accepted.includes(false));
+  // The last byte of its id changes, which keeps the accounts in their order.
+  const at = Buffer.from(accounts.bytes).indexOf(FEE_ACCOUNT, 0, "hex") + 31;
+  t.equal(await accounts.check(accounts.bytes.with(at, 0x55)), false);
 });

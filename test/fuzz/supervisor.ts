@@ -61,7 +61,7 @@ export async function fuzz(plan: FuzzPlan, { worker, caseDeadlineMs }: Supervisi
   writeFileSync(progress, "");
   const flags = OWN_RUNTIME === "deno" ? ["run", "-A", `--v8-flags=${HEAP_FLAG}`] : [HEAP_FLAG];
   // A planted bug has to reach the process that runs the decoders.
-  if (process.env[MUTANT_VARIABLE] !== undefined) flags.push(OWN_RUNTIME === "deno" ? "--preload" : "--import", MUTANT_PRELOAD);
+  if ((process.env[MUTANT_VARIABLE] ?? "") !== "") flags.push(OWN_RUNTIME === "deno" ? "--preload" : "--import", MUTANT_PRELOAD);
   const child = spawn(process.execPath, [...flags, worker, JSON.stringify(plan), progress], { stdio: ["ignore", "pipe", "pipe"] });
   const cleanUp = (): void => {
     child.kill("SIGKILL");
