@@ -13,7 +13,7 @@ import { decodeMessage, encodeMessage, type Message } from "../types/message.ts"
 import type { PeerKey, PenaltyReason } from "../types/sender.ts";
 import { Signers } from "../types/validator_set.ts";
 import { describeError } from "./errors.ts";
-import { createGossipStreams } from "./gossip_streams.ts";
+import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 import { gossipMessageId, type Host } from "./host.ts";
 import { directPeersOf } from "./internals.ts";
 import type { NetworkLimits } from "./limits.ts";
@@ -203,12 +203,14 @@ export function createGossip(options: {
       refreshDirectPeers(state.nowMs);
       refreshListeners();
     },
-    keepStreams(peer, atMs) {
-      const stream = streams.outboundOf(peer.connection);
-      // On a new connection gossipsub has until the next call to open the stream itself.
-      if (stream !== undefined || peer.gossipMissingSinceMs !== undefined) streams.repair(peer.connection);
-      peer.gossipMissingSinceMs = stream === undefined ? (peer.gossipMissingSinceMs ?? atMs) : undefined;
-      return peer.gossipMissingSinceMs === undefined ? 0 : atMs - peer.gossipMissingSinceMs;
-    },
+    keepStreams: (peer, atMs) => keepStreams(streams, peer, atMs),
   };
+}
+
+function keepStreams(streams: GossipStreams, peer: Peer, atMs: number): number {
+  const stream = streams.outboundOf(peer.connection);
+  // On a new connection gossipsub has until the next call to open the stream itself.
+  if (stream !== undefined || peer.gossipMissingSinceMs !== undefined) streams.repair(peer.connection);
+  peer.gossipMissingSinceMs = stream === undefined ? (peer.gossipMissingSinceMs ?? atMs) : undefined;
+  return peer.gossipMissingSinceMs === undefined ? 0 : atMs - peer.gossipMissingSinceMs;
 }

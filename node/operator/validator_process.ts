@@ -122,7 +122,7 @@ export function readyLine({ rpcUrl, addresses, validator, builder, height, view 
   return JSON.stringify({ type: "ready", rpc: rpcUrl, addresses, validator: validator ?? null, builder, height, view });
 }
 
-/** npm and Deno pass on a Ctrl-C that the terminal has sent to all, so it comes twice. Only the first counts, and none may end us halfway
+/** Z5. npm and Deno pass on a Ctrl-C that the terminal has sent to all, so it comes twice. Only the first counts, and none may end us halfway
  *  through the stop, which has a deadline of its own. SIGQUIT would otherwise leave a core dump with the keys in it. */
 function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
