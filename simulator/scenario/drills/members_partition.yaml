@@ -1,4 +1,4 @@
-# While one validator is cut off, it leaves, a newcomer joins and another validator gets new keys: all six nodes end with the same state.
+# While one validator is cut off, it leaves, a newcomer joins and another gets new keys: all six nodes end with one state.
 version: 1
 name: members_partition
 seed: 940

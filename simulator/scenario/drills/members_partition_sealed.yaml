@@ -1,4 +1,4 @@
-# The sealing key follows a leave, a join and a key rotation while one validator is cut off, and sealed transactions keep opening.
+# The sealing key follows a leave, a join and a key rotation during a partition, and sealed transactions keep opening.
 version: 1
 name: members_partition_sealed
 seed: 941
