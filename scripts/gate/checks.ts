@@ -49,7 +49,7 @@ export function listChecks(deno: Runtime | undefined): Check[] {
   ];
   if (deno !== undefined) {
     const command = deno.executable;
-    checks.push({ name: "deno check", group: "types", command, args: ["check", "--quiet", "."] });
+    checks.push({ name: "deno check", group: "types", command, args: ["check", "--quiet", ...sourceFolders()] });
     checks.push({ name: "the client for JSR", group: "package", command, args: ["publish", "--dry-run", "--allow-dirty", "--quiet"] });
   }
   return checks;
@@ -82,6 +82,12 @@ export async function runCheck(check: Check): Promise<CheckResult> {
 
 function isInProject(folder: string): boolean {
   return existsSync(join(PROJECT_ROOT, folder));
+}
+
+/** Types are checked in sources only: tests need none. */
+function sourceFolders(): string[] {
+  const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return folders.map(({ name }) => name).filter((name) => name !== "test" && existsSync(join(PROJECT_ROOT, name, "README.md")));
 }
 
 /** Pure folders: each has a project of its own, without the types of any runtime. */
