@@ -113,7 +113,7 @@ export interface ConsensusConfig {
   readonly proposeDelayMs: number;
   /** Interval of repetition while stuck. */
   readonly resendMs: number;
-  /** R15: from this height on we propose and vote for blocks that raise the rules to the latest; undefined: we leave them as they are. */
+  /** R15: from this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are. */
   readonly newRulesFromHeight?: Height | undefined;
   /** E26: how far common heights are apart. */
   readonly commonHeightsApart: number;

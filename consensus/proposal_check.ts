@@ -9,7 +9,7 @@ import { nameableAbove } from "../types/common_heights.ts";
 import type { Epoch, TimestampMs, ValidatorIndex } from "../types/ids.ts";
 import { Height, View, ZERO_HASH } from "../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TIME_DRIFT_MS_MAX, BLOCK_TRANSACTIONS_MAX, EXECUTION_LAG_MAX } from "../types/limits.ts";
-import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../types/protocol_rules.ts";
+import { FIRST_RULES, type ProtocolRules, SWITCHED_RULES } from "../types/protocol_rules.ts";
 import type { ParentFacts } from "./block_tree.ts";
 import type { ConsensusConfig } from "./interface.ts";
 
@@ -73,7 +73,7 @@ export function rulesOfChild(
   { height, rules }: Pick<ParentFacts, "height" | "rules">,
   newRulesFromHeight: Height | undefined,
 ): ProtocolRules {
-  return newRulesFromHeight !== undefined && Height.next(height) >= newRulesFromHeight ? LATEST_RULES : rules;
+  return newRulesFromHeight !== undefined && Height.next(height) >= newRulesFromHeight && rules < SWITCHED_RULES ? SWITCHED_RULES : rules;
 }
 
 /** R14: for how long the block's time is further ahead of our clock than validators may differ; 0: it is not. Who builds on a block that is

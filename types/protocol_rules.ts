@@ -9,6 +9,8 @@ export type ProtocolRules = 1 | 2;
 export const FIRST_RULES = 1 as const satisfies ProtocolRules;
 /** What new chains begin with. */
 export const LATEST_RULES = 2 as const satisfies ProtocolRules;
+/** What `newRulesFromHeight` switches to, for good: a line that was left in a configuration must not start later rules during a rolling upgrade. */
+export const SWITCHED_RULES = 2 as const satisfies ProtocolRules;
 
 /** The version of this number; undefined: no release up to this one knows it. */
 export function protocolRulesOf(version: number): ProtocolRules | undefined {

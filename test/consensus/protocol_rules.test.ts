@@ -2,6 +2,7 @@
 
 import t from "tap";
 import type { RecoveredConsensus } from "../../consensus/interface.ts";
+import { rulesOfChild } from "../../consensus/proposal_check.ts";
 import { Height, View } from "../../types/ids.ts";
 import { FIRST_RULES, LATEST_RULES } from "../../types/protocol_rules.ts";
 import { ballotOf, GENESIS_STATE, headerOver } from "../support/consensus_fixture.ts";
@@ -18,6 +19,11 @@ t.test("R15: a block that raises the rules gets our vote from our operator's hei
   t.same(signed(createDriver(fromHeight(2)).propose(first)), [], "a height too early");
   t.same(signed(createDriver(fromHeight(1)).propose(first)), ["vote 1"]);
   t.same(signed(createDriver({ recovered: begunWithLatest }).propose(first)), ["vote 1"], "it raises nothing");
+});
+
+t.test("R15: rulesOfChild: the operator's height means rules 2, whichever are the latest, and lowers none", async (t) => {
+  const rulesAbove = (rules) => rulesOfChild({ height: Height.of(5), rules }, Height.of(1));
+  t.same([1, 2, 3].map(rulesAbove), [2, 2, 3]);
 });
 
 t.test("R15: what a quorum certified is followed by whoever did not vote for it", async (t) => {
