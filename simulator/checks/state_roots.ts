@@ -1,8 +1,8 @@
-/** State roots: every validator that executes a height reaches the same root and the same receipts, in every life, and the roots that
- *  final blocks name are those. A validator that finds itself diverged is a violation by itself. */
+/** State roots: every validator, builder and full node that executes a height reaches the same root and the same receipts, in every life, and the roots that
+ *  final blocks name are those. A node that finds itself diverged is a violation by itself. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import { type Fact, type FactOf, isOfBuilders } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
@@ -21,7 +21,7 @@ const RECEIPTS_HEIGHTS_MAX = 4_096;
 
 const accuse = accuserOf("stateRoots", "safety");
 
-export function createStateRootsChecker({ honest }: Pick<CheckedCluster, "honest">, chain: FinalChain): Checker {
+export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, chain: FinalChain): Checker {
   const claims: (Claim | undefined)[] = [];
   const receipts = new RecentMap<number, readonly TransactionReceipt[]>(RECEIPTS_HEIGHTS_MAX);
 
@@ -71,8 +71,11 @@ export function createStateRootsChecker({ honest }: Pick<CheckedCluster, "honest
   return {
     invariant: "stateRoots",
     interests: [...CHAIN_FACTS, "diverged"],
+    hearsBuilders: true,
     observe(fact) {
-      if ("validator" in fact && honest.has(fact.validator)) {
+      // A Byzantine builder lies in its bids. Its node executes like any other.
+      const isOfFollower = isOfBuilders(fact, weights.length);
+      if ("validator" in fact && (isOfFollower || honest.has(fact.validator))) {
         if (fact.type === "diverged") {
           const { validator, height, ours, certified } = fact;
           const detail = `Validator ${validator} has root ${brief(ours)} after height ${height}, where a quorum certified ${brief(certified)}.`;
@@ -81,7 +84,7 @@ export function createStateRootsChecker({ honest }: Pick<CheckedCluster, "honest
         const violation = fact.type === "saved" || fact.type === "finalized" ? onExecuted(fact) : undefined;
         if (violation !== undefined) return violation;
       }
-      return onChain(fact);
+      return isOfFollower ? undefined : onChain(fact);
     },
   };
 }

@@ -197,6 +197,13 @@ t.test("stateRoots: validators, lives and headers that differ about a root, each
   const diverged: Untimed = { type: "diverged", validator: 2, height: 1, ours: "aa", certified: "bb" };
   t.match(firstViolation(roots(), [diverged])?.detail, /Validator 2 has root aa after height 1/);
   t.equal(firstViolation(roots(), legalRun(world, chain)), undefined);
+  const follower = world.cluster.weights.length;
+  t.match(
+    firstViolation(roots(), [...finalizes(0, first), ...finalizes(follower, first, wrong)]),
+    { validators: [0, follower] },
+    "a builder",
+  );
+  t.equal(roots().hearsBuilders, true, "which the dispatcher would keep from it otherwise");
 });
 
 /** Validators 2 and 3 are Byzantine: they sign both branches. 0 sees the left one, 1 the right one. */
