@@ -24,14 +24,32 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
-export function whyNotReady({ replica, peers, genesis }: Pick<NodeCore, "replica" | "peers" | "genesis">): string | undefined {
+type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "members">;
+
+export function whyNotReady(core: Standing): string | undefined {
+  const { replica, peers, genesis } = core;
   const { executedHeight, isCatchingUp, hasDiverged } = replica;
   if (hasDiverged) return "this node's state differs from a certified one";
   if (peers.length === 0 && genesis.validators.length > 1) return "no other node is connected";
-  const newest = Math.max(0, ...peers.map(({ status }) => status?.finalHeight ?? 0));
-  const behind = newest - executedHeight;
+  const behind = vouchedHeight(core) - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
   return undefined;
+}
+
+/** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
+function vouchedHeight({ peers, genesis, members }: Standing): number {
+  const validators = members?.machine.state.set.validators ?? genesis.validators;
+  const total = validators.reduce((sum, { weight }) => sum + weight, 0);
+  const claims = validators.map(({ weight }, index) => ({
+    weight,
+    height: peers.find(({ validator }) => validator === index)?.status?.finalHeight ?? 0,
+  }));
+  let vouching = 0;
+  for (const { weight, height } of claims.sort((left, right) => right.height - left.height)) {
+    vouching += weight;
+    if (3 * vouching > total) return height;
+  }
+  return 0;
 }
 
 /** Z6. `whyNotFinal` alone does not tell: it has a message during every view of a healthy chain too. An idle chain makes a block each `heartbeatMs`, which

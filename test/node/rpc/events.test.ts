@@ -160,7 +160,8 @@ t.test("GET /v1/events: with all followers that there may be, one more is told s
 });
 
 t.test("GET /health and /ready: alive always; ready with the newest blocks and others around", async (t) => {
-  const peer = (finalHeight: number) => ({ status: { finalHeight } }) as unknown as NodeCore["peers"][number];
+  const peer = (finalHeight: number, validator?: number) =>
+    ({ validator, status: { finalHeight } }) as unknown as NodeCore["peers"][number];
   const ask = async (change: Partial<NodeCore>, path: string) => {
     const views = { ...fakeCore().views, executedAtMs: performance.now() };
     const response = await createRpcApp({ core: fakeCore({ views, ...change }), requestsMax: 4, onError: rethrow }).request(path);
@@ -168,6 +169,8 @@ t.test("GET /health and /ready: alive always; ready with the newest blocks and o
   };
   t.match(await ask({ peers: [] }, "/health"), [200, /alive/]);
   t.match(await ask({ peers: [] }, "/ready"), [503, /no other node is connected/]);
-  t.match(await ask({ peers: [peer(33)] }, "/ready"), [200, /"height":1/]);
-  t.match(await ask({ peers: [peer(34)] }, "/ready"), [503, /at height 1, 33 behind/]);
+  t.match(await ask({ peers: [peer(33, 1), peer(33, 2)] }, "/ready"), [200, /"height":1/]);
+  t.match(await ask({ peers: [peer(34, 1), peer(1e6, 2)] }, "/ready"), [503, /at height 1, 33 behind/]);
+  const liars = [peer(1e6, 1), peer(1, 2), peer(1e6), peer(1e6), peer(1e6)];
+  t.match(await ask({ peers: liars }, "/ready"), [200, /"height":1/], "one validator of four and any number of full nodes may lie");
 });
