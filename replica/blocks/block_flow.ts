@@ -155,13 +155,14 @@ function keep(
       return false;
     }
     if (!waiting.has(blockHash)) continue;
-    served.set(blockHash, { block, openings: part, from });
+    served.set(blockHash, { block, openings: part, from, sinceMs: context.nowMs });
   }
   return blocks.length > 0;
 }
 
 function continueOpenings(context: Context, request: BlocksRequest, part: ServedBlock["openings"], from: PeerKey): boolean {
-  const { served } = context.blocks.catchUp;
+  const { catchUp } = context.blocks;
+  const { served } = catchUp;
   const blockHash = request.hashes[0] as BlockHash;
   const begun = served.get(blockHash);
   if (begun?.from !== from || begun.openings.length !== request.openingsFrom) return true;
@@ -171,7 +172,15 @@ function continueOpenings(context: Context, request: BlocksRequest, part: Served
   if (isTooMany) penalizePeer(context, from, "wrongResponse");
   // Begun anew with somebody else.
   if (part.length === 0 || isTooMany) return false;
-  served.set(blockHash, { ...begun, openings });
+  const continued = { ...begun, openings };
+  // Parts are checked only when all are there, so a peer could let them trickle. Each next peer gets twice the time, in case it is our own line.
+  const isSlow = context.nowMs - begun.sinceMs > context.config.requestDeadlineMs * 2 ** (catchUp.slowOpenings + 1);
+  if (isSlow && isBegun(continued)) {
+    catchUp.slowOpenings++;
+    return false;
+  }
+  if (!isBegun(continued)) catchUp.slowOpenings = 0;
+  served.set(blockHash, continued);
   return true;
 }
 

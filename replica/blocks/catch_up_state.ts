@@ -28,6 +28,8 @@ export interface ServedBlock {
   readonly block: Block;
   readonly openings: readonly Opening[];
   readonly from: PeerKey;
+  /** When the block itself came. */
+  readonly sinceMs: number;
 }
 
 export interface CatchUp {
@@ -50,6 +52,8 @@ export interface CatchUp {
   ancestry: readonly HashedHeader[];
   /** Blocks that came and wait for their turn; bounded by what is asked for ahead. */
   readonly served: Map<BlockHash, ServedBlock>;
+  /** Peers in a row that were given up because the parts of one block's openings took too long. */
+  slowOpenings: number;
   /** Where we stood when the sync timer was armed. */
   mark: { readonly finalHeight: Height; readonly executedHeight: Height };
   /** Nothing became final since then: certified blocks are of use now. */
@@ -61,6 +65,7 @@ export function createCatchUp(height: Height): CatchUp {
     ...{ commit: undefined, quorum: undefined, final: undefined, certified: undefined, proofsAsked: 0, ancestry: [], served: new Map() },
     mark: { finalHeight: height, executedHeight: height },
     walking: undefined,
+    slowOpenings: 0,
     olderValidators: new Map(),
     isStuck: false,
     isProofVain: false,

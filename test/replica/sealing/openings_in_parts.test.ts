@@ -25,7 +25,11 @@ interface Part {
 
 /** Validator 3 was away while a block of nine sealed transactions, some hopeless, became final and was forgotten by those who opened it. `change` sees the
  *  answers that go on with openings: what it returns comes instead; nothing, if that is undefined. */
-function returning(seed: number, change: (truth: BlocksResponse, from: ClusterNode) => BlocksResponse | undefined) {
+function returning(
+  seed: number,
+  change: (truth: BlocksResponse, from: ClusterNode) => BlocksResponse | undefined,
+  delayMsOf = (_: ClusterNode) => 2,
+) {
   const cluster = createSealedCluster({
     count: 4,
     seed,
@@ -54,7 +58,10 @@ function returning(seed: number, change: (truth: BlocksResponse, from: ClusterNo
     const { peer: from } = server;
     if (response === undefined)
       cluster.after(deadlineMs, () => cluster.inject(away, { type: "requestFailed", requestId, unhelpful: [from] }));
-    else cluster.after(2, () => cluster.inject(away, { type: "response", requestId, from, response }));
+    else
+      cluster.after(request.openingsFrom === 0 ? 2 : delayMsOf(server), () =>
+        cluster.inject(away, { type: "response", requestId, from, response }),
+      );
     return true;
   };
   cluster.restart(AWAY);
@@ -134,3 +141,30 @@ for (const [index, { name, isBlamed, change }] of FAULTS.entries()) {
     );
   });
 }
+
+const oneOf = ({ openings, ...truth }: BlocksResponse): BlocksResponse => ({
+  ...truth,
+  openings: openings.map((part) => part.slice(0, 1)),
+});
+
+t.test("SL5: a peer that sends openings one by one, each just in time, is given up for another", async (t) => {
+  let slow: ClusterNode | undefined;
+  const change = (truth: BlocksResponse, from: ClusterNode) => {
+    slow ??= from;
+    return from === slow ? oneOf(truth) : truth;
+  };
+  const returned = returning(96, change, (from) => (from === slow ? 190 : 2));
+  catchesUp(t, returned);
+  const first = returned.parts.find(({ openingsFrom }) => openingsFrom > 0);
+  const last = returned.parts.findLast(({ blockHash }) => blockHash === first?.blockHash);
+  t.equal(first?.from, slow?.peer);
+  t.not(last?.from, slow?.peer);
+  t.same(blamed(returned.away), []);
+});
+
+t.test("SL5: where all peers are that slow, each gets more time than the one before", async (t) => {
+  catchesUp(
+    t,
+    returning(97, oneOf, () => 190),
+  );
+});
