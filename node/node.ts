@@ -7,7 +7,7 @@
 import { CommandFailure } from "../command/failure.ts";
 import type { Network } from "../p2p/interface.ts";
 import type { Replica, ReplicaInput } from "../replica/interface.ts";
-import type { LoadedHistory } from "../replica/joining/interface.ts";
+import { isAdoptable, type LoadedHistory, type OwnChain } from "../replica/joining/interface.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
 import { RANGE_BYTES_MAX } from "../types/limits.ts";
@@ -248,25 +248,30 @@ function startNodeJoining(
 ): Joining {
   const { config, machine, log, ending, inputs, cleanups, distances } = base;
   const { store, replica, application, identity } = machine;
+  const own = (): OwnChain => {
+    const { executedHeight: finalHeight, syncAnswers } = replica.status;
+    return { finalHeight, syncAnswers, validators: machine.epochs?.machine.validators ?? machine.validators, timeMs: Date.now() };
+  };
   const onLoaded = async (history: LoadedHistory): Promise<void> => {
     await driving.stop();
     // Adopting closes the store: nothing may be left that reads it.
     await runCleanups(cleanups, log, "store");
-    // Blocks may have overtaken it; then the node goes on from those.
-    if (store.finalHeight < history.snapshot.height) await store.adopt(history);
+    if (isAdoptable(history, own())) await store.adopt(history);
     ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
   };
   const joining = startJoining({
-    ...{ store, replica, network, syncClient, log, submit: inputs.submit },
+    ...{ store, own, network, syncClient, log, submit: inputs.submit },
     rules: {
       planOf: application.application.planOf,
-      ...{ chainId: identity.chainId, bls: identity.bls, validators: machine.epochs?.machine.validators ?? machine.validators },
+      chainId: identity.chainId,
+      bls: identity.bls,
       commonHeightsApart: distances.commonHeightsApart,
       vouchersWanted: faultsOf(identity.genesis.validators.length) + 1,
       leadMin: config.history === "all" ? undefined : distances.joiningLeadMin,
       requestDeadlineMs: JOINING_DEADLINE_MS,
       checkpoint: config.checkpoint,
     },
+    hasMembers: machine.epochs !== undefined,
     onLoaded: (history) => void onLoaded(history).catch(ending.end),
     onFailure: ending.end,
   });

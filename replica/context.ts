@@ -7,6 +7,7 @@ import type { OpenPool, OpenPoolLimits } from "../mempool/open_pool.ts";
 import type { Application } from "../types/application.ts";
 import type { Block } from "../types/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../types/ids.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../types/sender.ts";
 import type { SyncRequest } from "../types/sync.ts";
 import type { Certificate } from "../types/vote.ts";
@@ -105,6 +106,12 @@ export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): Fin
 
 /** E25: there a certificate proves nothing by itself. */
 export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);
+
+/** Do the claims of peers put us below this height? Anybody may claim heights, under many names, so claims count only where our last block is not of this moment. */
+export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }: Context, height: Height): boolean {
+  const isFresh = finalHeader !== undefined && Math.abs(wallMs - finalHeader.timeMs) <= BLOCK_TIME_DRIFT_MS_MAX;
+  return !isFresh && syncPeers.isPassed(height);
+}
 
 /** Asks for something once; the answer or the failure comes back under the request's number. */
 export function sendRequest(

@@ -10,7 +10,7 @@ import type { SyncRequest, SyncResponse } from "../types/sync.ts";
 import { blockOf } from "./blocks/bodies.ts";
 import { LEAD_AT_ONCE } from "./blocks/catch_up.ts";
 import { findListed } from "./blocks/held.ts";
-import { type Context, isRequested } from "./context.ts";
+import { type Context, isPassedByClaims, isRequested } from "./context.ts";
 import type { ReplicaStatus, SealingStatus } from "./interface.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
@@ -35,6 +35,7 @@ export function statusOf(context: Context): ReplicaStatus {
     poolBytes: context.pool.bytes,
     votesHeld: status.votesHeld,
     isCatchingUp,
+    syncAnswers: context.blocks.syncPeers.answers,
     hasDiverged: context.blocks.hasDiverged,
     hasStoppedSigning: status.hasStoppedSigning,
     stop: status.stop,
@@ -52,9 +53,9 @@ export function statusOf(context: Context): ReplicaStatus {
 }
 
 /** Below a certificate, or because enough peers claim more. A few liars make us ask, and are no reason to call ourselves behind. */
-function isSeekingHeaders({ requests, blocks: { syncPeers, execution } }: Context): boolean {
-  for (const { request } of requests.values()) {
-    if (request.type === "headers") return request.last !== undefined || syncPeers.isPassed(execution.final.height);
+function isSeekingHeaders(context: Context): boolean {
+  for (const { request } of context.requests.values()) {
+    if (request.type === "headers") return request.last !== undefined || isPassedByClaims(context, context.blocks.execution.final.height);
   }
   return false;
 }

@@ -2,8 +2,15 @@
  *  begins anew and the node starts again from it. */
 
 import type { Network } from "../../p2p/interface.ts";
-import type { Replica, ReplicaInput } from "../../replica/interface.ts";
-import type { JoinerEffect, JoinerInput, JoiningProgress, LoadedHistory } from "../../replica/joining/interface.ts";
+import type { ReplicaInput } from "../../replica/interface.ts";
+import {
+  isAdoptable,
+  type JoinerEffect,
+  type JoinerInput,
+  type JoiningProgress,
+  type LoadedHistory,
+  type OwnChain,
+} from "../../replica/joining/interface.ts";
 import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
 import { writeError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -32,27 +39,35 @@ const TICK_MS = 500;
 const REFUSALS = {
   checkpointNeeded:
     'no snapshot is loaded: validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint"',
+  otherChain:
+    'no snapshot is loaded: what peers have shown so far is not on the chain of the "checkpoint" in the configuration; compare it with what `sealstone checkpoint` prints for a node that you trust, and connect this node with peers of that chain',
   twoEnds:
     "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; ask their operators which block is right, and connect this node with peers that have it",
 } as const;
+const SET_NOT_NAMED =
+  'the "checkpoint" in the configuration names no validator set, so whoever holds retired keys and is this node\'s only peer could show it a false state; put what `sealstone checkpoint` prints now in its place';
 
 export function startJoining(options: {
   readonly store: Store;
-  readonly replica: Pick<Replica, "status">;
+  readonly own: () => OwnChain;
   readonly network: Pick<Network, "peers" | "penalize">;
   readonly syncClient: () => Pick<SyncClient, "perform">;
   readonly submit: (input: ReplicaInput) => void;
-  readonly rules: Omit<JoinerOptions, "firstRequestId" | "validatorOf" | "finalHeight">;
+  readonly rules: Omit<JoinerOptions, "firstRequestId" | "validatorOf" | "own">;
+  /** Its validator set can change. */
+  readonly hasMembers: boolean;
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
   /** A part could not be written or read. The next start goes on with what is there. */
   readonly onFailure: (error: unknown) => void;
 }): Joining {
-  const { store, replica, network, log } = options;
+  const { store, own, network, log } = options;
   const validatorOf: JoinerOptions["validatorOf"] = (peer) => network.peers.find((known) => known.peer === peer)?.validator;
-  const { executedHeight: finalHeight } = replica.status;
-  const joiner = createJoiner({ ...options.rules, validatorOf, finalHeight, firstRequestId: FIRST_REQUEST_ID });
+  const joiner = createJoiner({ ...options.rules, validatorOf, own: own(), firstRequestId: FIRST_REQUEST_ID });
+  const { checkpoint } = options.rules;
+  const isAwaited = typeof checkpoint === "object" && checkpoint.height > own().finalHeight;
+  if (isAwaited && options.hasMembers && checkpoint.epoch === undefined) log.warn({ checkpoint }, SET_NOT_NAMED);
   const keeping = new Set<Promise<void>>();
   let phase: JoiningProgress["phase"] = "following";
   let hasStopped = false;
@@ -110,7 +125,7 @@ export function startJoining(options: {
 
   async function finish(history: LoadedHistory): Promise<void> {
     await Promise.all(keeping);
-    if (!hasStopped && store.finalHeight < history.snapshot.height) options.onLoaded(history);
+    if (!hasStopped && isAdoptable(history, own())) options.onLoaded(history);
   }
 
   function perform(effect: JoinerEffect): void {
@@ -136,7 +151,7 @@ export function startJoining(options: {
     }
   }
 
-  const timer = setInterval(() => step({ type: "tick", finalHeight: replica.status.executedHeight, timeMs: Date.now() }), TICK_MS);
+  const timer = setInterval(() => step({ type: "tick", own: own() }), TICK_MS);
   timer.unref();
   return {
     take(input) {
@@ -155,7 +170,7 @@ export function startJoining(options: {
     },
     get isFarBehind() {
       const { progress } = joiner;
-      return progress.phase === "loading" && progress.height > replica.status.executedHeight + options.rules.commonHeightsApart;
+      return progress.phase === "loading" && progress.height > own().finalHeight + options.rules.commonHeightsApart;
     },
     stop() {
       hasStopped = true;

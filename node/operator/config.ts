@@ -9,7 +9,7 @@ import type { MarketsSwitch } from "../../ledger/ledger.ts";
 import type { MembersSwitch } from "../../ledger/members_switch.ts";
 import type { Checkpoint } from "../../replica/joining/interface.ts";
 import type { BuilderEndpoint } from "../../types/builder.ts";
-import { type BlockHash, Height } from "../../types/ids.ts";
+import { type BlockHash, Epoch, Height, type ValidatorSetHash } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
@@ -44,7 +44,7 @@ export interface NodeConfig {
   readonly log: { readonly level: LogLevel };
   /** A leader proposes no earlier than this long after its view began, so that blocks fill under load; undefined: as what views cost suggests (V1). */
   readonly proposeDelayMs: number | undefined;
-  /** R15: from this height on this validator takes part in changing the chain to the latest rules of the protocol; undefined: it does not. */
+  /** R15: from this height on this validator takes part in changing the chain to rules 2; undefined: it does not. */
   readonly newRulesFromHeight: number | undefined;
   /** SL6: sealed transactions of these heights can never be opened, and are given back; the same for all nodes of the chain. */
   readonly returnedLanes: ReturnedLanes | undefined;
@@ -153,13 +153,24 @@ export const HISTORY_GB_DEFAULT = 64;
 const HISTORY_GB_MIN = 0.25;
 
 const blockHashError = { error: "must be the hash of a block, as `sealstone checkpoint` prints it" };
+const setHashError = { error: "must be the hash of a validator set, as `sealstone checkpoint` prints it" };
 const checkpoint = strict({
   height: integer(1, Number.MAX_SAFE_INTEGER),
   hash: z
     .string(blockHashError)
     .regex(/^[0-9a-f]{64}$/, blockHashError)
     .transform((hash) => hash as BlockHash),
-}).transform(({ height, hash }): Checkpoint => ({ height: Height.of(height), hash }));
+  epoch: integer(0, Number.MAX_SAFE_INTEGER).transform(Epoch.of).optional(),
+  validatorSetHash: z
+    .string(setHashError)
+    .regex(/^[0-9a-f]{64}$/, setHashError)
+    .transform((hash) => hash as ValidatorSetHash)
+    .optional(),
+})
+  .refine(({ epoch, validatorSetHash }) => (epoch === undefined) === (validatorSetHash === undefined), {
+    error: 'must have both "epoch" and "validatorSetHash", as `sealstone checkpoint` prints them',
+  })
+  .transform((named): Checkpoint => ({ ...named, height: Height.of(named.height) }));
 
 export const configSchema = strict({
   genesis: path("the genesis file"),

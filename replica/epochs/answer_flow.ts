@@ -5,11 +5,10 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import { seatAnswerSigningBytes, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
 import type { Carried } from "../blocks/pending_work.ts";
-import { armTimer, type Context } from "../context.ts";
+import { armTimer, type Context, isPassedByClaims } from "../context.ts";
 import { isOwnSeat } from "./epochs.ts";
 import { hasLinkedQuorum } from "./linked_quorum.ts";
 import { reportsFor, tendReports } from "./report_flow.ts";
@@ -88,8 +87,7 @@ export function tendAnswers(context: Context): void {
 
 const NOTHING = new Uint8Array(0);
 
-/** Anybody may claim heights, so claims count only where our last block is not of this moment. */
-function isOutOfStep({ wallMs, blocks: { syncPeers, execution, finalQueue, finalHeader } }: Context): boolean {
-  const isFresh = finalHeader !== undefined && Math.abs(wallMs - finalHeader.timeMs) <= BLOCK_TIME_DRIFT_MS_MAX;
-  return finalQueue.length > LAG_MAX || (!isFresh && syncPeers.isPassed(Height.plus(execution.final.height, LAG_MAX)));
+function isOutOfStep(context: Context): boolean {
+  const { execution, finalQueue } = context.blocks;
+  return finalQueue.length > LAG_MAX || isPassedByClaims(context, Height.plus(execution.final.height, LAG_MAX));
 }

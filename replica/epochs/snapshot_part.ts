@@ -4,7 +4,9 @@
 import { sha256 } from "../../crypto/hashes.ts";
 import type { EpochDigests, MembersTable } from "../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
+import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
+import { epochStateCodec } from "./epoch_state.ts";
 
 const LENGTH_BYTES = 4;
 
@@ -26,10 +28,12 @@ function splitEpochPart(bytes: Uint8Array): EpochPart | undefined {
   return { state: bytes.slice(LENGTH_BYTES, end), members: bytes.slice(end) };
 }
 
-/** For whoever loads a snapshot from others: does the part belong to the state that has these digests? */
-export function isEpochPart(bytes: Uint8Array, digests: EpochDigests): boolean {
+/** For whoever loads a snapshot from others: the validator set that the part names. Undefined: it does not belong to the state that has these digests. */
+export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): ValidatorSet | undefined {
   const part = splitEpochPart(bytes);
-  return part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.members);
+  const isNamed = part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.members);
+  const decoded = isNamed ? epochStateCodec.decode(part.state) : undefined;
+  return decoded?.ok === true ? decoded.value.set : undefined;
 }
 
 /** After the application's own state was restored; false unless that state names both. */

@@ -1,86 +1,137 @@
-/** E25: which validators sign for which epoch, from those that our own state names to those of today, by the proofs of how each epoch ended. Each is certified by
- *  the set before it, so none can be skipped. Says what was proved, and neither asks nor blames anybody. */
+/** E25: which validator set signs at which height, from the set in our own state on. Each boundary proof is certified by the set before it, so none can be
+ *  skipped. Every peer shows its own proofs, so that a second end of an epoch is noticed whoever speaks first. Neither asks nor blames anybody. */
 
-import { isCertificateValid as isSignedBy } from "../../consensus/certificate_check.ts";
+import { isCertificateValid } from "../../consensus/certificate_check.ts";
 import { nextSetOf } from "../../crypto/boundary.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
-import { BOUNDARY_AGE_MS_MAX, type BoundaryProof } from "../../types/boundary.ts";
-import type { BlockHash, ChainId, Epoch, Height } from "../../types/ids.ts";
+import type { BoundaryProof } from "../../types/boundary.ts";
+import { type BlockHash, type ChainId, Epoch, type Height } from "../../types/ids.ts";
+import type { PeerKey } from "../../types/sender.ts";
 import { domainOf } from "../../types/signing.ts";
 import type { BlsSuite } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Certificate } from "../../types/vote.ts";
+import type { Checkpoint, TwoEnds } from "./interface.ts";
 
-/** One epoch has two ends, and both are certified: a third of its validators have signed for both. */
-export interface TwoEnds {
-  readonly epoch: Epoch;
-  readonly blocks: readonly [BlockHash, BlockHash];
+/** The validator sets from ours on, as far as they are proved. */
+export interface Succession {
+  /** How each epoch ended but the newest, ascending. */
+  readonly ends: readonly BoundaryProof[];
+  /** The set that certifies the block of this height. Heights below our own chain's end get our own set. */
+  validatorsAt(height: Height): ValidatorSetContext;
+  /** A certificate counts only at the heights of its own epoch. */
+  isCertificateValid(certificate: Certificate): boolean;
 }
 
+/** foreign: the proofs are certified, and do not lead to the validator set of the checkpoint. */
+export type Followed = "right" | "wrong" | "foreign" | TwoEnds;
+
 export interface FollowedSets {
-  readonly first: Epoch;
-  /** Of which the set is known, as of all between. */
-  readonly newest: Epoch;
-  /** How each of them ended but the newest, ascending. */
-  readonly ends: readonly BoundaryProof[];
-  isCertificateValid(certificate: Certificate): boolean;
-  /** Proofs of consecutive epochs, of which the first may be known. */
-  follow(proofs: readonly BoundaryProof[]): "right" | "wrong" | TwoEnds;
-  /** Is an end above `trusted` older than signatures alone are believed? */
-  hasOldEnd(timeMs: number, trusted: Height): boolean;
+  /** The newest epoch whose set this peer has proved. */
+  provenBy(peer: PeerKey): Epoch;
+  /** Proofs of consecutive epochs, from `provenBy(peer)` on. */
+  follow(peer: PeerKey, proofs: readonly BoundaryProof[]): Followed;
+  /** Has anybody proved that this epoch is over? */
+  hasEnded(epoch: Epoch): boolean;
+  /** What this peer's snapshot is checked against. Undefined: it has not proved the sets up to the checkpoint's. */
+  successionOf(peer: PeerKey): Succession | undefined;
+  /** Our own chain has reached a later epoch: earlier sets count for nothing any more. */
+  startFrom(validators: ValidatorSetContext): void;
+  forget(peer: PeerKey): void;
 }
 
 /** What certificates are checked with. */
 export interface SetsOptions {
   readonly chainId: ChainId;
   readonly bls: BlsSuite;
-  /** As our own state names them at the start. */
+  /** As our own state names them. */
   readonly validators: ValidatorSetContext;
+  readonly checkpoint: Checkpoint | undefined;
 }
 
-export function createFollowedSets({ chainId, bls, validators: own }: SetsOptions): FollowedSets {
-  const first = own.set.epoch;
-  const sets = new Map<Epoch, ValidatorSetContext>([[first, own]]);
-  const ends = new Map<Epoch, BoundaryProof>();
-  let newest = first;
+/** A verified boundary proof. */
+interface End {
+  readonly proof: BoundaryProof;
+  readonly blockHash: BlockHash;
+  readonly signers: ValidatorSetContext;
+  readonly next: ValidatorSetContext;
+}
 
-  function isCertificateValid(certificate: Certificate): boolean {
-    const validators = sets.get(certificate.ballot.epoch);
-    return validators !== undefined && isSignedBy(certificate, { domain: domainOf(chainId, validators), validators, bls });
+export function createFollowedSets({ chainId, bls, validators, checkpoint }: SetsOptions): FollowedSets {
+  let own = validators;
+  /** By peer: the ends that it has proved, from our epoch on. */
+  const paths = new Map<PeerKey, End[]>();
+  /** The ends from the trusted epoch on, whoever proved them. Below it retired keys may have signed anything, so there no peer speaks for another. */
+  const common = new Map<Epoch, End>();
+  const trustedEpoch = (): number => Math.max(own.set.epoch, checkpoint?.epoch ?? 0);
+
+  const isSignedBy = (certificate: Certificate, signers: ValidatorSetContext): boolean =>
+    isCertificateValid(certificate, { domain: domainOf(chainId, signers), validators: signers, bls });
+
+  /** The signature is checked once, however many peers show the same end. */
+  function verify(proof: BoundaryProof, path: readonly End[]): End | undefined {
+    const before = path.at(-1);
+    const signers = before?.next ?? own;
+    if (proof.closing.epoch !== signers.set.epoch || proof.closing.height <= (before?.proof.closing.height ?? 0)) return undefined;
+    const blockHash = hashHeader(proof.closing);
+    const known = [...paths.values()].map((other) => other[path.length]);
+    const same = known.find((end) => end?.blockHash === blockHash && end.signers.hash === signers.hash);
+    if (same !== undefined) return same;
+    const next = nextSetOf(proof);
+    return next !== undefined && isSignedBy(proof.certificate, signers) ? { proof, blockHash, signers, next } : undefined;
   }
 
-  function followOne(proof: BoundaryProof): ReturnType<FollowedSets["follow"]> {
-    const { closing, certificate } = proof;
-    const known = ends.get(closing.epoch);
-    const [block, knownBlock] = [hashHeader(closing), known && hashHeader(known.closing)];
-    if (block === knownBlock) return "right";
-    const next = nextSetOf(proof);
-    if (next === undefined || !isCertificateValid(certificate)) return "wrong";
-    if (knownBlock !== undefined) return { epoch: closing.epoch, blocks: [knownBlock, block] };
-    ends.set(closing.epoch, proof);
-    newest = next.set.epoch;
-    sets.set(newest, next);
+  function leadsToCheckpoint({ proof: { closing }, next }: End): boolean {
+    if (checkpoint?.epoch === undefined || closing.epoch >= checkpoint.epoch) return true;
+    return closing.height <= checkpoint.height && (next.set.epoch < checkpoint.epoch || next.hash === checkpoint.validatorSetHash);
+  }
+
+  function followOne(proof: BoundaryProof, path: End[]): Followed {
+    const end = verify(proof, path);
+    if (end === undefined) return "wrong";
+    if (!leadsToCheckpoint(end)) return "foreign";
+    const { epoch } = proof.closing;
+    const known = common.get(epoch) ?? end;
+    if (known.blockHash !== end.blockHash) return { epoch, blocks: [known.blockHash, end.blockHash] };
+    if (epoch >= trustedEpoch()) common.set(epoch, known);
+    path.push(end);
     return "right";
   }
 
   return {
-    first,
-    get newest() {
-      return newest;
-    },
-    get ends() {
-      return [...ends.values()];
-    },
-    isCertificateValid,
-    follow(proofs) {
+    provenBy: (peer) => Epoch.of(own.set.epoch + (paths.get(peer)?.length ?? 0)),
+    follow(peer, proofs) {
+      const path = paths.get(peer) ?? [];
+      paths.set(peer, path);
       for (const proof of proofs) {
-        const followed = followOne(proof);
+        const followed = followOne(proof, path);
         if (followed !== "right") return followed;
       }
       return "right";
     },
-    hasOldEnd(timeMs, trusted) {
-      return [...ends.values()].some(({ closing }) => closing.height > trusted && timeMs - closing.timeMs > BOUNDARY_AGE_MS_MAX);
+    hasEnded: (epoch) => epoch < trustedEpoch() || common.has(epoch),
+    successionOf(peer) {
+      const first = own;
+      const count = trustedEpoch() - first.set.epoch;
+      const below = paths.get(peer)?.slice(0, count) ?? [];
+      if (below.length < count) return undefined;
+      const ends = [...below, ...common.values()];
+      const validatorsAt = (height: Height): ValidatorSetContext =>
+        ends.findLast(({ proof }) => proof.closing.height < height)?.next ?? first;
+      return {
+        ends: ends.map(({ proof }) => proof),
+        validatorsAt,
+        isCertificateValid: (certificate) => isSignedBy(certificate, validatorsAt(certificate.ballot.height)),
+      };
     },
+    startFrom(later) {
+      const passed = later.set.epoch - own.set.epoch;
+      own = later;
+      const isOurs = (end: End | undefined): boolean => end?.signers.hash === own.hash;
+      for (const [peer, path] of paths) paths.set(peer, isOurs(path[passed]) ? path.slice(passed) : []);
+      const isForeign = common.has(own.set.epoch) && !isOurs(common.get(own.set.epoch));
+      for (const epoch of common.keys()) if (isForeign || epoch < own.set.epoch) common.delete(epoch);
+    },
+    forget: (peer) => void paths.delete(peer),
   };
 }

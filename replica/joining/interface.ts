@@ -3,16 +3,28 @@
 
 import type { ChunkName } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
-import type { BlockHash, Height, StateRoot } from "../../types/ids.ts";
+import type { BlockHash, Epoch, Height, StateRoot, ValidatorSetHash } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { PeerStatus } from "../../types/sync.ts";
+import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Certificate } from "../../types/vote.ts";
 import type { ReplicaEffect, ReplicaInput } from "../interface.ts";
-import type { TwoEnds } from "./followed_sets.ts";
+
+/** Where our own chain stands. */
+export interface OwnChain {
+  /** The last executed block. */
+  readonly finalHeight: Height;
+  /** The set that the state after it names. */
+  readonly validators: ValidatorSetContext;
+  /** As in the replica's status. */
+  readonly syncAnswers: number;
+  /** The wall clock. */
+  readonly timeMs: number;
+}
 
 export type JoinerInput =
-  /** At intervals: where our own chain ends, and what time it is. */
-  | { readonly type: "tick"; readonly finalHeight: Height; readonly timeMs: number }
+  /** At intervals. */
+  | { readonly type: "tick"; readonly own: OwnChain }
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
   | { readonly type: "peerGone"; readonly peer: PeerKey }
   | Extract<ReplicaInput, { readonly type: "response" | "requestFailed" }>
@@ -39,6 +51,9 @@ export interface KeptPart {
 export interface Checkpoint {
   readonly height: Height;
   readonly hash: BlockHash;
+  /** The set that certifies the next block, both or neither. No header names it, so without it retired keys can put another set in its place. */
+  readonly epoch?: Epoch | undefined;
+  readonly validatorSetHash?: ValidatorSetHash | undefined;
 }
 
 export interface LoadedSnapshot {
@@ -57,10 +72,23 @@ export interface LoadedHistory {
   readonly certificate: Certificate;
   /** How the epochs ended that the node has not seen, up to the snapshot. */
   readonly boundaries: readonly BoundaryProof[];
+  /** Our own epoch when all this was checked. */
+  readonly fromEpoch: Epoch;
 }
 
-/** E25: why nothing is loaded before an operator has acted. checkpointNeeded: the validators have changed too long ago to be believed without one. */
-export type Obstacle = "checkpointNeeded" | TwoEnds;
+/** E25: the driver asks this last, when its replica has stopped. Blocks may have overtaken the snapshot, or have ended the epoch that it was checked from. */
+export const isAdoptable = (history: LoadedHistory, own: Pick<OwnChain, "finalHeight" | "validators">): boolean =>
+  own.finalHeight < history.snapshot.height && own.validators.set.epoch === history.fromEpoch;
+
+/** One epoch has two ends, and both are certified: a third of its validators have signed for both. */
+export interface TwoEnds {
+  readonly epoch: Epoch;
+  readonly blocks: readonly [BlockHash, BlockHash];
+}
+
+/** E25: why nothing is loaded before an operator has acted. checkpointNeeded: the validators have changed too long ago to be believed without one.
+ *  otherChain: what peers have shown so far is certified, and is not on the chain of the checkpoint. */
+export type Obstacle = "checkpointNeeded" | "otherChain" | TwoEnds;
 
 /** For people. `parts`: of the state, and blocks. */
 export type JoiningProgress =
@@ -72,6 +100,6 @@ export type JoiningProgress =
 export interface Joiner {
   step(input: JoinerInput, nowMs: number): readonly JoinerEffect[];
   readonly progress: JoiningProgress;
-  /** The replica is not to fetch blocks now: most likely it will never need them. */
+  /** The replica is not to fetch blocks now: a snapshot far above them is proved, and is being loaded. */
   readonly holdsBlocks: boolean;
 }

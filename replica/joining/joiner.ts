@@ -1,297 +1,279 @@
-/** Beginning with a snapshot of others (E30): when it is worth it, whom to ask, and what to do with those who lie or do not answer. A lying peer costs time,
- *  never correctness: everything is judged by `offers.ts` and `loading.ts` before it is kept. */
+/** State sync (E30): whom to ask for what, and what to do with peers that lie or do not answer. A lying peer costs time, never correctness: everything is
+ *  checked by `followed_sets.ts`, `offers.ts`, `known_blocks.ts` and `loading.ts` before it is kept. */
 
-import { Epoch, Height, type StateRoot, type ValidatorIndex } from "../../types/ids.ts";
+import { sha256, validatorSetContext } from "../../crypto/hashes.ts";
+import { BOUNDARY_AGE_MS_MAX } from "../../types/boundary.ts";
+import { concatBytes, toHex } from "../../types/bytes.ts";
+import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
-import { createFollowedSets, type SetsOptions } from "./followed_sets.ts";
-import type { Checkpoint, Joiner, JoinerEffect, JoinerInput, JoiningProgress, Obstacle } from "./interface.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import { setOfEpochPart } from "../epochs/snapshot_part.ts";
+import { createFollowedSets, type SetsOptions, type Succession } from "./followed_sets.ts";
+import type { Checkpoint, Joiner, JoinerEffect, JoinerInput, JoiningProgress, KeptPart, Obstacle, OwnChain } from "./interface.ts";
+import { knownBlocksOf } from "./known_blocks.ts";
 import { createLoading, type Loading } from "./loading.ts";
-import { createVouchers, judgeOffer, type OfferRules } from "./offers.ts";
+import { createNeed, type NeedOptions } from "./need.ts";
+import { createVouchers, judgeOffer, type Offer, type OfferRules } from "./offers.ts";
+import { createSource, freeSources, pauseUntil, REQUESTS_PER_PEER, type Source } from "./sources.ts";
 
-export interface JoinerOptions extends Omit<OfferRules, "isCertificateValid">, SetsOptions {
+export interface JoinerOptions extends Pick<OfferRules, "planOf">, Pick<SetsOptions, "chainId" | "bls">, NeedOptions {
   /** So many validators have to agree on the state of key generation, where no state root covers it: one more than may lie. */
   readonly vouchersWanted: number;
   readonly validatorOf: (peer: PeerKey) => ValidatorIndex | undefined;
-  /** A peer so many heights ahead makes a snapshot better than blocks; undefined: only blocks that nobody has any more do. */
-  readonly leadMin: number | undefined;
-  readonly requestDeadlineMs: number;
-  /** Where our own chain ends at the start. */
-  readonly finalHeight: Height;
+  /** At the start. */
+  readonly own: OwnChain;
   /** "genesis": the ends of all epochs are believed, however old. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
   /** Its requests have numbers from here on, so that they do not mix with the replica's. */
   readonly firstRequestId: number;
 }
 
-const PEERS_ASKED_MAX = 8;
-/** E29: so many requests for pages may wait for their turn there. One for anything else goes beside them: a turn that is not taken is lost. */
-export const REQUESTS_PER_PEER = 2;
 /** Nothing is asked for while so much waits for the disk. */
 export const UNKEPT_BYTES_MAX = 32 * 1024 * 1024;
 /** Who had nothing is asked again after this. */
 const PAUSE_MS = 1_000;
-/** So long blocks wait for a snapshot to be found. Whoever claims heights without having any gains no more than this. */
-const SEEKING_MS_MAX = 3_000;
 /** So many requests in a row that brought nothing: the snapshot is gone, or its peers are. */
 const VAIN_MAX = 24;
-/** Whose snapshot could not be loaded, is not asked for another one for so long: it may have named a part that there is not. */
+/** Whose snapshot could not be loaded, is not asked for another one for so long. */
 const VAIN_OFFER_MS = 10_000;
 
-interface Source {
-  status: PeerStatus;
-  pausedUntilMs: number;
-  offersFromMs: number;
-  /** E29: blocks count against what a full node may fetch, and pages do not: those go on while it gives no blocks. */
-  blocksFromMs: number;
-  /** It showed what our validators have not signed: from here on it is asked how epochs ended, since it may be on another chain than we. */
-  questionedFrom: Epoch | undefined;
-}
-
-const createSource = (status: PeerStatus): Source => ({
-  status,
-  pausedUntilMs: 0,
-  offersFromMs: 0,
-  blocksFromMs: 0,
-  questionedFrom: undefined,
-});
-
-/** It has a snapshot, so it is asked for parts as soon as any are wanted. */
-function pauseOffers(source: Source | undefined, nowMs: number): void {
-  if (source !== undefined) source.offersFromMs = Math.max(source.offersFromMs, nowMs + PAUSE_MS);
+/** The snapshot that is being loaded. */
+interface Chosen {
+  readonly offer: Offer;
+  readonly by: Source;
+  readonly loading: Loading;
+  /** The epoch of its certificate was known to be over when it was chosen. */
+  readonly isOfEndedEpoch: boolean;
+  vain: number;
+  isHandedOver: boolean;
 }
 
 interface Asked {
-  /** What it was asked for; undefined: a snapshot to load. */
-  readonly loading: Loading | undefined;
+  readonly source: Source;
   readonly request: SyncRequest;
-  readonly peer: PeerKey;
+  /** The snapshot that the request is for a part of. */
+  readonly chosen?: Chosen;
+  /** The offer that waits for its part about epochs. */
+  readonly offered?: SyncResponse;
   /** After this, others are asked for the same; what still comes counts. */
   lateFromMs: number;
 }
 
 export function createJoiner(options: JoinerOptions): Joiner {
   const checkpoint = options.checkpoint === "genesis" ? undefined : options.checkpoint;
-  const sets = createFollowedSets(options);
+  let { own } = options;
+  const sets = createFollowedSets({ ...options, validators: own.validators, checkpoint });
+  const need = createNeed(options);
+  const vouchers = createVouchers(options.vouchersWanted);
   const sources = new Map<PeerKey, Source>();
-  const liars = new Set<PeerKey>();
   const open = new Map<number, Asked>();
   let nextRequestId = options.firstRequestId;
-  let vouchers = createVouchers(options.vouchersWanted);
-  let loading: Loading | undefined;
-  let loadingHeight: Height | undefined;
-  /** `by`: who alone has named a part of it. */
-  let offered: { readonly root: StateRoot; readonly by: PeerKey | undefined } | undefined;
+  let chosen: Chosen | undefined;
   let obstacle: Obstacle | undefined;
-  const refused = new Set<StateRoot>();
-  let isSeeking = false;
-  let seekingSinceMs = 0;
-  let [nowMs, timeMs] = [0, 0];
-  let isAdopted = false;
-  let [vain, unkeptBytes] = [0, 0];
-  let finalHeight: number = options.finalHeight;
+  let [nowMs, unkeptBytes] = [0, 0];
   let effects: JoinerEffect[] = [];
 
-  /** Blocks are better as long as somebody has them and there are not too many. */
-  function isWanted(): boolean {
-    const ahead = [...sources.values()].filter(({ status }) => status.finalHeight > finalHeight);
-    const lead = Math.max(0, ...ahead.map(({ status }) => status.finalHeight - finalHeight));
-    const isGone = ahead.length > 0 && ahead.every(({ status }) => status.oldestHeight > finalHeight + 1);
-    return isGone || (options.leadMin !== undefined && lead >= options.leadMin);
-  }
-
-  function ask(peer: PeerKey, request: SyncRequest, nowMs: number): void {
+  function ask(source: Source, request: SyncRequest, about: Pick<Asked, "chosen" | "offered"> = {}): void {
     const requestId = nextRequestId++;
-    open.set(requestId, { loading, request, peer, lateFromMs: nowMs + options.requestDeadlineMs });
-    effects.push({ type: "request", requestId, candidates: [peer], request, deadlineMs: options.requestDeadlineMs });
+    open.set(requestId, { ...about, source, request, lateFromMs: nowMs + options.requestDeadlineMs });
+    effects.push({ type: "request", requestId, candidates: [source.peer], request, deadlineMs: options.requestDeadlineMs });
   }
 
-  /** Peers that may be asked now, those with the fewest open requests of this kind first. */
-  function freePeers(nowMs: number, kind: "pages" | "other"): PeerKey[] {
-    const requestsMax = kind === "pages" ? REQUESTS_PER_PEER : 1;
-    const counts = new Map<PeerKey, number>();
-    for (const { peer, request } of open.values())
-      if ((request.type === "parts") === (kind === "pages")) counts.set(peer, (counts.get(peer) ?? 0) + 1);
-    const countOf = (peer: PeerKey): number => counts.get(peer) ?? 0;
-    return [...sources]
-      .filter(([peer, { status, pausedUntilMs }]) => status.finalHeight > finalHeight && pausedUntilMs <= nowMs && !liars.has(peer))
-      .map(([peer]) => peer)
-      .filter((peer) => countOf(peer) < requestsMax)
-      .sort((left, right) => countOf(left) - countOf(right))
-      .slice(0, PEERS_ASKED_MAX);
+  const free = (kind: "pages" | "other"): Source[] =>
+    freeSources(sources.values(), open.values(), { kind, finalHeight: own.finalHeight, nowMs });
+  const pause = (source: Source): void => pauseUntil(source, nowMs + PAUSE_MS);
+  const askBoundaries = (source: Source): void => ask(source, { type: "boundaries", fromEpoch: sets.provenBy(source.peer) });
+  /** A snapshot is of use above this height. */
+  const reachedHeight = (): Height => chosen?.offer.snapshot.height ?? own.finalHeight;
+
+  function blame(source: Source): void {
+    pauseUntil(source, Number.POSITIVE_INFINITY);
+    effects.push({ type: "penalize", sender: { type: "relay", peer: source.peer }, reason: "wrongResponse" });
   }
 
-  /** Epochs come first: they say who signs for a snapshot. */
-  function seek(nowMs: number): void {
-    for (const peer of freePeers(nowMs, "other")) {
-      const source = sources.get(peer);
-      if (source !== undefined && source.status.epoch > sets.newest) ask(peer, { type: "boundaries", fromEpoch: sets.newest }, nowMs);
-      else if (source !== undefined && source.offersFromMs <= nowMs)
-        ask(peer, { type: "snapshot", fromHeight: Height.of(finalHeight + 1) }, nowMs);
+  /** A quorum has certified what it showed, and it is of another chain: retired keys in wrong hands, or a wrong checkpoint. */
+  function refuse(source: Source): void {
+    if (checkpoint !== undefined && checkpoint.height > own.finalHeight) obstacle = "otherChain";
+    blame(source);
+  }
+
+  function keep(parts: readonly KeptPart[]): void {
+    const bytes = parts.reduce((sum, part) => sum + part.bytes.length, 0);
+    unkeptBytes += bytes;
+    effects.push({ type: "keep", parts, bytes });
+  }
+
+  /** The ends of epochs come first, also while a snapshot is loaded: they say who signs for it. */
+  function askOther(source: Source): void {
+    if (source.status.epoch > sets.provenBy(source.peer)) return askBoundaries(source);
+    if (source.offersFromMs <= nowMs && (chosen === undefined || source.isLacking)) {
+      source.isLacking = false;
+      source.offersFromMs = nowMs + PAUSE_MS;
+      return ask(source, { type: "snapshot", fromHeight: Height.next(reachedHeight()) });
     }
+    const request = chosen?.loading.next({ withoutBlocks: source.blocksFromMs > nowMs });
+    if (chosen !== undefined && request !== undefined) ask(source, request, { chosen });
   }
 
-  function acceptBoundaries(response: SyncResponse, { request, peer }: Asked, nowMs: number): void {
-    const source = sources.get(peer);
-    if (response.type !== "boundaries" || request.type !== "boundaries") return blame(peer);
-    const followed = sets.follow(response.proofs);
-    if (typeof followed === "object") {
-      obstacle = followed;
-      loading = undefined;
-      return;
-    }
-    if (followed === "wrong") return question(peer, nowMs);
-    if (source?.questionedFrom === undefined) return response.proofs.length === 0 ? pause(peer, nowMs) : undefined;
-    // It is on our chain, and has lied.
-    if (response.proofs.length === 0) return blame(peer);
-    source.questionedFrom = Epoch.of(source.questionedFrom + response.proofs.length);
-    ask(peer, { type: "boundaries", fromEpoch: source.questionedFrom }, nowMs);
-  }
-
-  /** It has shown what our validators did not sign. */
-  function question(peer: PeerKey, nowMs: number): void {
-    const source = sources.get(peer);
-    if (source === undefined || source.questionedFrom !== undefined || sets.newest === sets.first) return blame(peer);
-    source.questionedFrom = sets.first;
-    ask(peer, { type: "boundaries", fromEpoch: sets.first }, nowMs);
-  }
-
-  function load(current: Loading, nowMs: number): void {
-    const unsought = current.takeUnsought();
+  function load(current: Chosen): void {
+    const { loading } = current;
+    const unsought = loading.takeUnsought();
     if (unsought.length > 0) effects.push({ type: "find", names: unsought });
-    const { history } = current;
-    // E31: from here on the node is one that is behind.
-    if (history !== undefined && !isAdopted) {
-      isAdopted = true;
-      effects.push({ type: "adopt", history });
+    const { history } = loading;
+    if (history !== undefined) {
+      // A forger may be faster than the proof that its epoch is over. No more proofs are asked for, so this lasts one deadline at most.
+      const isProofAwaited = [...open.values()].some(
+        ({ request, lateFromMs }) => request.type === "boundaries" && Number.isFinite(lateFromMs),
+      );
+      if (current.isHandedOver || isProofAwaited) return;
+      // E31: from here on the node is one that is behind.
+      current.isHandedOver = true;
+      effects.push({ type: "adopt", history: { ...history, fromEpoch: own.validators.set.epoch } });
       return;
     }
     if (unkeptBytes >= UNKEPT_BYTES_MAX) return;
-    for (const peer of freePeers(nowMs, "other")) {
-      const request = current.next({ withoutBlocks: (sources.get(peer)?.blocksFromMs ?? 0) > nowMs });
-      if (request !== undefined) ask(peer, request, nowMs);
-    }
+    for (const source of free("other")) askOther(source);
     for (let round = 0; round < REQUESTS_PER_PEER; round++) {
-      for (const peer of freePeers(nowMs, "pages")) {
-        const request = current.nextPages();
-        if (request !== undefined) ask(peer, request, nowMs);
+      for (const source of free("pages")) {
+        const request = loading.nextPages();
+        if (request !== undefined) ask(source, request, { chosen: current });
       }
     }
   }
 
-  function acceptOffer(response: SyncResponse, peer: PeerKey, nowMs: number): void {
-    if (typeof obstacle === "object") return;
-    if (response.type !== "snapshot" || response.headers.length === 0) return pause(peer, nowMs);
-    const epoch = response.certificate?.ballot.epoch ?? sets.newest;
-    if (epoch > sets.newest) return ask(peer, { type: "boundaries", fromEpoch: sets.newest }, nowMs);
-    if (epoch < sets.first) return pause(peer, nowMs);
-    const offer = judgeOffer(response, { ...options, isCertificateValid: sets.isCertificateValid });
-    if (offer === undefined) return question(peer, nowMs);
-    if (offer.snapshot.height <= finalHeight) return pause(peer, nowMs);
-    if (loading !== undefined) return pauseOffers(sources.get(peer), nowMs);
-    // Where the state names that part, nobody has to vouch for it.
-    const isNamed = offer.plan.epochs !== undefined;
-    if (!isNamed && !vouchers.add(offer, options.validatorOf(peer))) return pauseOffers(sources.get(peer), nowMs);
-    if (refused.has(offer.snapshot.root)) return blame(peer);
-    const isOld = options.checkpoint !== "genesis" && sets.hasOldEnd(timeMs, checkpoint?.height ?? Height.ZERO);
-    obstacle = isOld ? "checkpointNeeded" : undefined;
-    if (isOld) return pause(peer, nowMs);
-    offered = { root: offer.snapshot.root, by: isNamed ? peer : undefined };
-    // Our own chain vouches for a checkpoint that it has passed, and peers may have pruned the headers down to it long ago.
-    const ahead = checkpoint !== undefined && checkpoint.height > finalHeight ? checkpoint : undefined;
-    loading = createLoading(offer, { checkpoint: ahead, ends: sets.ends });
-    loadingHeight = offer.snapshot.height;
-    vain = 0;
+  function acceptBoundaries(response: SyncResponse, { source, request }: Asked): void {
+    if (response.type !== "boundaries" || request.type !== "boundaries") return blame(source);
+    // Our own chain has passed a boundary meanwhile, or the peer has come again.
+    if (request.fromEpoch !== sets.provenBy(source.peer) || sources.get(source.peer) !== source) return;
+    if (response.proofs.length === 0) return pause(source);
+    const followed = sets.follow(source.peer, response.proofs);
+    if (followed === "wrong") blame(source);
+    if (followed === "foreign") refuse(source);
+    if (typeof followed === "object") obstacle = followed;
+    const isRetired = chosen?.isOfEndedEpoch === false && sets.hasEnded(chosen.offer.certificate.ballot.epoch);
+    if (isRetired || typeof obstacle === "object") chosen = undefined;
   }
 
-  /** A quorum has certified it, and it is not on the chain of the checkpoint: old keys in wrong hands, or a wrong checkpoint. */
-  function refuse(): void {
-    if (offered !== undefined) refused.add(offered.root);
-    loading = undefined;
+  function hasOldEnd({ ends }: Succession): boolean {
+    const isOld = ({ closing }: Succession["ends"][number]): boolean =>
+      closing.height > (checkpoint?.height ?? 0) && own.timeMs - closing.timeMs > BOUNDARY_AGE_MS_MAX;
+    return options.checkpoint !== "genesis" && ends.some(isOld);
   }
 
-  function blame(peer: PeerKey): void {
-    liars.add(peer);
-    effects.push({ type: "penalize", sender: { type: "relay", peer }, reason: "wrongResponse" });
+  /** `part`: about epochs, once the peer has sent it. The offer is checked again then, since more may be known. */
+  function acceptOffer(response: SyncResponse, source: Source, part?: Uint8Array): void {
+    if (response.type !== "snapshot" || typeof obstacle === "object") return;
+    const height = response.headers[0]?.executedHeight ?? Height.ZERO;
+    if (height <= reachedHeight() || !(need.isFar(height) || need.areBlocksGone)) return;
+    if ((response.certificate?.ballot.epoch ?? 0) > sets.provenBy(source.peer)) return askBoundaries(source);
+    const succession = sets.successionOf(source.peer);
+    if (succession === undefined) return;
+    const offer = judgeOffer(response, { ...options, isCertificateValid: succession.isCertificateValid });
+    if (offer === undefined) return blame(source);
+    const known = knownBlocksOf(offer, { succession, checkpoint, finalHeight: own.finalHeight });
+    if (known === undefined) return refuse(source);
+    if (hasOldEnd(succession)) {
+      obstacle = "checkpointNeeded";
+      return;
+    }
+    const { plan, snapshot, certificate } = offer;
+    const isOfEndedEpoch = sets.hasEnded(certificate.ballot.epoch);
+    if (plan.epochs === undefined) {
+      // Validators vouch for what the state does not name, as long as none of them can have retired.
+      if (succession.ends.length > 0 || !vouchers.add(offer, options.validatorOf(source.peer))) return;
+    } else {
+      if (part === undefined) return ask(source, { type: "keygen", name: snapshot.keygenName }, { offered: response });
+      const named = toHex(sha256(part)) === snapshot.keygenName ? setOfEpochPart(part, plan.epochs) : undefined;
+      if (named === undefined || validatorSetContext(named).hash !== succession.validatorsAt(Height.next(height)).hash)
+        return blame(source);
+      keep([{ name: snapshot.keygenName, bytes: part }]);
+    }
+    obstacle = undefined;
+    const loading = createLoading(offer, { known, ends: succession.ends });
+    chosen = { offer, by: source, loading, isOfEndedEpoch, vain: 0, isHandedOver: false };
   }
 
-  function pause(peer: PeerKey, nowMs: number): void {
-    const source = sources.get(peer);
-    if (source !== undefined) source.pausedUntilMs = nowMs + PAUSE_MS;
-  }
-
-  function fail({ loading: its, request, peer }: Asked, nowMs: number): void {
-    const source = sources.get(peer);
-    if (request.type === "blocks" && source !== undefined) source.blocksFromMs = nowMs + PAUSE_MS;
-    else pause(peer, nowMs);
-    its?.putBack(request);
-    if (loading === undefined || its !== loading || ++vain < VAIN_MAX) return;
-    const offerer = offered?.by && sources.get(offered.by);
-    if (offerer !== undefined) offerer.offersFromMs = nowMs + VAIN_OFFER_MS;
+  function fail({ chosen: its, request, source }: Asked): void {
+    if (request.type === "blocks") source.blocksFromMs = nowMs + PAUSE_MS;
+    else pause(source);
+    its?.loading.putBack(request);
+    if (its === undefined || its !== chosen || ++its.vain < VAIN_MAX) return;
+    its.by.offersFromMs = nowMs + VAIN_OFFER_MS;
     // Another snapshot: what came of this one is here, and only the rest of that one is asked for.
-    loading = undefined;
-    vouchers = createVouchers(options.vouchersWanted);
-    liars.clear();
+    chosen = undefined;
   }
 
-  /** A peer may let its answer trickle. */
-  function askElsewhere(nowMs: number): void {
+  function acceptPart(response: SyncResponse, asked: Asked, its: Chosen): void {
+    const accepted = its.loading.accept(asked.request, response);
+    if (accepted === "wrong") return blame(asked.source);
+    if (accepted === "foreign") {
+      chosen = undefined;
+      return refuse(its.by);
+    }
+    const isHeaders = response.type === "headers" && response.headers.length > 0;
+    if (accepted.length === 0 && !isHeaders) {
+      // The only peer that still has this snapshot could let it trickle.
+      asked.source.isLacking = true;
+      return fail(asked);
+    }
+    its.vain = 0;
+    if (accepted.length > 0) keep(accepted);
+  }
+
+  function accept(response: SyncResponse, asked: Asked): void {
+    const { request, source, offered } = asked;
+    if (request.type === "snapshot") return acceptOffer(response, source);
+    if (request.type === "boundaries") return acceptBoundaries(response, asked);
+    if (offered !== undefined) {
+      const part = concatBytes(response.type === "keygen" ? response.pieces : []);
+      return part.length === 0 ? pause(source) : acceptOffer(offered, source, part);
+    }
+    // An answer about a snapshot that was given up says nothing about its sender.
+    if (chosen !== undefined && asked.chosen === chosen) acceptPart(response, asked, chosen);
+  }
+
+  function tick(now: OwnChain): void {
+    const before = own;
+    own = now;
+    need.update(own, statuses(), nowMs);
+    // A peer may let its answer trickle.
     for (const asked of open.values()) {
       if (asked.lateFromMs > nowMs) continue;
       asked.lateFromMs = Number.POSITIVE_INFINITY;
-      fail(asked, nowMs);
+      fail(asked);
     }
+    // Blocks come after all, or have overtaken the snapshot.
+    if (own.finalHeight > before.finalHeight && !need.isFar(reachedHeight())) chosen = undefined;
+    if (own.validators.set.epoch <= before.validators.set.epoch) return;
+    sets.startFrom(own.validators);
+    chosen = obstacle = undefined;
   }
 
-  function accept(input: Extract<JoinerInput, { type: "response" }>, nowMs: number): void {
-    const asked = open.get(input.requestId);
-    open.delete(input.requestId);
-    if (asked === undefined) return;
-    if (asked.request.type === "snapshot") return acceptOffer(input.response, asked.peer, nowMs);
-    if (asked.request.type === "boundaries") return acceptBoundaries(input.response, asked, nowMs);
-    // An answer about a snapshot that was given up says nothing about its sender.
-    if (asked.loading !== loading) return;
-    const accepted = loading?.accept(asked.request, input.response);
-    if (accepted === "wrong") return blame(asked.peer);
-    if (accepted === "foreign") return refuse();
-    const isHeaders = input.response.type === "headers" && input.response.headers.length > 0;
-    if (accepted === undefined || (accepted.length === 0 && !isHeaders)) return fail(asked, nowMs);
-    vain = 0;
-    if (accepted.length === 0) return;
-    const bytes = accepted.reduce((sum, part) => sum + part.bytes.length, 0);
-    unkeptBytes += bytes;
-    effects.push({ type: "keep", parts: accepted, bytes });
-  }
+  const statuses = () => [...sources.values()].map(({ status }) => status);
 
-  function take(input: JoinerInput, nowMs: number): void {
+  function take(input: JoinerInput): void {
     switch (input.type) {
       case "tick":
-        ({ finalHeight, timeMs } = input);
-        askElsewhere(nowMs);
-        // What was begun is finished, unless blocks have overtaken it.
-        if (loadingHeight !== undefined && loadingHeight <= finalHeight) {
-          loading = loadingHeight = undefined;
-          isAdopted = false;
-        }
+        return tick(input.own);
+      case "peerStatus": {
+        const { peer, status } = input;
+        sources.set(peer, Object.assign(sources.get(peer) ?? createSource(peer, status), { status }));
         return;
-      case "peerStatus":
-        sources.set(input.peer, Object.assign(sources.get(input.peer) ?? createSource(input.status), { status: input.status }));
-        return;
+      }
       case "peerGone":
         sources.delete(input.peer);
-        return;
+        return sets.forget(input.peer);
       case "response":
-        return accept(input, nowMs);
       case "requestFailed": {
         const asked = open.get(input.requestId);
         open.delete(input.requestId);
-        return asked && fail(asked, nowMs);
+        return asked && (input.type === "response" ? accept(input.response, asked) : fail(asked));
       }
       case "kept":
         unkeptBytes -= input.bytes;
         return;
       case "found":
-        return loading?.noteFound(input.names);
+        return chosen?.loading.noteFound(input.names);
     }
   }
 
@@ -299,21 +281,19 @@ export function createJoiner(options: JoinerOptions): Joiner {
     step(input, atMs) {
       effects = [];
       nowMs = atMs;
-      take(input, nowMs);
-      const wasSeeking = isSeeking;
-      isSeeking = isWanted();
-      if (isSeeking && !wasSeeking) seekingSinceMs = nowMs;
-      if (loading !== undefined) load(loading, nowMs);
-      else if (isSeeking && typeof obstacle !== "object") seek(nowMs);
+      take(input);
+      need.update(own, statuses(), nowMs);
+      if (chosen !== undefined) load(chosen);
+      else if (need.isSought && typeof obstacle !== "object") for (const source of free("other")) askOther(source);
       return effects;
     },
     get progress(): JoiningProgress {
-      if (loading !== undefined && loadingHeight !== undefined) return { phase: "loading", height: loadingHeight, ...loading.counts };
-      if (!isSeeking) return { phase: "following" };
+      if (chosen !== undefined) return { phase: "loading", height: chosen.offer.snapshot.height, ...chosen.loading.counts };
+      if (!need.isSought) return { phase: "following" };
       return obstacle === undefined ? { phase: "seeking" } : { phase: "refusing", obstacle };
     },
     get holdsBlocks() {
-      return loading !== undefined || (isSeeking && nowMs - seekingSinceMs < SEEKING_MS_MAX);
+      return chosen?.loading.isLinked === true && need.isFar(chosen.offer.snapshot.height);
     },
   };
 }

@@ -13,8 +13,8 @@ import type { Certificate } from "../../types/vote.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { judgePage } from "../blocks/header_flow.ts";
-import { isEpochPart } from "../epochs/snapshot_part.ts";
-import type { Checkpoint, KeptPart, LoadedHistory } from "./interface.ts";
+import type { KeptPart, LoadedHistory } from "./interface.ts";
+import type { KnownBlocks } from "./known_blocks.ts";
 import type { Offer } from "./offers.ts";
 
 /** 64 KiB each, as a rule. */
@@ -22,7 +22,7 @@ export const PORTION_PARTS = 16;
 /** Of bodies. A full node may ask four times a second, so small blocks come in as few requests as can name them. */
 const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
 
-/** wrong: its sender lies. foreign: the snapshot is of a chain that the checkpoint is not on. */
+/** wrong: its sender lies. foreign: the snapshot is not on the chain of the checkpoint and of the proved ends of epochs. */
 export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
 
 export interface Loading {
@@ -37,23 +37,23 @@ export interface Loading {
   /** Names that became known and may be here from an earlier attempt; each once. */
   takeUnsought(): readonly string[];
   noteFound(names: ReadonlySet<string>): void;
+  /** Hashes lead from the highest known block down to the header that names the snapshot. */
+  readonly isLinked: boolean;
   /** Undefined until everything is there. */
-  readonly history: LoadedHistory | undefined;
+  readonly history: Omit<LoadedHistory, "fromEpoch"> | undefined;
   readonly counts: { readonly partsLoaded: number; readonly parts: number };
 }
 
-/** `checkpoint`: E25, a block that the operator trusts. Hashes lead from it to the snapshot, or from the snapshot to it. `ends`: of all epochs before that of
- *  the offer's certificate. */
+/** `ends`: of all epochs from ours up to that of the offer's certificate. Where the state names the part about epochs, the caller has checked and kept it. */
 export function createLoading(
   { snapshot, plan, certificate, last, lastHeight }: Offer,
-  { checkpoint, ends }: { readonly checkpoint: Checkpoint | undefined; readonly ends: readonly BoundaryProof[] },
+  { known, ends }: { readonly known: KnownBlocks; readonly ends: readonly BoundaryProof[] },
 ): Loading {
   const firstHeight = Height.of(Math.max(1, snapshot.height - JOINING_BLOCKS + 1));
   /** Headers come from the highest of what is known by hash, down to the lowest that is needed. */
-  const isFromCheckpoint = checkpoint !== undefined && checkpoint.height > lastHeight;
-  let next = isFromCheckpoint ? checkpoint.hash : last;
+  let next = known.highest.hash;
   let lowest = Number.POSITIVE_INFINITY;
-  const targetHeight = Math.min(firstHeight, checkpoint?.height ?? firstHeight);
+  const targetHeight = Math.min(firstHeight, known.lowestHeight ?? firstHeight);
   const descending: HashedHeader[] = [];
   /** By name: its place in the plan. */
   const parts = new Map(plan.names.map((name, index) => [name as string, index]));
@@ -65,6 +65,7 @@ export function createLoading(
   let unsought: readonly string[] = [...missing];
   /** What is looked for, or will be, may be here. */
   const uncertain = new Set(unsought);
+  if (plan.epochs !== undefined) missing.delete(snapshot.keygenName);
   let sought: readonly string[] | undefined;
   let isHeadersAsked = false;
   const isClimbed = (): boolean => lowest === targetHeight;
@@ -100,9 +101,7 @@ export function createLoading(
     if (page === undefined) return "wrong";
     for (const entry of page) {
       const { height, parentHash } = entry.header;
-      const isForeign =
-        (height === lastHeight && entry.blockHash !== last) || (height === checkpoint?.height && entry.blockHash !== checkpoint.hash);
-      if (isForeign) return "foreign";
+      if (!known.fits(entry)) return "foreign";
       if (height <= snapshot.height && height >= firstHeight) descending.push(entry);
       lowest = height;
       next = parentHash;
@@ -135,8 +134,9 @@ export function createLoading(
     }
     if (request.type === "keygen" && response.type === "keygen") {
       const bytes = concatBytes(response.pieces);
-      const isPart = toHex(sha256(bytes)) === request.name && (plan.epochs === undefined || isEpochPart(bytes, plan.epochs));
-      return isPart ? keep([{ name: request.name, bytes }]) : "wrong";
+      if (toHex(sha256(bytes)) === request.name) return keep([{ name: request.name, bytes }]);
+      // A peer that lacks the part sends no bytes.
+      return bytes.length === 0 ? [] : "wrong";
     }
     if (request.type !== "blocks" || response.type !== "blocks") return "wrong";
     const isRight = response.blocks.every((block, index) => hashHeader(block.header) === request.hashes[index] && isBodyUnderRoot(block));
@@ -190,6 +190,9 @@ export function createLoading(
       for (const name of sought ?? []) uncertain.delete(name);
       sought = undefined;
       for (const name of names) noteHere(name);
+    },
+    get isLinked() {
+      return known.highest.hash === last || lowest <= lastHeight + 1;
     },
     get history() {
       if (!isClimbed() || missing.size > 0) return undefined;

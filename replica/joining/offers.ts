@@ -7,6 +7,7 @@ import { isCommon } from "../../types/common_heights.ts";
 import { type BlockHash, Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { SyncResponse } from "../../types/sync.ts";
 import type { Certificate } from "../../types/vote.ts";
+import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { judgePage } from "../blocks/header_flow.ts";
 import type { LoadedSnapshot } from "./interface.ts";
 
@@ -14,6 +15,8 @@ export interface Offer {
   readonly snapshot: LoadedSnapshot;
   readonly plan: SnapshotPlan;
   readonly certificate: Certificate;
+  /** Descending from the certified block to the one that names the snapshot. */
+  readonly headers: readonly HashedHeader[];
   /** The block before the one that names the snapshot. */
   readonly last: BlockHash;
   readonly lastHeight: Height;
@@ -33,8 +36,10 @@ export function judgeOffer({ headers, certificate, manifest: pieces }: Offered, 
   const [keygen, ...manifestPieces] = pieces;
   if (naming === undefined || certificate === undefined || keygen?.length !== 32) return undefined;
   const { executedHeight: height, executedRoot: root, parentHash: last } = naming;
-  if (!isCommon(height, rules.commonHeightsApart) || judgePage(headers, certificate.ballot.blockHash) === undefined) return undefined;
-  if (certificate.ballot.kind !== "commit" || !rules.isCertificateValid(certificate)) return undefined;
+  const { ballot } = certificate;
+  const page = judgePage(headers, ballot.blockHash);
+  if (page === undefined || !isCommon(height, rules.commonHeightsApart) || height >= naming.height) return undefined;
+  if (ballot.kind !== "commit" || ballot.height !== headers.at(-1)?.height || !rules.isCertificateValid(certificate)) return undefined;
   const manifest = concatBytes(manifestPieces);
   const plan = rules.planOf(manifest, root);
   if (plan === undefined) return undefined;
@@ -42,23 +47,21 @@ export function judgeOffer({ headers, certificate, manifest: pieces }: Offered, 
     snapshot: { height, root, manifest, names: plan.names, keygenName: toHex<ChunkName>(keygen) },
     plan,
     certificate,
+    headers: page,
     last,
     lastHeight: Height.previous(naming.height),
   };
 }
 
-/** Who vouches for which state of key generation. */
+/** Who vouches for which state of key generation. Only the last word of each validator is kept. */
 export function createVouchers(wanted: number): { add(offer: Offer, validator: ValidatorIndex | undefined): boolean } {
-  const vouching = new Map<string, Set<ValidatorIndex>>();
-  const nameOf = (height: Height, name: ChunkName): string => `${height} ${name}`;
+  const vouched = new Map<ValidatorIndex, string>();
   return {
     /** True when enough do. */
     add({ snapshot: { height, keygenName } }, validator) {
-      const name = nameOf(height, keygenName);
-      const known = vouching.get(name) ?? new Set();
-      vouching.set(name, known);
-      if (validator !== undefined) known.add(validator);
-      return known.size >= wanted;
+      const name = `${height} ${keygenName}`;
+      if (validator !== undefined) vouched.set(validator, name);
+      return [...vouched.values()].filter((other) => other === name).length >= wanted;
     },
   };
 }

@@ -44,6 +44,7 @@ import { createStaleCertificates } from "./stale_certificates.ts";
 import type { StrategyFactory } from "./strategy.ts";
 import { createSwappedTail } from "./swapped_tail.ts";
 import { createSyncLies } from "./sync_lies.ts";
+import { createToggledClaims } from "./toggled_claims.ts";
 import { createUnbidBundle } from "./unbid_bundle.ts";
 import { createUncertifiedParent } from "./uncertified_parent.ts";
 import { createVoteWithholding } from "./vote_withholding.ts";
@@ -100,4 +101,5 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   otherBodies: createOtherBodies,
   otherOpenings: createOtherOpenings,
   forgedBatches: createForgedBatches,
+  toggledClaims: createToggledClaims,
 };

@@ -13,6 +13,7 @@ import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/mani
 import type { Fact, Observer, WireMessage } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
+import { checkpointFor } from "./checkpoints.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { startAllJoining } from "./joining.ts";
@@ -132,12 +133,19 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
   const config = replicaConfigOf(scenario);
+  /** What each node was last started with. */
+  const configs: ReplicaConfig[] = [];
+  function configure(index: number): ReplicaConfig {
+    const own = { ...config, checkpoint: checkpointFor(world, nodes, index) };
+    configs[index] = host.hooks.configure?.(own) ?? own;
+    return configs[index];
+  }
   const nodes: readonly SimulatedValidator[] = peers.map((_, index) => {
     const onBuildable = (opportunity: Opportunity): void => options.onBuildable?.(index, opportunity);
     return createSimulatedValidator({
       index,
       host,
-      config: () => host.hooks.configure?.(config) ?? config,
+      config: () => configure(index),
       byzantineValidator: (machine) => byzantineNodes.machineOf(index, machine),
       ...(index < count ? {} : { onBuildable }),
     });
@@ -176,7 +184,12 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   network.onRelease((act) => scheduler.after(0, act));
   startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
-  const joining = startAllJoining({ host, nodes, restart: (index, change) => restartWith(cluster, index, change) });
+  const joining = startAllJoining({
+    host,
+    nodes,
+    restart: (index, change) => restartWith(cluster, index, change),
+    checkpointOf: (index) => configs[index]?.checkpoint,
+  });
   const cluster: SimulatedCluster = {
     world,
     scheduler,

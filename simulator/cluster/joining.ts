@@ -1,16 +1,21 @@
 /** Beginning with a snapshot of others in simulated time (E30): the shipped joiner, driven as node/joining/joining.ts does it. It hears what reaches its validator,
  *  sends its own requests, and restarts the validator on the store that has begun anew. */
 
-import { nextSetOf } from "../../crypto/boundary.ts";
 import { isBodyUnderRoot } from "../../replica/blocks/block_flow.ts";
-import type { Joiner, JoinerEffect, JoinerInput, LoadedHistory } from "../../replica/joining/interface.ts";
-import { createJoiner } from "../../replica/joining/joiner.ts";
-import { assert } from "../../types/assert.ts";
+import {
+  isAdoptable,
+  type Joiner,
+  type JoinerEffect,
+  type JoinerInput,
+  type LoadedHistory,
+  type OwnChain,
+} from "../../replica/joining/interface.ts";
+import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
 import { blockCodec } from "../../types/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
-import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { WireMessage } from "../trace/facts.ts";
+import { storedValidators } from "./checkpoints.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
@@ -23,6 +28,8 @@ export interface SimulatedJoining {
 
 const TICK_US = 500_000;
 const DEADLINE_MS = 500;
+/** A real node needs seconds for as many blocks as make a snapshot worth it. Leads are small here, so blocks would always overtake the search for one. */
+const FAR_BLOCKS_US = 3_000_000;
 /** Requests of joiners have numbers from here on. */
 export const FIRST_REQUEST_ID = 2 ** 40;
 
@@ -31,13 +38,13 @@ export function startAllJoining(parts: {
   readonly host: Host;
   readonly nodes: readonly SimulatedValidator[];
   readonly restart: (index: number, change: () => void) => void;
+  /** What the node was started with. */
+  readonly checkpointOf: (index: number) => JoinerOptions["checkpoint"];
 }): readonly SimulatedJoining[] {
   const { host, nodes } = parts;
   const { weights, protocol } = host.world.scenario;
   if (protocol.commonHeightsApart === undefined) return [];
-  const all = nodes
-    .slice(0, weights.length)
-    .map((validator) => startSimulatedJoining({ host, validator, restart: (change) => parts.restart(validator.index, change) }));
+  const all = nodes.slice(0, weights.length).map((validator) => startSimulatedJoining({ ...parts, validator }));
   host.hooks.intercept = (index, effect) => {
     const isBlocks = effect.type === "request" && (effect.request.type === "headers" || effect.request.type === "blocks");
     if (!isBlocks || all[index]?.holdsBlocks !== true) return false;
@@ -47,26 +54,27 @@ export function startAllJoining(parts: {
   return all;
 }
 
-function startSimulatedJoining(options: {
-  readonly host: Host;
-  readonly validator: SimulatedValidator;
-  readonly restart: (change: () => void) => void;
-}): SimulatedJoining {
-  const { host, validator } = options;
+function startSimulatedJoining(
+  options: Parameters<typeof startAllJoining>[0] & { readonly validator: SimulatedValidator },
+): SimulatedJoining {
+  const { host, nodes, validator } = options;
   const { scenario, createApplication, chainId, bls } = host.world;
   const { commonHeightsApart = COMMON_HEIGHTS_APART, joiningLead } = scenario.protocol;
   const application = createApplication();
   let life = 0;
   let joiner: Joiner | undefined;
+  let farSinceUs: number | undefined;
 
   /** A new process knows nothing of what the last one asked for. */
   function current(): Joiner | undefined {
     if (validator.state !== "up") return undefined;
     if (joiner !== undefined && life === validator.life) return joiner;
     life = validator.life;
+    farSinceUs = undefined;
     joiner = createJoiner({
       planOf: (manifest, root) => application.planOf(manifest, root),
-      ...{ chainId, bls, validators: presentValidators() },
+      chainId,
+      bls,
       commonHeightsApart,
       vouchersWanted: Math.floor((scenario.weights.length - 1) / 3) + 1,
       validatorOf: (peer) => {
@@ -76,24 +84,24 @@ function startSimulatedJoining(options: {
       leadMin: joiningLead,
       requestDeadlineMs: DEADLINE_MS,
       firstRequestId: FIRST_REQUEST_ID,
-      checkpoint: undefined,
-      finalHeight: validator.status.finalHeight,
+      checkpoint: options.checkpointOf(validator.index),
+      own: own(),
     });
     return joiner;
   }
 
-  /** As its store names them. */
-  function presentValidators(): ValidatorSetContext {
-    let { validators } = host.world;
-    while (validators.set.epoch < validator.status.epoch) {
-      const proof = validator.disk.store.boundary(validators.set.epoch);
-      // The machine is ahead of its store while the proof is being written.
-      if (proof === undefined) break;
-      const next = nextSetOf(proof);
-      assert(next !== undefined, "the parts of a stored proof belong together");
-      validators = next;
-    }
-    return validators;
+  function own(): OwnChain {
+    const { executedHeight: finalHeight, syncAnswers } = validator.machineStatus;
+    // The machine is ahead of its store while a boundary proof is being written.
+    const validators = storedValidators(host.world, validator.disk.store, finalHeight);
+    return { finalHeight, validators, syncAnswers, timeMs: validator.clock.now().wallMs };
+  }
+
+  /** By what other nodes have really stored, never by what they claim. */
+  function areBlocksSlow(): boolean {
+    const lead = Math.max(...nodes.map(({ disk }) => disk.store.finalHeight)) - validator.disk.store.finalHeight;
+    farSinceUs = lead >= (joiningLead ?? Number.POSITIVE_INFINITY) ? (farSinceUs ?? host.scheduler.nowUs) : undefined;
+    return farSinceUs !== undefined && host.scheduler.nowUs - farSinceUs < FAR_BLOCKS_US;
   }
 
   function step(input: JoinerInput): void {
@@ -139,16 +147,13 @@ function startSimulatedJoining(options: {
     if (wrong !== undefined)
       host.emit({ type: "halted", atUs, validator: validator.index, error: `it begins with block ${wrong}, whose body is another one` });
     host.scheduler.after(0, () => {
-      // Blocks may have overtaken it.
-      const isOvertaken = validator.disk.store.finalHeight >= history.snapshot.height;
-      if (validator.state === "up" && !isOvertaken) options.restart(() => validator.disk.adopt(history));
+      if (validator.state === "up" && isAdoptable(history, own())) options.restart(validator.index, () => validator.disk.adopt(history));
     });
   }
 
   function tick(): void {
     host.scheduler.after(TICK_US, tick);
-    const { replica } = validator;
-    if (replica !== undefined) step({ type: "tick", finalHeight: replica.status.executedHeight, timeMs: validator.clock.now().wallMs });
+    if (validator.state === "up") step({ type: "tick", own: own() });
   }
 
   host.scheduler.after(TICK_US + validator.index, tick);
@@ -160,7 +165,7 @@ function startSimulatedJoining(options: {
       step({ type: "response", requestId: message.requestId, from: peer, response: message.response });
     },
     get holdsBlocks() {
-      return current()?.holdsBlocks === true;
+      return current()?.holdsBlocks === true || areBlocksSlow();
     },
   };
 }

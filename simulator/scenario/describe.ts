@@ -27,6 +27,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.newRulesFromHeight === undefined ? [] : [["newRulesFromHeight", protocol.newRulesFromHeight] as const]),
     ...(protocol.commonHeightsApart === undefined ? [] : [["commonHeightsApart", protocol.commonHeightsApart] as const]),
     ...(protocol.joiningLead === undefined ? [] : [["joiningLead", protocol.joiningLead] as const]),
+    ...(protocol.checkpointDepth === undefined ? [] : [["checkpointDepth", protocol.checkpointDepth] as const]),
     ["application", scenario.application],
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),

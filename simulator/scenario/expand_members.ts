@@ -40,11 +40,12 @@ export function drawMembers(stream: Stream): { readonly members: MembersPlan; re
   return { members: { seats, ...beginning, parameters, changes }, validators };
 }
 
-/** On some chains whoever is far behind begins with a snapshot of others (E30). */
-export function drawJoining(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead"> {
+/** On some chains whoever is far behind begins with a snapshot of others (E30), on half of those with a checkpoint above or below it (E25). */
+export function drawJoining(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
   if (!stream.chance(0.2)) return {};
   const commonHeightsApart = stream.pick([4, 8, 16]);
-  return { commonHeightsApart, joiningLead: 2 * commonHeightsApart };
+  const checkpoints = stream.chance(0.5) ? { checkpointDepth: stream.below(2 * commonHeightsApart) } : {};
+  return { commonHeightsApart, joiningLead: 2 * commonHeightsApart, ...checkpoints };
 }
 
 export function drawBoundaryFaults(stream: Stream, validators: number): readonly Fault[] {

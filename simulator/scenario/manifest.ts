@@ -86,6 +86,8 @@ export interface Protocol {
   readonly commonHeightsApart?: number | undefined;
   /** A validator whose peers are so many heights ahead begins with their snapshot (E30). Left out: only when they have pruned what it lacks. */
   readonly joiningLead?: number | undefined;
+  /** A validator that starts behind the others is given a checkpoint so many heights below the end of their chain (E25). Left out: none is. */
+  readonly checkpointDepth?: number | undefined;
 }
 
 export interface MembersPlan {
@@ -312,7 +314,7 @@ export const OPEN_STRATEGIES = [
 ] as const;
 
 /** Strategies that need a scenario of their own to matter: seeds do not draw them. */
-export const DRILL_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches"] as const;
+export const DRILL_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches", "toggledClaims"] as const;
 
 /** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
 export const SEALED_STRATEGIES = [

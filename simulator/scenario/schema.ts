@@ -98,6 +98,7 @@ const protocolSchema = strict({
   newRulesFromHeight: integer(0, 1_000_000).optional(),
   commonHeightsApart: integer(2, 1_000_000).optional(),
   joiningLead: integer(1, 1_000_000).optional(),
+  checkpointDepth: integer(0, 1_000_000).optional(),
 });
 
 const share = integer(0, 1_000_000).optional();

@@ -64,8 +64,20 @@ const openNetwork: typeof createNetwork = async (options) => {
   return Object.assign(network, { request: noting });
 };
 
+/** A real lead takes long to execute. These few blocks would overtake the snapshot, so none comes before pages are asked for. */
+const openWithSlowBlocks: typeof createNetwork = async (options) => {
+  const network = await openNetwork(options);
+  const { request } = network;
+  let isLoading = false;
+  const slow: typeof request = async (peer, wanted, bounds) => {
+    isLoading ||= wanted.type === "parts";
+    return wanted.type === "blocks" && !isLoading ? { type: "blocks", blocks: [], openings: [] } : request(peer, wanted, bounds);
+  };
+  return Object.assign(network, { request: slow });
+};
+
 async function start(configPath: string, distances = DISTANCES, open = openStore): Promise<RunningNode> {
-  const parts = { ...PRODUCTION_PARTS, openStore: open, openNetwork };
+  const parts = { ...PRODUCTION_PARTS, openStore: open, openNetwork: distances === DISTANCES ? openWithSlowBlocks : openNetwork };
   const options = { passphrase: TESTNET_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   return startNode(await readConfig(configPath), { ...options, ...parts, distances });
 }

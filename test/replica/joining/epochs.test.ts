@@ -1,118 +1,39 @@
-/** E25, E27: whom a newcomer believes where the validators have changed. Signatures are a byte here: that of the set whose keys begin with it. */
+/** E25, E27: whom a newcomer believes where the validators have changed. */
 
 import t from "tap";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
-import type { JoinerEffect } from "../../../replica/joining/interface.ts";
-import { createJoiner, type JoinerOptions, REQUESTS_PER_PEER, UNKEPT_BYTES_MAX } from "../../../replica/joining/joiner.ts";
+import { isAdoptable } from "../../../replica/joining/interface.ts";
+import { createJoiner, type JoinerOptions, UNKEPT_BYTES_MAX } from "../../../replica/joining/joiner.ts";
 import { PORTION_PARTS } from "../../../replica/joining/loading.ts";
-import type { ChunkName, SnapshotPlan } from "../../../types/application.ts";
-import { assert } from "../../../types/assert.ts";
+import { REQUESTS_PER_PEER } from "../../../replica/joining/sources.ts";
+import type { ChunkName } from "../../../types/application.ts";
 import type { BlockHeader } from "../../../types/block.ts";
-import type { BoundaryProof } from "../../../types/boundary.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { JOINING_BLOCKS } from "../../../types/limits.ts";
 import { PIECE_BYTES } from "../../../types/pieces.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { BlsSuite } from "../../../types/suites.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
-import { Signers, type ValidatorSet } from "../../../types/validator_set.ts";
-import type { Certificate } from "../../../types/vote.ts";
-import { boundaries, seatedSet } from "../../conformance/epoch_samples.ts";
+import { boundaries } from "../../conformance/epoch_samples.ts";
 import { CHAIN_ID, counting, header } from "../../conformance/samples.ts";
-
-const DAY_MS = 86_400_000;
-const ENDED_MS = header.timeMs;
-const APART = 16;
-const bls = { verifyAggregate: (keys, _message, signature) => keys[0]?.[0] === signature[0] } as Pick<
-  BlsSuite,
-  "verifyAggregate"
-> as BlsSuite;
-
-const setOf = (epoch: number, mark: number): ValidatorSet => ({
-  epoch: Epoch.of(epoch),
-  validators: seatedSet.validators.slice(0, 1).map((validator) => ({ ...validator, weight: 1, blsPublicKey: counting(48, mark) })),
-});
-
-function certify(of: BlockHeader, mark: number): Certificate {
-  const { epoch, view, height } = of;
-  const ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(of) } as const;
-  return { ballot, signers: Signers.of([ValidatorIndex.of(0)]), signature: counting(96, mark) };
-}
-
-function endOf(epoch: number, { mark, next, height = 10 * (epoch + 1) }: Record<"mark" | "next", number> & { readonly height?: number }) {
-  const nextSet = setOf(epoch + 1, next);
-  const end = { nextSetHash: validatorSetContext(nextSet).hash, closingHash: ZERO_HASH as BlockHash };
-  const closing: BlockHeader = { ...header, epoch: Epoch.of(epoch), height: Height.of(height), view: View.of(height), end };
-  return { closing, nextSet, certificate: certify(closing, mark), tail: undefined } satisfies BoundaryProof;
-}
-
-const PART = Uint8Array.of(1, 0, 0, 0, 7, 8);
-const plan: SnapshotPlan = {
-  names: [],
-  isChunk: () => true,
-  epochs: { state: sha256(Uint8Array.of(7)), members: sha256(Uint8Array.of(8)) },
-};
-
-/** Of a common height, in an epoch whose set has this mark. */
-function offerIn(epoch: number, { mark, part = PART }: { readonly mark: number; readonly part?: Uint8Array }): SyncResponse {
-  const naming = { ...header, epoch: Epoch.of(epoch), height: Height.of(40), view: View.of(40), executedHeight: Height.of(2 * APART) };
-  return { type: "snapshot", headers: [naming], certificate: certify(naming, mark), manifest: [sha256(part)] };
-}
-
-/** A joiner at genesis, and peers that answer as they are told. */
-function meet(options: Partial<JoinerOptions>, answers: Readonly<Record<string, (request: SyncRequest) => SyncResponse | undefined>>) {
-  const joiner = createJoiner({
-    ...{ chainId: CHAIN_ID, bls, validators: validatorSetContext(setOf(0, 1)), planOf: () => plan, commonHeightsApart: APART },
-    ...{ vouchersWanted: 2, validatorOf: () => undefined, leadMin: 8, requestDeadlineMs: 1_000, finalHeight: Height.ZERO },
-    ...{ checkpoint: undefined, firstRequestId: 1 },
-    ...options,
-  });
-  const blamed: PeerKey[] = [];
-  const asked: string[] = [];
-  let nowMs = 0;
-  let unkeptBytes = 0;
-  const perform = (effects: readonly JoinerEffect[]): void => {
-    for (const effect of effects) {
-      if (effect.type === "penalize" && effect.sender.type === "relay") blamed.push(effect.sender.peer);
-      if (effect.type === "find") perform(joiner.step({ type: "found", names: new Set() }, nowMs));
-      if (effect.type === "keep") unkeptBytes += effect.bytes;
-      if (effect.type !== "request") continue;
-      const [from] = effect.candidates;
-      const { requestId, request } = effect;
-      assert(from !== undefined, "the joiner names whom it asks");
-      asked.push(`${from} ${request.type}`);
-      const response = answers[from]?.(request);
-      if (response !== undefined) perform(joiner.step({ type: "response", requestId, from, response }, nowMs));
-    }
-  };
-  return {
-    joiner,
-    blamed,
-    asked,
-    hear(peer: string, epoch: number) {
-      const place = { epoch: Epoch.of(epoch), view: View.of(90), finalHeight: Height.of(90) };
-      const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
-      perform(joiner.step({ type: "peerStatus", peer: peer as PeerKey, status }, nowMs));
-    },
-    keepAll() {
-      const bytes = unkeptBytes;
-      unkeptBytes = 0;
-      perform(joiner.step({ type: "kept", bytes }, nowMs));
-    },
-    pass(timeMs: number) {
-      nowMs += 2_000;
-      perform(joiner.step({ type: "tick", finalHeight: Height.ZERO, timeMs }, nowMs));
-    },
-  };
-}
-
-const ENDS = [endOf(0, { mark: 1, next: 2 }), endOf(1, { mark: 2, next: 3 })];
-const honest = (request: SyncRequest): SyncResponse => {
-  if (request.type === "boundaries") return { type: "boundaries", proofs: ENDS.slice(request.fromEpoch) };
-  if (request.type === "snapshot") return offerIn(2, { mark: 3 });
-  return request.type === "keygen" ? { type: "keygen", pieces: [PART] } : { type: "headers", headers: [], certificate: undefined };
-};
+import {
+  APART,
+  AT_GENESIS,
+  bls,
+  certify,
+  DAY_MS,
+  ENDED_MS,
+  ENDS,
+  endOf,
+  FIRST,
+  honest,
+  meet,
+  offerIn,
+  PART,
+  partIn,
+  planIn,
+  setOf,
+} from "./peers.ts";
 
 t.test("E25: createJoiner: the ends of epochs come first, and then a snapshot under a certificate of the newest set", async (t) => {
   const { joiner, hear, pass, blamed, asked } = meet({}, { a: honest });
@@ -124,7 +45,7 @@ t.test("E25: createJoiner: the ends of epochs come first, and then a snapshot un
 });
 
 t.test("E25: createJoiner: validators that changed long ago are believed only below a checkpoint", async (t) => {
-  const hash = hashHeader(header);
+  const hash = hashHeader(ENDS[1].closing);
   const phaseWith = (checkpoint: JoinerOptions["checkpoint"], afterMs: number): string => {
     const { joiner, hear, pass } = meet({ checkpoint }, { a: honest });
     pass(TimestampMs.of(ENDED_MS + afterMs));
@@ -168,7 +89,7 @@ t.test("E25, E27: createJoiner: who lies about epochs is not asked again", async
     },
     "a snapshot that another set has signed": (request) => (request.type === "snapshot" ? offerIn(2, { mark: 2 }) : honest(request)),
     "a part that the state does not name": (request) => {
-      const part = Uint8Array.of(1, 0, 0, 0, 7, 9);
+      const part = partIn(setOf(2, 3), 9);
       if (request.type === "snapshot") return offerIn(2, { mark: 3, part });
       return request.type === "keygen" && request.name === toHex(sha256(part)) ? { type: "keygen", pieces: [part] } : honest(request);
     },
@@ -201,14 +122,15 @@ function meetRefusing(bodyBytes: number) {
   const blockCounts: number[] = [];
   const answer = (request: SyncRequest): SyncResponse => {
     if (request.type === "snapshot")
-      return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(PART)] };
+      return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(FIRST.part)] };
+    if (request.type === "keygen") return { type: "keygen", pieces: [FIRST.part] };
     if (request.type === "headers") return { type: "headers", headers: chain, certificate: undefined };
     if (request.type === "parts") return { type: "parts", parts: request.names.map(() => PART) };
     if (request.type !== "blocks") return honest(request);
     blockCounts.push(request.hashes.length);
     return { type: "blocks", blocks: [], openings: [] };
   };
-  const met = meet({ planOf: () => ({ ...plan, names }) }, { a: answer });
+  const met = meet({ planOf: () => ({ ...FIRST.plan, names }) }, { a: answer });
   met.hear("a", 0);
   return { ...met, blockCounts };
 }
@@ -239,11 +161,15 @@ t.test(
       let lowest: number | undefined;
       const answer = (request: SyncRequest): SyncResponse => {
         if (request.type === "headers") lowest = request.fromHeight;
+        if (request.type === "keygen") return { type: "keygen", pieces: [FIRST.part] };
         if (request.type !== "snapshot") return honest(request);
-        return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(PART)] };
+        return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(FIRST.part)] };
       };
       const checkpoint = { height: Height.of(20), hash: hashHeader(header) };
-      meet({ checkpoint, finalHeight: Height.of(finalHeight) }, { a: answer }).hear("a", 0);
+      meet({ checkpoint, planOf: () => FIRST.plan, own: { ...AT_GENESIS, finalHeight: Height.of(finalHeight) } }, { a: answer }).hear(
+        "a",
+        0,
+      );
       return lowest;
     };
     t.same([19, 20].map(lowestAskedAt), [20, 2_000 - JOINING_BLOCKS + 1]);
@@ -254,9 +180,9 @@ t.test("E30: createJoiner: whoever has offered the snapshot, before it was chose
   const names = Array.from({ length: 200 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page))));
   const peers = ["a", "b", "c"] as PeerKey[];
   const joiner = createJoiner({
-    ...{ chainId: CHAIN_ID, bls, validators: validatorSetContext(setOf(0, 1)), planOf: () => ({ names, isChunk: () => true }) },
+    ...{ chainId: CHAIN_ID, bls, planOf: () => ({ names, isChunk: () => true }) },
     ...{ vouchersWanted: 2, validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)), leadMin: 8, commonHeightsApart: APART },
-    ...{ requestDeadlineMs: 1_000, finalHeight: Height.ZERO, checkpoint: undefined, firstRequestId: 0 },
+    ...{ requestDeadlineMs: 1_000, own: AT_GENESIS, checkpoint: undefined, firstRequestId: 0 },
   });
   const place = { epoch: Epoch.ZERO, view: View.of(90), finalHeight: Height.of(90) };
   const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
@@ -273,10 +199,11 @@ t.test("E30: createJoiner: pages come while headers are awaited, and no faster t
   const page = new Uint8Array(PIECE_BYTES);
   const answer = (request: SyncRequest): SyncResponse | undefined => {
     if (request.type === "parts") return { type: "parts", parts: request.names.map(() => page) };
-    return request.type === "snapshot" ? offerIn(0, { mark: 1 }) : undefined;
+    if (request.type === "keygen") return { type: "keygen", pieces: [FIRST.part] };
+    return request.type === "snapshot" ? offerIn(0, { mark: 1, part: FIRST.part }) : undefined;
   };
-  const { joiner, hear, pass, keepAll } = meet({ planOf: () => ({ ...plan, names }) }, { a: answer });
-  const loadedBytes = (): number => (joiner.progress.phase === "loading" ? joiner.progress.partsLoaded * PIECE_BYTES : 0);
+  const { joiner, hear, pass, keepAll } = meet({ planOf: () => ({ ...FIRST.plan, names }) }, { a: answer });
+  const loadedBytes = (): number => (joiner.progress.phase === "loading" ? (joiner.progress.partsLoaded - 1) * PIECE_BYTES : 0);
   hear("a", 0);
   pass(ENDED_MS);
   const underWayBytes = REQUESTS_PER_PEER * PORTION_PARTS * PIECE_BYTES;
@@ -284,4 +211,53 @@ t.test("E30: createJoiner: pages come while headers are awaited, and no faster t
   pass(ENDED_MS);
   keepAll();
   t.equal(loadedBytes(), names.length * PIECE_BYTES);
+});
+
+t.test("E25: createJoiner: an old end counts before the first tick, too", async (t) => {
+  const { joiner, hear } = meet({ own: { ...AT_GENESIS, timeMs: ENDED_MS + 11 * DAY_MS } }, { a: honest });
+  hear("a", 2);
+  t.same(joiner.progress, { phase: "refusing", obstacle: "checkpointNeeded" });
+});
+
+t.test("E25: createJoiner: ends that our own chain has passed ask for no checkpoint, and are not asked for again", async (t) => {
+  const { joiner, hear, pass, asked } = meet({}, { a: honest });
+  pass(ENDED_MS + 11 * DAY_MS);
+  hear("a", 2);
+  t.equal(joiner.progress.phase, "refusing");
+  asked.length = 0;
+  pass(ENDED_MS + 11 * DAY_MS, { finalHeight: Height.of(21), validators: validatorSetContext(setOf(2, 3)) });
+  t.same([joiner.progress.phase, asked.slice(0, 2)], ["loading", ["a snapshot", "a keygen"]]);
+});
+
+t.test("E25: createJoiner: retired keys that lead away from the set of the checkpoint do not keep the true snapshot out", async (t) => {
+  const forged = [endOf(0, { mark: 1, next: 5, height: 11 }), endOf(1, { mark: 5, next: 6 })];
+  const forger = (request: SyncRequest): SyncResponse =>
+    request.type === "boundaries" ? { type: "boundaries", proofs: forged.slice(request.fromEpoch) } : offerIn(2, { mark: 6 });
+  const checkpoint = { height: Height.of(25), hash: hashHeader(header), epoch: 2, validatorSetHash: validatorSetContext(setOf(2, 3)).hash };
+  const { joiner, hear, blamed } = meet({ checkpoint }, { a: honest, b: forger });
+  hear("b", 2);
+  t.same(joiner.progress, { phase: "refusing", obstacle: "otherChain" });
+  hear("a", 2);
+  t.same([joiner.progress.phase, blamed], ["loading", ["b"]]);
+});
+
+t.test("E27: createJoiner: a state that names another set than the boundary proofs do is not loaded", async (t) => {
+  const part = partIn(setOf(2, 6));
+  const answer = (request: SyncRequest): SyncResponse => {
+    if (request.type === "keygen") return { type: "keygen", pieces: [part] };
+    return request.type === "snapshot" ? offerIn(2, { mark: 3, part }) : honest(request);
+  };
+  const { joiner, hear, blamed } = meet({ planOf: () => planIn(setOf(2, 6)) }, { a: answer });
+  hear("a", 2);
+  t.same([joiner.progress.phase, blamed], ["seeking", ["a"]]);
+});
+
+t.test("E25: isAdoptable: not once blocks have overtaken the snapshot, or have ended the epoch that it was checked from", async (t) => {
+  const history = { snapshot: { height: 32 }, fromEpoch: 0 };
+  const later = validatorSetContext(setOf(1, 2));
+  const owns = [AT_GENESIS, { ...AT_GENESIS, finalHeight: 32 }, { finalHeight: 11, validators: later }];
+  t.same(
+    owns.map((own) => isAdoptable(history, own)),
+    [true, false, false],
+  );
 });

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import type { Checkpoint } from "../../../replica/joining/interface.ts";
+import { knownBlocksOf } from "../../../replica/joining/known_blocks.ts";
 import { createLoading } from "../../../replica/joining/loading.ts";
 import { judgeOffer, type OfferRules } from "../../../replica/joining/offers.ts";
 import { runScenario } from "../../../simulator/run.ts";
@@ -64,7 +65,10 @@ t.test("E25: createLoading: the checkpoint is on the chain or the snapshot is fo
   const headers = page as Page;
   assert(offer !== undefined, "the offer is good");
   const answer = (checkpoint: Checkpoint | undefined) => {
-    const loading = createLoading(offer, { checkpoint, ends: [] });
+    const succession = { ends: [], validatorsAt: () => ({ set: { epoch: 0 } }) };
+    const known = knownBlocksOf(offer, { succession, checkpoint, finalHeight: Height.ZERO });
+    if (known === undefined) return "foreign";
+    const loading = createLoading(offer, { known, ends: [] });
     loading.noteFound(new Set(loading.takeUnsought()));
     const request = [loading.next(), loading.next()].find((each) => each?.type === "headers");
     return request === undefined ? "nothing asked" : loading.accept(request, headers);
@@ -74,4 +78,5 @@ t.test("E25: createLoading: the checkpoint is on the chain or the snapshot is fo
   t.same(answer(undefined), []);
   t.same(answer({ height, hash }), []);
   t.equal(answer({ height, hash: offer.snapshot.root as string as BlockHash }), "foreign");
+  t.equal(answer({ height: Height.previous(height), hash }), "foreign", "further down");
 });

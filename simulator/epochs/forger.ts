@@ -1,0 +1,126 @@
+/** A Byzantine validator that also holds keys which the chain has retired. It runs a chain of its own with them, claims a huge height towards one node, and
+ *  answers that node's state sync with what it has forged. Everything else it does honestly. */
+
+import { hashHeader } from "../../crypto/hashes.ts";
+import { assert } from "../../types/assert.ts";
+import type { BlockHeader } from "../../types/block.ts";
+import { Height, ValidatorIndex } from "../../types/ids.ts";
+import { domainOf } from "../../types/signing.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import { Signers, type ValidatorSetContext } from "../../types/validator_set.ts";
+import type { Certificate } from "../../types/vote.ts";
+import { storedValidators } from "../cluster/checkpoints.ts";
+import { FIRST_REQUEST_ID } from "../cluster/joining.ts";
+import { signVote } from "../cluster/signing.ts";
+import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import type { World } from "../cluster/world.ts";
+import type { WireMessage } from "../trace/facts.ts";
+import { nodeOf, rotate } from "./conduct.ts";
+import { beginStory } from "./run_story.ts";
+import type { EpochStory, Stage } from "./story.ts";
+
+/** The members whose first keys the true chain retires: three of four. */
+export const RETIRED = [1, 2, 3];
+/** Nodes whose keys only the forger's chain ever uses. */
+export const FORGER_KEYS = [8, 9, 10];
+
+type Offered = Extract<SyncResponse, { readonly type: "snapshot" }>;
+
+export interface FalseChain {
+  /** A node that has all of it. */
+  readonly node: SimulatedValidator;
+  answer(request: SyncRequest): SyncResponse;
+  /** Lets it grow until it has a snapshot above this height. */
+  offerAbove(height: number): Offered;
+}
+
+/** The same genesis, certified by the retired keys alone. `hasSuccessors`: they hand over to keys of the forger, in as many epochs as the true chain has. */
+export function forgeChain(story: EpochStory, { hasSuccessors }: { readonly hasSuccessors: boolean }): FalseChain {
+  const run = beginStory({ ...story, transferMs: 25, epochs: Number.MAX_SAFE_INTEGER, play: () => undefined }, []);
+  const { stage } = run;
+  const until = (isReached: () => boolean): void => assert(run.runUntil(isReached), "the forger's chain goes on");
+  run.start();
+  for (const { index } of stage.cluster.nodes) if (![...RETIRED, ...FORGER_KEYS].includes(index)) stage.crash(index);
+  const node = nodeOf(stage, FORGER_KEYS[0] as number);
+  until(() => node.status.finalHeight > 2);
+  for (const [index, member] of hasSuccessors ? RETIRED.entries() : []) {
+    rotate(stage, { member, node: FORGER_KEYS[index] as number });
+    until(() => node.status.epoch > index);
+  }
+  const answer = (request: SyncRequest): SyncResponse => node.answer?.(request) as SyncResponse;
+  const offerAbove = (height: number): Offered => answer({ type: "snapshot", fromHeight: Height.of(height + 1) }) as Offered;
+  return {
+    node,
+    answer,
+    offerAbove(height) {
+      const above = Math.max(height, node.status.finalHeight);
+      until(() => node.status.finalHeight > above && offerAbove(above).headers.length > 0);
+      return offerAbove(above);
+    },
+  };
+}
+
+/** The false state of `offer` under a header that stands on the true chain, so that hashes lead from it down to any true checkpoint. */
+export function graft(stage: Stage, { offer, chain, onto }: { offer: Offered; chain: FalseChain; onto: SimulatedValidator }): Offered {
+  const { world } = stage.cluster;
+  const [naming] = offer.headers;
+  const parent = naming && onto.disk.store.finality(Height.previous(naming.height));
+  assert(naming !== undefined && parent !== undefined, "the true chain is as long as the false one");
+  const header = { ...naming, parentHash: parent.blockHash, parentView: parent.view };
+  const signers = storedValidators(world, chain.node.disk.store, Height.previous(header.height));
+  return { ...offer, headers: [header], certificate: certify(world, header, signers) };
+}
+
+function certify(world: World, header: BlockHeader, validators: ValidatorSetContext): Certificate {
+  const { epoch, view, height } = header;
+  const ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) } as const;
+  const domain = domainOf(world.chainId, validators);
+  const votes = validators.set.validators.flatMap(({ ed25519PublicKey }, index) => {
+    const node = world.storeKeys.indexOf(ed25519PublicKey);
+    return [...RETIRED, ...FORGER_KEYS].includes(node) ? [signVote(world, node, ballot, { domain, self: ValidatorIndex.of(index) })] : [];
+  });
+  const signature = world.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
+  return { ballot, signers: Signers.of(votes.map(({ validator }) => validator)), signature };
+}
+
+export interface Attack {
+  readonly liar: number;
+  readonly victim: number;
+  /** What it claims to be in. */
+  readonly epoch: number;
+  /** Undefined: the truth. */
+  readonly answer: (request: SyncRequest) => SyncResponse | undefined;
+  /** So long the victim hears no status of anybody else. */
+  readonly aloneMs: number;
+  /** The boundary proofs of the others take so much longer. */
+  readonly othersLateMs: number;
+}
+
+/** Returns whether the victim has been sent a forgery so far. */
+export function attack(stage: Stage, { liar, victim, epoch, answer, aloneMs, othersLateMs }: Attack): () => boolean {
+  const { cluster, hooks, after } = stage;
+  const aloneUntilUs = cluster.scheduler.nowUs + aloneMs * 1_000;
+  let [isOwn, hasForged] = [false, false];
+  const send = (from: number, message: WireMessage): void => {
+    isOwn = true;
+    cluster.transmit(from, victim, message);
+    isOwn = false;
+  };
+  hooks.filter = ({ from, to, message }) => {
+    if (isOwn) return true;
+    if (to === victim && message.type === "status") return from !== liar && cluster.scheduler.nowUs >= aloneUntilUs;
+    if ((message.type !== "request" && message.type !== "response") || message.requestId < FIRST_REQUEST_ID) return true;
+    if (message.type === "response") {
+      after(from !== liar && message.response.type === "boundaries" ? othersLateMs : 0, () => send(from, message));
+      return false;
+    }
+    const response = from === victim && to === liar ? answer(message.request) : undefined;
+    if (response === undefined) return true;
+    hasForged = true;
+    after(1, () => send(liar, { type: "response", requestId: message.requestId, response }));
+    return false;
+  };
+  const status = { ...nodeOf(stage, liar).status, epoch, finalHeight: Height.of(1_000_000) } as SimulatedValidator["status"];
+  after(1, () => send(liar, { type: "status", status }));
+  return () => hasForged;
+}
