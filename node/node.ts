@@ -271,7 +271,6 @@ function startNodeJoining(
       requestDeadlineMs: JOINING_DEADLINE_MS,
       checkpoint: config.checkpoint,
     },
-    hasMembers: machine.epochs !== undefined,
     onLoaded: (history) => void onLoaded(history).catch(ending.end),
     onFailure: ending.end,
   });

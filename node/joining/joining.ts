@@ -45,7 +45,7 @@ const REFUSALS = {
     "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; ask their operators which block is right, and connect this node with peers that have it",
 } as const;
 const SET_NOT_NAMED =
-  'the "checkpoint" in the configuration names no validator set, so whoever holds retired keys and is this node\'s only peer could show it a false state; put what `sealstone checkpoint` prints now in its place';
+  'the "checkpoint" in the configuration has no "validatorSetHash", so the loaded state is true only if one of the peers is honest; compare a later "finalHash" of /v1/status with a node that you trust';
 
 export function startJoining(options: {
   readonly store: Store;
@@ -54,8 +54,6 @@ export function startJoining(options: {
   readonly syncClient: () => Pick<SyncClient, "perform">;
   readonly submit: (input: ReplicaInput) => void;
   readonly rules: Omit<JoinerOptions, "firstRequestId" | "validatorOf" | "own">;
-  /** Its validator set can change. */
-  readonly hasMembers: boolean;
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
@@ -65,9 +63,6 @@ export function startJoining(options: {
   const { store, own, network, log } = options;
   const validatorOf: JoinerOptions["validatorOf"] = (peer) => network.peers.find((known) => known.peer === peer)?.validator;
   const joiner = createJoiner({ ...options.rules, validatorOf, own: own(), firstRequestId: FIRST_REQUEST_ID });
-  const { checkpoint } = options.rules;
-  const isAwaited = typeof checkpoint === "object" && checkpoint.height > own().finalHeight;
-  if (isAwaited && options.hasMembers && checkpoint.epoch === undefined) log.warn({ checkpoint }, SET_NOT_NAMED);
   const keeping = new Set<Promise<void>>();
   let phase: JoiningProgress["phase"] = "following";
   let hasStopped = false;
@@ -125,6 +120,9 @@ export function startJoining(options: {
 
   async function finish(history: LoadedHistory): Promise<void> {
     await Promise.all(keeping);
+    const { checkpoint } = options.rules;
+    const isSetUnproved = typeof checkpoint === "object" && checkpoint.epoch === undefined && checkpoint.height <= history.snapshot.height;
+    if (isSetUnproved && history.boundaries.some(({ closing }) => closing.height <= checkpoint.height)) log.warn(checkpoint, SET_NOT_NAMED);
     if (!hasStopped && isAdoptable(history, own())) options.onLoaded(history);
   }
 

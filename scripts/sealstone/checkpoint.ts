@@ -8,7 +8,7 @@ import { printResult } from "../../command/options.ts";
 import { type NodeChoice, nameOf, nodeOption } from "./node_option.ts";
 import { fetchJson } from "./query.ts";
 
-const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string() });
+const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string(), epoch: z.int().default(0) });
 const blockSchema = z.object({ timeMs: z.int() });
 const membersSchema = z.object({ epoch: z.int(), validatorSetHash: z.string() });
 
@@ -19,10 +19,19 @@ export function addCheckpoint(program: Command): void {
     .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
     .addOption(nodeOption())
     .action(async (options: NodeChoice & { readonly client?: true }) => {
-      const { finalHeight: height, finalHash: hash } = await read(options, "status", statusSchema);
-      if (height === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can begin with genesis");
-      printResult({ checkpoint: options.client === true ? await clientCheckpoint(options, height) : { height, hash } });
+      const status = await read(options, "status", statusSchema);
+      if (status.finalHeight === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can begin with genesis");
+      const checkpoint = options.client === true ? clientCheckpoint(options, status.finalHeight) : nodeCheckpoint(options, status);
+      printResult({ checkpoint: await checkpoint });
     });
+}
+
+/** The block, and the set that certifies the next one. The set of the first epoch is in the genesis. */
+async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalHash: hash, epoch }: z.output<typeof statusSchema>) {
+  if (epoch === 0) return { height, hash };
+  const set = await read(options, "members", membersSchema);
+  if (set.epoch === epoch) return { height, hash, ...set };
+  throw new CommandFailure("environment", `the validator set at ${nameOf(options.node)} changed while it was asked; ask again`);
 }
 
 /** The time is that of the node's newest block, since the node may be behind. The set is asked for afterwards, so it is no older than that. */

@@ -109,3 +109,12 @@ t.test("CL9: checkpoint: for a node as before, and with --client the set with th
   t.strictSame(await checkpointBy(), { checkpoint: { height: 7, hash: HASH } });
   t.strictSame(await checkpointBy("--client"), { checkpoint: { epoch: 3, validatorSetHash: HASH, timeMs: 1_234 } });
 });
+
+t.test("E25: checkpoint: after a change of the validator set it names the set too, never one of another moment", async (t) => {
+  const checkpointIn = (epoch: number) => {
+    Object.assign(ANSWERS.status, { epoch });
+    return run("checkpoint", "--node", `${host}/good`);
+  };
+  t.strictSame(JSON.parse(await checkpointIn(3)), { checkpoint: { height: 7, hash: HASH, epoch: 3, validatorSetHash: HASH } });
+  t.match(await checkpointIn(2), /changed while it was asked; ask again/);
+});
