@@ -27,7 +27,7 @@ export async function waitForRoom(options: {
 }): Promise<void> {
   const { path, rpc, log, signal } = options;
   const sentence = (): string =>
-    `${describeDisk(path)} is full: nothing is signed or served; free ${ROOM_BYTES / 2 ** 20} MiB, and this node goes on by itself`;
+    `${describeDisk(path)}, or a quota on it, is full: nothing is signed or served; free ${ROOM_BYTES / 2 ** 20} MiB, and this node goes on by itself`;
   const app = new Hono();
   app.all("*", () =>
     failureResponse({ status: 503, code: "diskFull", message: sentence(), canRetry: true, advice: "ask another validator meanwhile" }),
@@ -50,7 +50,7 @@ export async function waitForRoom(options: {
 export async function requireRoom(directory: string): Promise<void> {
   const failure = await tryRoom(directory);
   if (fullDiskOf(failure)?.isWorthWaiting !== true) return;
-  const what = `${describeDisk(directory)} is full: the data directory ${directory} needs ${ROOM_BYTES / 2 ** 20} MiB to start`;
+  const what = `${describeDisk(directory)}, or a quota on it, is full: the data directory ${directory} needs ${ROOM_BYTES / 2 ** 20} MiB to start`;
   throw new CommandFailure("environment", `${what}; free them and start again: nothing else is to be done`, { cause: failure });
 }
 
