@@ -55,7 +55,7 @@ async function tellingWhy(directory: string, act: () => void | Promise<void>): P
   } catch (error) {
     if (error instanceof StoreError)
       throw error.code === "invalidCall" ? new CommandFailure("usage", error.message) : openFailure(error, directory);
-    if (systemCodeOf(error) !== undefined) throw new CommandFailure("environment", messageOf(error));
+    if (!(error instanceof CommandFailure) && systemCodeOf(error) !== undefined) throw new CommandFailure("environment", messageOf(error));
     throw error;
   }
 }
