@@ -10,7 +10,7 @@ import type { Prng } from "../prng.ts";
 export type Target = { readonly port: number } | { readonly path: string };
 
 export interface Sender {
-  /** One connection. Each part is sent when the one before it has been answered, or has waited for a moment. */
+  /** One connection. Each part is sent when the one before it has been answered, or has been read. */
   send(target: Target, parts: readonly Uint8Array[]): Promise<void>;
   /** How often each thing happened, such as "HTTP 400", "reset" or "unreachable". */
   readonly counts: ReadonlyMap<string, number>;
@@ -20,7 +20,8 @@ export interface Sender {
 }
 
 const ENDINGS = ["close", "reset", "resetAtOnce", "halfClose", "hold"] as const;
-const ANSWER_MS_MAX = 250;
+const ANSWER_MS = 100;
+const BUSY_MS_MAX = 5_000;
 const SLOW_PIECES = 8;
 const SLOW_PAUSE_MS = 5;
 /** Fewer than the handshakes that libp2p lets wait at once, so that later cases still get in. */
@@ -83,7 +84,7 @@ export function createSender(prng: Prng): Sender {
       );
       for (const [index, part] of parts.entries()) {
         await write(socket, part, isSlow);
-        if (ending !== "resetAtOnce" || index < parts.length - 1) await answerOf(socket);
+        if (ending !== "resetAtOnce" || index < parts.length - 1) await answerOf(socket, target);
       }
       end(socket, target, ending);
     },
@@ -103,14 +104,23 @@ async function write(socket: Socket, bytes: Uint8Array, isSlow: boolean): Promis
   }
 }
 
-function answerOf(socket: Socket): Promise<void> {
+/** Many parts get no answer. The wait for one ends when the listener has closed a later, empty connection: then it has had its turn, however busy it is. */
+async function answerOf(socket: Socket, target: Target): Promise<void> {
+  if (socket.destroyed || socket.readableEnded || (await isHeardWithin(socket, ANSWER_MS))) return;
+  const later = await open(target);
+  if (later?.destroyed === false) await isHeardWithin(later.end(), BUSY_MS_MAX);
+  later?.destroy();
+}
+
+function isHeardWithin(socket: Socket, withinMs: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const done = (): void => {
+    const finish = (isHeard: boolean): void => {
       clearTimeout(timer);
-      socket.off("data", done).off("end", done).off("close", done);
-      resolve();
+      socket.off("data", onEvent).off("end", onEvent).off("close", onEvent);
+      resolve(isHeard);
     };
-    const timer = setTimeout(done, socket.destroyed ? 0 : ANSWER_MS_MAX);
-    socket.on("data", done).on("end", done).on("close", done);
+    const onEvent = (): void => finish(true);
+    const timer = setTimeout(() => finish(false), withinMs);
+    socket.on("data", onEvent).on("end", onEvent).on("close", onEvent);
   });
 }
