@@ -17,13 +17,15 @@ export interface FullDisk {
 
 /** Was it for want of room that this failed, whatever it is wrapped in? */
 export function fullDiskOf(error: unknown): FullDisk | undefined {
+  let innermost: FullDisk | undefined;
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     const { path } = cause as SystemError;
     const code = fullCodeOf(cause);
     if (code === undefined && !isSqliteFull(cause)) continue;
-    return { path: typeof path === "string" ? path : undefined, isWorthWaiting: code !== "EFBIG" };
+    // A wrapper may repeat the message of its cause, and only the cause knows the file.
+    innermost = { path: typeof path === "string" ? path : innermost?.path, isWorthWaiting: code !== "EFBIG" };
   }
-  return undefined;
+  return innermost;
 }
 
 /** "the disk mounted at /data (0 MiB of 8 MiB free)"; as much of it as can be found out. */

@@ -1,6 +1,6 @@
 /** A validator whose disk is full keeps its place: it serves nothing and signs nothing, says why to whoever asks, and resolves when there is room again. */
 
-import { open, rm } from "node:fs/promises";
+import { open, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Hono } from "hono";
@@ -18,7 +18,7 @@ const LOOK_INTERVAL_MS = 1_000;
 const REMIND_INTERVAL_MS = 60_000;
 
 export async function waitForRoom(options: {
-  /** The file that found no room. */
+  /** The file that found no room, or the data directory where the system named none. */
   readonly path: string;
   readonly rpc: NodeConfig["rpc"];
   readonly log: Logger;
@@ -26,6 +26,8 @@ export async function waitForRoom(options: {
   readonly signal: AbortSignal;
 }): Promise<void> {
   const { path, rpc, log, signal } = options;
+  // A data directory is often a mount point, and its parent is on another disk.
+  const directory = (await stat(path).catch(() => undefined))?.isDirectory() === true ? path : dirname(path);
   const sentence = (): string =>
     `${describeDisk(path)}, or a quota on it, is full: nothing is signed or served; free ${ROOM_BYTES / 2 ** 20} MiB, and this node goes on by itself`;
   const app = new Hono();
@@ -37,7 +39,7 @@ export async function waitForRoom(options: {
     return undefined;
   });
   try {
-    for (let waitedMs = 0; !signal.aborted && (await tryRoom(dirname(path))) !== undefined; waitedMs += LOOK_INTERVAL_MS) {
+    for (let waitedMs = 0; !signal.aborted && (await tryRoom(directory)) !== undefined; waitedMs += LOOK_INTERVAL_MS) {
       if (waitedMs % REMIND_INTERVAL_MS === 0) log.error(sentence());
       await sleep(LOOK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }

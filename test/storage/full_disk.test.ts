@@ -35,8 +35,8 @@ t.test("fullDiskOf: a full quota is waited for and a limit on files is not, in e
     ["Node, a broken disk", { errno: -EIO, code: "EIO", message: "EIO: i/o error, write" }, undefined],
   ] as const;
   for (const [name, fields, isWorthWaiting] of cases) {
-    const failure = writeError("A save could not be written.", Object.assign(new Error(), fields));
-    t.equal(fullDiskOf(failure)?.isWorthWaiting, isWorthWaiting, name);
+    const failure = writeError("A save could not be written.", Object.assign(new Error(), fields, { path: "/data/journal" }));
+    t.strictSame(fullDiskOf(failure), isWorthWaiting === undefined ? undefined : { path: "/data/journal", isWorthWaiting }, name);
     t.match(failure.message, isWorthWaiting === undefined ? /check the disk/ : /free space on/, name);
   }
 });

@@ -1,0 +1,22 @@
+/** Where a validator with a full disk tries to write. A directory with the name of its probe file stands in for the full disk. */
+
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import type { Logger } from "../../../node/operator/logger.ts";
+import { waitForRoom } from "../../../node/operator/room.ts";
+
+t.test("waitForRoom: given a file or the data directory itself, it probes the data directory and not its parent", async (t) => {
+  const root = mkdtempSync(join(tmpdir(), "sealstone-room-"));
+  t.teardown(() => rmSync(root, { recursive: true, force: true }));
+  const directory = join(root, "data");
+  mkdirSync(join(directory, "room.tmp"), { recursive: true });
+  const rpc = { host: "127.0.0.1", port: 0, origins: [], history: false, dashboard: false };
+  for (const path of [directory, join(directory, "journal")]) {
+    const waiting = new AbortController();
+    const log = { warn: () => undefined, error: () => waiting.abort() } as unknown as Logger;
+    await waitForRoom({ path, rpc, log, signal: waiting.signal });
+    t.ok(waiting.signal.aborted, `it waited for ${path}`);
+  }
+});
