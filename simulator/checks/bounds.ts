@@ -4,6 +4,7 @@
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
+import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
@@ -33,7 +34,7 @@ interface Held {
   isSetBack: boolean;
   /** The highest view whose entry is on record. */
   admittedView: number;
-  /** View up to which the machine may know finality: on disk, or by a CC that it forwarded, whose block it may still lack. */
+  /** View up to which the machine may know finality: on disk, by a block that it has ordered, or by a CC that it forwarded, whose block it may still lack. */
   passedView: number;
   /** View of the fault last proven, by offender, in this life. */
   readonly provenView: Map<number, number>;
@@ -65,9 +66,12 @@ export function createBoundsChecker(
 
   /** The highest view that an honest validator has entered. */
   let highestView = 0;
+  /** By block hash. */
+  const blockViews = new RecentMap<string, number>(LIMITS.pendingBlocks);
 
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     const own = held[validator] as Held;
+    for (const { blockHash, block } of durable.blocks) blockViews.set(blockHash, block.header.view);
     for (const { view, admittedBy } of durable.records) if (admittedBy !== undefined && view > own.admittedView) own.admittedView = view;
     own.finalView = durable.finality.at(-1)?.view ?? own.finalView;
     own.finalHeight = durable.finality.at(-1)?.height ?? own.finalHeight;
@@ -150,7 +154,7 @@ export function createBoundsChecker(
 
   return {
     invariant: "bounds",
-    interests: ["saved", "sizes", "enteredView", "certificate", "started", "stopped", "fault", "inputDropped"],
+    interests: ["saved", "sizes", "enteredView", "certificate", "ordered", "started", "stopped", "fault", "inputDropped"],
     observe(fact) {
       const lost = wipedBy(fact);
       const wiped = lost === undefined ? undefined : held[lost];
@@ -170,6 +174,9 @@ export function createBoundsChecker(
           return undefined;
         case "certificate":
           if (fact.certificate.ballot.kind === "commit") own.passedView = Math.max(own.passedView, fact.certificate.ballot.view);
+          return undefined;
+        case "ordered":
+          for (const { blockHash } of fact.blocks) own.passedView = Math.max(own.passedView, blockViews.get(blockHash) ?? 0);
           return undefined;
         case "started":
           own.isSetBack = fact.finalHeight < own.finalHeight;
