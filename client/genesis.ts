@@ -1,5 +1,5 @@
 /** Genesis from its JSON, as files and nodes give it. The chain id is the hash of all of it, so who knows the chain id can take the
- *  rest from anybody: a genesis that hashes to another id is refused. */
+ *  rest from anybody: a genesis that hashes to another id is refused. Only `members.epochRules2FromHeight` is outside the hash, and no client relies on it. */
 
 import "./codecs.ts";
 
@@ -82,7 +82,10 @@ function membersOf(json: JsonObject | undefined): MembersParameters | undefined 
   const [finePercent, bondMin] = [uint(json?.finePercent, 100), amountOf(json?.bondMin)];
   if (voiceMs === undefined || seatsMax === undefined || finePercent === undefined) return undefined;
   if (evidenceMs === undefined || jailMs === undefined || absenceHeights === undefined) return undefined;
-  const figures = { epochMsMin, answerMs, absentMs, voiceMs, seatsMax, evidenceMs, jailMs, finePercent, absenceHeights };
+  const epochRules2FromHeight = integerOf(json?.epochRules2FromHeight);
+  if (json?.epochRules2FromHeight !== undefined && epochRules2FromHeight === undefined) return undefined;
+  const hashed = { epochMsMin, answerMs, absentMs, voiceMs, seatsMax, evidenceMs, jailMs, finePercent, absenceHeights };
+  const figures = epochRules2FromHeight === undefined ? hashed : { ...hashed, epochRules2FromHeight };
   if (json?.bondMin === undefined) return figures;
   return bondMin === undefined ? undefined : { ...figures, bondMin };
 }

@@ -1,6 +1,8 @@
 /** Genesis: everything that all validators of a chain start from. Its hash is the chain id, so a chain keeps the format that it was made
  *  with: 3 where it begins with the first rules of the protocol (R15), 4 where it begins with later ones. Where the validator set can change it is 5: one of
- *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. With the state of another chain it is 7. */
+ *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. With the state of another chain it is 7.
+ *
+ *  No format holds `members.epochRules2FromHeight` (E41): a running chain sets it and keeps its id. */
 
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";

@@ -18,7 +18,7 @@ export const MEMBER_BLOCK_TRANSACTIONS_MAX = 8;
 export interface MembersParameters {
   /** E1: an epoch lasts at least so long. */
   readonly epochMsMin: number;
-  /** E2: so long newcomers have to answer. */
+  /** E2: so long the next set has to prove that it is ready. */
   readonly answerMs: number;
   /** E2, E23: who did not answer, or was absent, is passed over for so long. */
   readonly absentMs: number;
@@ -36,6 +36,8 @@ export interface MembersParameters {
   readonly absenceHeights: number;
   /** E14: whoever has bonded so much of the fee asset may sit. Left out: the validators vote on who does. */
   readonly bondMin?: bigint | undefined;
+  /** E41: the first height that follows epoch rules 2. Left out: the chain keeps epoch rules 1. The chain id does not cover it; the state root does. */
+  readonly epochRules2FromHeight?: number | undefined;
 }
 
 /** What a consortium needs that has not thought about it. */
@@ -49,6 +51,7 @@ export const DEFAULT_MEMBERS_PARAMETERS: MembersParameters = {
   jailMs: 86_400_000,
   finePercent: 5,
   absenceHeights: 10_000,
+  epochRules2FromHeight: 1,
 };
 
 export interface MemberKeys {

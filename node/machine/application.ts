@@ -108,6 +108,11 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
     log.info({ fromHeight: membersSwitch.fromHeight, mark }, "this chain gets members; all nodes must say the same");
   }
   const members = membersSwitch ?? (genesis.members && { parameters: genesis.members });
+  if (members !== undefined) {
+    const fromHeight = members.parameters.epochRules2FromHeight;
+    if (fromHeight !== undefined) log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
+    else log.warn('this chain follows epoch rules 1; see "Epoch rules" in docs/operate/members.md for why and how to switch');
+  }
   switch (genesis.application) {
     case "ledger":
       return ledgerApplication(chain, hasher, members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 });

@@ -123,8 +123,8 @@ async function written(saving: Promise<void>): Promise<void> {
 
 function failureText(failure: RecoveryFailure): string {
   const restore = "restore a backup or begin with an empty data directory, as docs/operate/restore.md says";
-  // X8, E38: with other markets or members, or none, a good store looks damaged.
-  const compare = 'see whether "members" and "markets" in the configuration are as on the other nodes; only then';
+  // X8, E38, E41: with other markets or members, or none, a good store looks damaged.
+  const compare = 'see whether "members" and "markets" in the configuration and in the genesis file are as on the other nodes; only then';
   switch (failure.reason) {
     case "snapshotRefused":
       return `the snapshot at height ${failure.height} does not reach its own state root; ${compare} ${restore}`;

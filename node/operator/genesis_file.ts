@@ -153,6 +153,7 @@ const membersFields = {
   // Leaders that lost their turns in a halt pause for some hundred heights afterwards.
   absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
   bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
+  epochRules2FromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
 };
 
 export const membersSchema = strict(membersFields);
@@ -209,7 +210,8 @@ export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
   const decoded = genesisCodec.decode(genesisCodec.encode(genesis));
   if (!decoded.ok) throw new CommandFailure("usage", `genesis ${path} has no canonical encoding (${decoded.reason})`);
   requireDistinctKeys(path, genesis);
-  return decoded.value;
+  // E41: the encoding does not hold all that `members` says.
+  return genesis.members === undefined ? decoded.value : { ...decoded.value, members: genesis.members };
 }
 
 export function validatorFromJson(json: ValidatorJson): Genesis["validators"][number] {

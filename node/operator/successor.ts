@@ -43,8 +43,11 @@ export async function successorOf(config: NodeConfig): Promise<Successor> {
     const state = { ...application.snapshot(), members: application.members?.encode() };
     const { height, root: stateRoot } = state;
     const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
+    const { members } = withMembers(old, config.members);
     const genesis = {
-      ...withMembers(old, config.members),
+      ...old,
+      // E41: a new chain begins with epoch rules 2.
+      ...(members === undefined ? {} : { members: { ...members, epochRules2FromHeight: 1 } }),
       ...{ timeMs: last.timeMs, epoch: Epoch.ZERO, balances: [], origin: { chainId, height, stateRoot } },
       parameters: { ...old.parameters, rules: last.rules },
       markets: old.markets ?? switched,
@@ -74,11 +77,12 @@ async function execute(store: Store, genesis: Genesis, config: NodeConfig): Prom
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };
   const suite = takesSealed(genesis) ? await loadSealingSuite() : undefined;
+  const sealing = suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } });
   await recoverFromStore({
     ...{ store, application, verifyEd25519, chainId, log, validators: validators.set, directory: config.dataDirectory },
     ...{ genesisTimeMs: genesis.timeMs, genesisRules: genesis.parameters.rules, commonHeightsApart: COMMON_HEIGHTS_APART },
-    sealing: suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } }),
-    epochs: startEpochMachine(withMembers(genesis, config.members), validators.set),
+    sealing,
+    epochs: startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody),
   });
   return application;
 }

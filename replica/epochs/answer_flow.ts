@@ -1,5 +1,5 @@
-/** E2: who is about to get a seat says that it is up and in step. Answers are free, so they have a room of their own: only what would count in the next block is
- *  kept, one for each newcomer. */
+/** E2, E42: who is about to get a seat says that it is up and in step. Answers are free, so they have a room of their own: only what would count in the next block is
+ *  kept, one for each validator of the next set. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
@@ -7,8 +7,10 @@ import { fromHex } from "../../types/bytes.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
 import { seatAnswerSigningBytes, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members.ts";
+import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context, isPassedByClaims } from "../context.ts";
+import { newcomersOf } from "./choose_set.ts";
 import { isOwnSeat } from "./epochs.ts";
 import { hasLinkedQuorum } from "./linked_quorum.ts";
 import { reportsFor, tendReports } from "./report_flow.ts";
@@ -73,7 +75,12 @@ export function tendAnswers(context: Context): void {
   if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
   const { set, hash: nextSetHash } = machine.next;
   if (!set.validators.some((validator) => isOwnSeat(own, validator))) return;
-  if (!hasLinkedQuorum(set.validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
+  const isStaying = staysIn(context, set);
+  // E42: a store that has stopped signing (R17) signs again only in an epoch that newly names it (E24).
+  if (isStaying && context.consensus.status.hasStoppedSigning) return;
+  // E43 has to learn who is up even if the next set has no quorum, so a validator that stays is held against the present one.
+  const { validators } = isStaying ? machine.validators.set : set;
+  if (!hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
   const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
@@ -86,6 +93,12 @@ export function tendAnswers(context: Context): void {
 }
 
 const NOTHING = new Uint8Array(0);
+
+/** Is this node a validator now, and one of the next set with the same keys and store? */
+function staysIn({ place: { self, validators } }: Context, next: ValidatorSet): boolean {
+  const present = self === undefined ? undefined : validators.set.validators[self];
+  return present !== undefined && newcomersOf([present], next.validators).length === 0;
+}
 
 function isOutOfStep(context: Context): boolean {
   const { execution, finalQueue } = context.blocks;

@@ -5,7 +5,7 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import { isBarred, type Member, type MembersParameters, type Voice } from "../../types/members.ts";
-import { seatOf, type Validator } from "../../types/validator_set.ts";
+import { isQuorum, seatOf, type Validator } from "../../types/validator_set.ts";
 
 export { seatOf };
 
@@ -20,10 +20,30 @@ export interface Choice {
   /** E2: members that did not answer, and until when they are passed over. */
   readonly absent: ReadonlyMap<AccountId, number>;
   readonly parameters: MembersParameters;
+  /** E43: a member that was passed over queues again behind all who have asked before its wait ended. */
+  readonly isRequeuing?: boolean;
+  /** E43: what a selection that has just become void has shown. */
+  readonly observed?: Readiness | undefined;
+  /** E44: the epoch has to end even if no validator changes. */
+  readonly isEndDue?: boolean;
+}
+
+/** Validators of a void selection, by their Ed25519 keys. */
+export interface Readiness {
+  /** Newcomers that did all that they could. */
+  readonly ready: ReadonlySet<string>;
+  /** Validators of the present set that did not. */
+  readonly silent: ReadonlySet<string>;
 }
 
 /** Of n seats so many may be lost. */
 export const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
+
+/** Do those that count have more than two thirds of the weight? */
+export function haveQuorum(validators: readonly Validator[], counts: (validator: Validator) => boolean): boolean {
+  const total = (some: readonly Validator[]): number => some.reduce((sum, { weight }) => sum + weight, 0);
+  return isQuorum(total(validators.filter(counts)), total(validators));
+}
 
 /** E15: seats of `next` whose key or store `present` lacks, as places in `next`. */
 export function newcomersOf(next: readonly Validator[], present: readonly Validator[]): readonly number[] {
@@ -41,6 +61,7 @@ export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
     const next = changes.reduce((before, change) => change.apply(before), seats);
     const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);
     if (isWeaker || !isFit(next, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
+    if (!hasQuorumWithoutSilent(weighed(next, worth), choice)) return false;
     seats = next;
     for (const change of changes) waiting.delete(change);
     return true;
@@ -54,7 +75,8 @@ export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
       [...waiting].some((change) => (change.type === "going" || change.type === "absence") && take(change, successor));
   }
   const next = weighed(seats, worth);
-  return seats === present && next.every(({ weight }, place) => weight === present[place]?.weight) ? undefined : next;
+  const isSame = seats === present && next.every(({ weight }, place) => weight === present[place]?.weight);
+  return (isSame && choice.isEndDue !== true) || !hasQuorumWithoutSilent(next, choice) ? undefined : next;
 }
 
 /** E1: a conviction does not wait until the epoch is old enough. Undefined: no seat of a convicted member can go now. */
@@ -73,7 +95,7 @@ interface Change {
   readonly apply: (seats: readonly Validator[]) => readonly Validator[];
 }
 
-function changesOf({ present, members, nowMs, absent, parameters }: Choice): readonly Change[] {
+function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed }: Choice): readonly Change[] {
   const byMember = new Map(present.map((validator) => [seatOf(validator).member, validator]));
   const quorum = (voices: readonly Voice[]): number | undefined => {
     const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
@@ -86,8 +108,9 @@ function changesOf({ present, members, nowMs, absent, parameters }: Choice): rea
     const seat = seatFor(member);
     const expelledMs = quorum(member.expelling);
     const isGoing = leavingMs > 0 || expelledMs !== undefined || weight === 0;
-    const mayCome = !isGoing && !isBarred(member) && (absent.get(id) ?? 0) <= nowMs;
-    const coming = { rank: 2, atMs: requestedMs };
+    const untilMs = absent.get(id) ?? 0;
+    const mayCome = !isGoing && !isBarred(member) && untilMs <= nowMs && observed?.ready.has(seat.ed25519PublicKey) !== false;
+    const coming = { rank: 2, atMs: isRequeuing === true ? Math.max(requestedMs, untilMs) : requestedMs };
     if (seated === undefined) {
       const isAdmitted = parameters.bondMin !== undefined || member.isAdmitted || quorum(member.admitting) !== undefined;
       return mayCome && isAdmitted && absentMs === 0 ? { type: "joining", ...coming, apply: (seats) => [...seats, seat] } : undefined;
@@ -122,6 +145,11 @@ function isFitByWeight(next: readonly Validator[], present: readonly Validator[]
   const canSpare = (set: readonly Validator[], other: readonly Validator[]): boolean =>
     weightOf(newcomersOf(set, other).map((place) => set[place])) <= faultsOf(weightOf(set));
   return canSpare(next, present) && canSpare(present, next);
+}
+
+/** E43. */
+function hasQuorumWithoutSilent(next: readonly Validator[], { observed }: Choice): boolean {
+  return observed === undefined || haveQuorum(next, ({ ed25519PublicKey }) => !observed.silent.has(ed25519PublicKey));
 }
 
 function isFit(next: readonly Validator[], { present, parameters }: Choice): boolean {

@@ -1,5 +1,8 @@
-/** The encoding of where the change of epochs stands: hashed into the state, and carried by snapshots. */
+/** The encoding of where the change of epochs stands: hashed into the state, and carried by snapshots. Version 1 is the state under epoch rules 1.
+ *  Version 2 holds one of version 1, and what epoch rules 2 add (E41). */
 
+import { assert } from "../../types/assert.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../../types/codec.ts";
 import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
@@ -58,7 +61,7 @@ function cutFromSsz({ timeMs, nextSet, answered, readyHeight }: CutSsz): Cut | u
   };
 }
 
-export const epochStateCodec: Codec<EpochState> = defineCodec({
+const firstCodec: Codec<EpochState> = defineCodec({
   name: "EpochState",
   version: 1,
   type: stateType,
@@ -88,3 +91,49 @@ export const epochStateCodec: Codec<EpochState> = defineCodec({
     };
   },
 });
+
+/** E44: a key is dealt to a set only while at most f of its holders are outside of that set. */
+const KEY_HOLDERS_MAX = 2 * VALIDATORS_MAX;
+
+const keyHoldersType = ssz.container(
+  {
+    holders: ssz.list(ssz.container({ id: ssz.bytes(64), isExposed: ssz.uint8 }, "KeyHolder"), KEY_HOLDERS_MAX),
+    sharingSizeMin: ssz.uint16,
+  },
+  "KeyHolders",
+);
+
+const secondCodec: Codec<EpochState> = defineCodec({
+  name: "EpochState",
+  version: 2,
+  type: ssz.container(
+    { first: ssz.byteList(firstCodec.bytesMax), fromHeight: ssz.uint64, keyHolders: ssz.list(keyHoldersType, 1) },
+    "EpochState2",
+  ),
+  bytesMax: firstCodec.bytesMax + 65 * KEY_HOLDERS_MAX + 64,
+  toSsz({ rules2, ...first }: EpochState) {
+    assert(rules2 !== undefined, "this version is for chains that follow epoch rules 2");
+    const keyHolders = (rules2.keyHolders === undefined ? [] : [rules2.keyHolders]).map(({ holders, sharingSizeMin }) => ({
+      holders: holders.map(({ id, isExposed }) => ({ id: fromHex(id), isExposed: Number(isExposed) })),
+      sharingSizeMin,
+    }));
+    return { first: firstCodec.encode(first), fromHeight: rules2.fromHeight, keyHolders };
+  },
+  fromSsz({ first, fromHeight, keyHolders: [known] }) {
+    const decoded = firstCodec.decode(first);
+    if (!decoded.ok || known?.holders.some(({ isExposed }) => isExposed > 1) === true) return undefined;
+    const keyHolders = known && {
+      holders: known.holders.map(({ id, isExposed }) => ({ id: toHex(id), isExposed: isExposed === 1 })),
+      sharingSizeMin: known.sharingSizeMin,
+    };
+    return { ...decoded.value, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
+  },
+});
+
+export const epochStateCodec: Codec<EpochState> = {
+  name: secondCodec.name,
+  version: secondCodec.version,
+  bytesMax: secondCodec.bytesMax,
+  encode: (state) => (state.rules2 === undefined ? firstCodec : secondCodec).encode(state),
+  decode: (bytes) => (bytes[0] === secondCodec.version ? secondCodec : firstCodec).decode(bytes),
+};

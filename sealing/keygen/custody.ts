@@ -1,6 +1,6 @@
 /** The sealing key from one validator set to the next: the key generation that gave the present set its shares, and the one that deals to the next set. To
  *  the replica both are one `Keygen`. Until a key is first handed over it is the first generation and nothing else, also in its encoding. It never decides
- *  which set comes next, nor when.
+ *  which set comes next, nor when, nor whether too many former holders know the key (E44).
  *
  *  E17 holders deal their shares to the next set; Y and the key's id stay. E18 every newcomer has to answer, and what was dealt to the silent is revealed
  *  (KG7), whatever rules the chain has. E19 a phase that takes too long ends the try; after two with too few dealers the next set makes a fresh key. */
@@ -24,6 +24,7 @@ import type {
   KeygenValidator,
   KeygenVerdict,
   LiveSealingKey,
+  Sharing,
 } from "./interface.ts";
 
 /** `domain` and `validators` are those of the first epoch. */
@@ -86,6 +87,24 @@ class KeyCustody implements Keygen, Custody {
     return (this.#taken?.terms ?? this.#options).validators;
   }
 
+  get sharing(): Sharing | undefined {
+    return this.live && { holders: this.#holders, revealed: this.#present.status.revealed };
+  }
+
+  get nextSharing(): Sharing | undefined {
+    const handover = this.#handover;
+    return handover?.terms.resharing && { holders: handover.terms.validators, revealed: handover.keygen.status.revealed };
+  }
+
+  get laggards(): readonly ValidatorIndex[] {
+    const handover = this.#handover;
+    if (handover === undefined) return [];
+    const { phase, missing, barred } = handover.keygen.status;
+    // The dealers of a fresh key are the next set. Those of a resharing are the present one, and have other indices.
+    if (handover.terms.resharing === undefined) return [...missing, ...barred];
+    return phase === "answering" ? missing : [];
+  }
+
   apply(block: KeygenBlock): readonly KeygenVerdict[] {
     const handover = this.#handover;
     // The present shares have only what is ordered left to open: not even KG8 takes them away.
@@ -114,9 +133,9 @@ class KeyCustody implements Keygen, Custody {
     return next?.live === undefined ? (this.#present.due() ?? next?.due()) : undefined;
   }
 
-  handOver({ next, newcomers, height, timeMs, patienceMs }: HandoverRequest): HandoverOutcome {
+  handOver({ next, newcomers, height, timeMs, patienceMs, isFresh }: HandoverRequest): HandoverOutcome {
     const { epoch, validators } = next.set;
-    const resharing = this.#resharing();
+    const resharing = isFresh === true ? undefined : this.#resharing();
     const known = this.#handover;
     // The first key may become live, or go out of use (KG8), while a try is under way.
     if (known?.terms.setHash === next.hash && known.terms.resharing?.origin.keyId === resharing?.origin.keyId) {

@@ -147,6 +147,15 @@ export interface HandoverRequest {
   readonly timeMs: TimestampMs;
   /** How long a phase may last beyond its window, in ms of block time. */
   readonly patienceMs: number;
+  /** E44: the next set makes a key of its own, and the present one is not dealt to it. */
+  readonly isFresh?: boolean;
+}
+
+/** One set of shares of a key. */
+export interface Sharing {
+  readonly holders: readonly KeygenValidator[];
+  /** KG7: the shares of these holders are public. */
+  readonly revealed: readonly ValidatorIndex[];
 }
 
 /** `absent`: the newcomers that it failed for, by their places in the next set; none if it failed for others. */
@@ -159,6 +168,12 @@ export type HandoverOutcome =
 export interface Custody extends Pick<Keygen, "restore"> {
   /** After each block, until it is settled or has failed: begins to deal to this set, or goes on. */
   handOver(request: HandoverRequest): HandoverOutcome;
+  /** Of the key in use; undefined while there is none. */
+  readonly sharing: Sharing | undefined;
+  /** What the handover under way deals of that key; undefined without a handover, and for one that makes a fresh key. */
+  readonly nextSharing: Sharing | undefined;
+  /** E43: the validators of the next set that have not done their part in the handover under way, by their indices there. */
+  readonly laggards: readonly ValidatorIndex[];
   /** No set waits for shares any more. */
   abandon(): void;
   /** The closing block: the settled shares are the present ones. */

@@ -18,6 +18,7 @@ import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
+import { attackWithFormerShares } from "./former_holders.ts";
 import { checkSealing } from "./sealed_checks.ts";
 import type { EpochStory, Stage } from "./story.ts";
 
@@ -27,7 +28,7 @@ export interface StorySealing {
   /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
   readonly isResending?: boolean;
   readonly hasBuilder?: boolean;
-  /** E19: the story ends with another key than it began with. */
+  /** E19, E44: the story ends with another key than it began with. */
   readonly isKeyReplaced?: boolean;
   /** How this node takes part in key generations; undefined: as it should. `isFirst`: there is no key yet. */
   readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
@@ -62,6 +63,7 @@ export function withCheats(world: World, { sealing }: EpochStory): World {
 export function startSealedPlay(stage: Stage, story: EpochStory): SealedPlay | undefined {
   const { sealing } = story;
   if (sealing === undefined) return undefined;
+  attackWithFormerShares(stage);
   checkSealing(stage, sealing);
   const owedSealed = sendSealed(stage, story, sealing);
   const builder = sealing.hasBuilder === true ? startBuilder(stage, story) : undefined;

@@ -44,6 +44,11 @@ function cheatingTheSilent(reveal: "truth" | "lie"): NonNullable<StorySealing["c
   };
 }
 
+function growAndShrink(stage: Stage): void {
+  stage.after(300, () => stage.join(6));
+  atPhase(stage, "live", () => [0, 3].forEach(stage.leave));
+}
+
 const ONE_FOR_ONE = { seats: 4, nodes: 5, epochs: 1, withinMs: 20_000 } as const;
 
 export const SEALED_STORIES: readonly EpochStory[] = [
@@ -66,11 +71,12 @@ export const SEALED_STORIES: readonly EpochStory[] = [
   {
     name: "sealed-grow-and-shrink",
     about: "Six seats become seven and then five, so shares and lists count by other thresholds in each epoch.",
-    ...{ seats: 6, nodes: 7, epochs: 2, sealing: {} },
-    play(stage) {
-      stage.after(300, () => stage.join(6));
-      atPhase(stage, "live", () => [0, 3].forEach(stage.leave));
-    },
+    ...{ seats: 6, nodes: 7, epochs: 2, sealing: { isKeyReplaced: true }, play: growAndShrink },
+  },
+  {
+    name: "sealed-grow-and-shrink-rules-1",
+    about: "The same under epoch rules 1, where one key is dealt to all three sets.",
+    ...{ seats: 6, nodes: 7, epochs: 2, parameters: { epochRules2FromHeight: undefined }, sealing: { everyMs: 200 }, play: growAndShrink },
   },
   {
     name: "silent-reshare",
@@ -165,7 +171,8 @@ export const SEALED_STORIES: readonly EpochStory[] = [
       snapshotBlocks: 4,
       joiningLead: 24,
       joiners: [5],
-      sealing: { cheatOf: cheatingTheSilent("truth") },
+      // E44: one holder has left, and the share of another is public.
+      sealing: { cheatOf: cheatingTheSilent("truth"), isKeyReplaced: true },
     },
     play(stage) {
       replaceFirst(stage);

@@ -6,8 +6,10 @@ import type { BoundaryProof } from "../../types/boundary.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { BOUNDARY_STORIES } from "./boundary_stories.ts";
+import { CANDIDATE_STORIES } from "./candidate_stories.ts";
 import { CONDUCT_STORIES } from "./conduct_stories.ts";
 import { DOWNTIME_STORIES } from "./downtime_stories.ts";
+import { FRESH_KEY_STORIES } from "./fresh_key_stories.ts";
 import { LINK_STORIES } from "./link_stories.ts";
 import { SEALED_STORIES } from "./sealed_stories.ts";
 import { replaceFirst } from "./staging.ts";
@@ -367,4 +369,6 @@ export const EPOCH_STORIES: readonly EpochStory[] = [
   ...BOUNDARY_STORIES,
   ...SWITCH_STORIES,
   ...SEALED_STORIES,
+  ...CANDIDATE_STORIES,
+  ...FRESH_KEY_STORIES,
 ];

@@ -8,6 +8,7 @@ import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
 import { CERTIFICATE_MUTANTS } from "./table_certificates.ts";
 import { CLIENT_MUTANTS } from "./table_client.ts";
 import { CONDUCT_MUTANTS } from "./table_conduct.ts";
+import { EPOCH_RULES_MUTANTS } from "./table_epoch_rules.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
 import { HEARING_MUTANTS } from "./table_hearing.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
@@ -43,6 +44,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CONDUCT_MUTANTS,
   ...EPOCH_MUTANTS,
   ...LINK_MUTANTS,
+  ...EPOCH_RULES_MUTANTS,
   ...RESHARING_MUTANTS,
 ];
 

@@ -114,6 +114,7 @@ function memberMistakes({ members, application, weights, phases, expect }: Scena
     if (change.atMs >= phases.faultsMs)
       mistakes.push({ path: `${path}.atMs`, message: `must lie within the fault phase: below ${phases.faultsMs}` });
   }
+  for (const [index, validator] of (members.silent ?? []).entries()) name(`members.silent[${index}]`, { validator, isSeated: true });
   return mistakes;
 }
 

@@ -58,8 +58,11 @@ function sealingText({ mix, ...rest }: SealingPlan): string {
   return [...Object.entries(rest), ...shares].map(([key, value]) => `${key}:${value}`).join(",");
 }
 
-function membersText({ seats, fromHeight = 0, parameters: { epochMsMin, answerMs, absentMs }, changes }: MembersPlan): string {
+function membersText({ seats, fromHeight = 0, parameters, changes, silent }: MembersPlan): string {
+  const { epochMsMin, answerMs, absentMs, epochRules2FromHeight } = parameters;
   const figures = Object.entries({ seats, fromHeight, epochMsMin, answerMs, absentMs }).map(([key, value]) => `${key}:${value}`);
+  if (epochRules2FromHeight !== 1) figures.push(`epochRules2FromHeight:${epochRules2FromHeight ?? "none"}`);
+  if (silent !== undefined) figures.push(`silent:${silent.join("+")}`);
   const asked = changes.map((change) => `${change.type}(${change.validator}${"to" in change ? `>${change.to}` : ""})@${change.atMs}ms`);
   return `${figures.join(",")},[${asked.join(";")}]`;
 }

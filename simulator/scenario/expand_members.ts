@@ -40,6 +40,18 @@ export function drawMembers(stream: Stream): { readonly members: MembersPlan; re
   return { members: { seats, ...beginning, parameters, changes }, validators };
 }
 
+/** No run gets there. */
+const NEVER_HEIGHT = 1_000_000;
+
+/** E41, E43: some chains switch to epoch rules 2 while they run, and some never do. Under those rules some have silent candidates. */
+export function drawEpochRules(stream: Stream, members: MembersPlan): MembersPlan {
+  const epochRules2FromHeight = stream.pick([1, 1, 1, 1, 1, 1, stream.between(2, 20), stream.between(20, 60), NEVER_HEIGHT]);
+  const plan = { ...members, parameters: { ...members.parameters, epochRules2FromHeight } };
+  const idle = [...new Array(members.seats).keys()].filter((index) => !members.changes.some(({ validator }) => validator === index));
+  if (epochRules2FromHeight > 20 || !stream.chance(0.3)) return plan;
+  return { ...plan, silent: stream.shuffled(idle).slice(0, stream.between(1, 3)) };
+}
+
 /** On some chains whoever is far behind begins with a snapshot of others (E30), on half of those with a checkpoint above or below it (E25). */
 export function drawJoining(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
   if (!stream.chance(0.2)) return {};

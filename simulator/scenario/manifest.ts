@@ -96,6 +96,8 @@ export interface MembersPlan {
   readonly seats: number;
   readonly parameters: MembersParameters;
   readonly changes: readonly MemberChange[];
+  /** E43: the owners of these validators ask for a store that no node has, so they are newcomers again and again and never prove readiness. */
+  readonly silent?: readonly number[] | undefined;
 }
 
 /** What owners ask for. A member is named by the validator whose key owns it. join: it registers, and all owners are for it. expel: all are against it.

@@ -148,9 +148,11 @@ const membersSchema = strict({
     epochMsMin: integer(1, PHASE_MS_MAX).optional(),
     answerMs: integer(1, PHASE_MS_MAX).optional(),
     absentMs: integer(1, PHASE_MS_MAX).optional(),
+    epochRules2FromHeight: integer(1, 1_000_000).optional(),
   })
     .transform((given) => ({ ...DEFAULT_MEMBERS, ...definedOf(given) }))
     .prefault({}),
+  silent: listOf(validatorIndex, { what: "validators", max: VALIDATORS_MAX }).exactOptional(),
   changes: listOf(
     variants("type", [
       strict({ type: z.literal("join"), ...asked }),

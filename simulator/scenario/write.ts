@@ -88,9 +88,9 @@ function sealingOf({ mix, ...rest }: SealingPlan): Plain {
   return isSame(inOrder, DEFAULT_SEALING.mix) ? scalars : { ...scalars, mix: without(inOrder, { ...NO_SEALED_MIX }) };
 }
 
-function membersOf({ seats, fromHeight, parameters, changes }: MembersPlan): Plain {
+function membersOf({ seats, fromHeight, parameters, changes, silent }: MembersPlan): Plain {
   const own = without({ ...parameters }, { ...DEFAULT_MEMBERS });
-  return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes) });
+  return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes), silent });
 }
 
 function faultOf({ when, action, forMs }: Fault): Plain {

@@ -1,15 +1,16 @@
-/** The change of epochs again, from E1 to E4, E15, E16 and E19, for seats of equal weight. Shares no code with `replica/epochs/`. Whether the next set has its
+/** The change of epochs again, from E1 to E4, E15, E16, E19 and E41 to E44, for seats of equal weight. Shares no code with `replica/epochs/`. Whether the next set has its
  *  shares it asks a key generation of its own, which is the shipped one. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochState } from "../../replica/epochs/epoch_machine.ts";
-import type { Custody } from "../../sealing/keygen/interface.ts";
+import type { Custody, Keygen } from "../../sealing/keygen/interface.ts";
 import { type BlockHeader, isClosing } from "../../types/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../types/member_request.ts";
 import type { Member, MembersParameters, Voice } from "../../types/members.ts";
 import { seatOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../types/validator_set.ts";
+import { KeyModel } from "./key_model.ts";
 
 type Seats = readonly Validator[];
 
@@ -30,13 +31,23 @@ interface Cut {
   readyHeight: Height | undefined;
 }
 
+/** E43: who has done its part in a selection that is void, and who has not. */
+interface Lesson {
+  readonly proven: Seats;
+  readonly down: Seats;
+}
+
 /** E3. */
 const SEALED_HEIGHTS = 16;
 
 export class EpochModel {
   present: ValidatorSetContext;
   readonly #parameters: MembersParameters;
+  readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
+  /** Undefined: epoch rules 1. */
+  #key: KeyModel | undefined;
+  #hasSelected = false;
   #start: Pick<EpochState, "startHeight" | "startView" | "startMs" | "newcomers">;
   #cut: Cut | undefined;
   /** Until when. */
@@ -46,11 +57,12 @@ export class EpochModel {
   constructor(
     first: { readonly set: ValidatorSet; readonly timeMs: TimestampMs },
     parameters: MembersParameters,
-    custody: Custody | undefined,
+    keygen: Keygen | undefined,
   ) {
     this.present = validatorSetContext(first.set);
     this.#parameters = parameters;
-    this.#custody = custody;
+    this.#keygen = keygen;
+    this.#custody = keygen?.custody;
     this.#start = { startHeight: Height.ZERO, startView: 0, startMs: first.timeMs, newcomers: [] };
   }
 
@@ -65,7 +77,14 @@ export class EpochModel {
       ...{ ...this.#start, set: this.present.set, retryMs: this.#retryMs },
       cut: cut && { timeMs: cut.timeMs, nextSet: cut.next.set, answered: [...cut.answered].sort(), readyHeight: cut.readyHeight },
       absent: absent.sort((left, right) => (left.member < right.member ? -1 : 1)),
+      ...(this.#key && { rules2: { fromHeight: Height.of(this.#parameters.epochRules2FromHeight ?? 0), keyHolders: this.#key.state } }),
     };
+  }
+
+  /** E41: before the block's answers. */
+  begin({ height }: BlockHeader): void {
+    if (height < (this.#parameters.epochRules2FromHeight ?? Number.POSITIVE_INFINITY)) return;
+    this.#key ??= new KeyModel({ isKnown: this.#keygen === undefined || !this.#hasSelected });
   }
 
   /** E2: does it count? */
@@ -81,52 +100,102 @@ export class EpochModel {
   take(header: BlockHeader, members: readonly Member[]): void {
     const { height, view, timeMs } = header;
     if (isClosing(header) && this.#cut !== undefined) {
+      this.#key?.close({
+        next: this.waiting,
+        status: this.#keygen?.status,
+        present: this.present.set.validators,
+        isDealt: this.#isDealt(),
+      });
       this.present = this.#cut.next;
       this.#start = { startHeight: height, startView: view, startMs: timeMs, newcomers: this.#cut.newcomers };
       this.#cut = undefined;
       return this.#custody?.takeOver(height);
     }
     const isLate = this.#cut !== undefined && timeMs - this.#cut.timeMs >= this.#parameters.answerMs;
-    if (isLate && this.#silent().length > 0) this.#giveUp(this.#silent(), timeMs);
+    if (isLate && this.#cut?.readyHeight === undefined && !this.#isProven()) this.#giveUp(this.#silent(), timeMs, members);
     if (timeMs >= this.#retryMs) this.#cut ??= this.#cutAt(timeMs, members);
     const cut = this.#cut;
-    if (cut === undefined || this.#silent().length > 0) return this.#custody?.abandon();
-    if (cut.readyHeight !== undefined) return;
-    const outcome = this.#custody?.handOver({ ...cut, height, timeMs, patienceMs: this.#parameters.answerMs });
-    if (outcome === undefined) cut.readyHeight = height;
-    else if (outcome.type === "settled") cut.readyHeight = Height.plus(height, SEALED_HEIGHTS);
-    else if (outcome.type === "failed") this.#giveUp(this.#seatsAt(outcome.absent), timeMs);
+    if (cut?.readyHeight !== undefined) return;
+    if (cut === undefined || !this.#isProven()) return this.#custody?.abandon();
+    if (this.#custody === undefined) cut.readyHeight = height;
+    else this.#handOver(cut, header, members);
+  }
+
+  #handOver(cut: Cut, { height, timeMs }: BlockHeader, members: readonly Member[]): void {
+    const [status, isDealt] = [this.#keygen?.status, this.#isDealt()];
+    const isFresh = this.#key?.isSpent({ next: this.waiting, present: this.present.set.validators, status }) === true;
+    const outcome = this.#custody?.handOver({ ...cut, height, timeMs, patienceMs: this.#parameters.answerMs, isFresh });
+    if (outcome?.type === "settled") cut.readyHeight = Height.plus(height, SEALED_HEIGHTS);
+    if (outcome?.type !== "failed") return;
+    const failed = [...outcome.absent];
+    const tried = status?.handover;
+    if (this.#key !== undefined && tried !== undefined) {
+      if (isDealt) this.#key.add(this.waiting, tried);
+      if (!isDealt || tried.phase === "answering") failed.push(...tried.missing, ...(isDealt ? [] : tried.barred));
+    }
+    this.#giveUp(this.#seatsAt(failed), timeMs, members);
+  }
+
+  /** Does the handover under way deal the present key? */
+  #isDealt(): boolean {
+    return this.#custody?.nextSharing !== undefined;
   }
 
   #seatsAt(places: readonly number[]): Seats {
     return this.waiting.filter((_, place) => places.includes(place));
   }
 
+  #newcomers(): Seats {
+    return this.#seatsAt(this.#cut?.newcomers ?? []);
+  }
+
   #silent(): Seats {
-    return this.#seatsAt(this.#cut?.newcomers ?? []).filter(({ ed25519PublicKey }) => !this.#cut?.answered.has(ed25519PublicKey));
+    const asked = this.#key === undefined ? this.#newcomers() : this.waiting;
+    const isOpen = this.#cut?.readyHeight === undefined;
+    return asked.filter(({ ed25519PublicKey }) => isOpen && !this.#cut?.answered.has(ed25519PublicKey));
   }
 
-  #giveUp(silent: Seats, nowMs: number): void {
-    const untilMs = TimestampMs.of(nowMs + this.#parameters.absentMs);
+  /** E2, E42. */
+  #isProven(): boolean {
+    const silent = this.#silent();
+    return !this.#newcomers().some((seat) => silent.includes(seat)) && canDoWithout(this.waiting, silent);
+  }
+
+  #giveUp(silent: Seats, nowMs: TimestampMs, members: readonly Member[]): void {
+    const newcomers = this.#newcomers();
+    const down = silent.filter((seat) => !newcomers.includes(seat));
+    const isHopeless = !canDoWithout(this.waiting, down);
+    const untilMs = isHopeless ? nowMs : TimestampMs.of(nowMs + this.#parameters.absentMs);
     this.#cut = undefined;
-    if (silent.length === 0) this.#retryMs = untilMs;
-    else this.#passedOver = new Map([...this.#passedOver].filter(([, ms]) => ms > nowMs));
-    for (const seat of silent) this.#passedOver.set(seatOf(seat).member, untilMs);
+    if (silent.length === 0) {
+      this.#retryMs = untilMs;
+      return;
+    }
+    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(seatOf(seat).member, untilMs);
+    for (const [member, ms] of this.#passedOver) {
+      if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
+    }
+    if (this.#key === undefined) return;
+    const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down };
+    this.#cut = this.#cutAt(nowMs, members, lesson);
   }
 
-  #cutAt(timeMs: TimestampMs, members: readonly Member[]): Cut | undefined {
+  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): Cut | undefined {
     const { epoch, validators: present } = this.present.set;
-    const wishes = members.flatMap((member) => this.#wishOf(member, timeMs) ?? []);
+    const wishes = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
     wishes.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
-    const seats = grant(present, wishes, this.#parameters.seatsMax);
+    const down = lesson?.down ?? [];
+    const seats = grant(present, wishes, { seatsMax: this.#parameters.seatsMax, down });
+    const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
     const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !hasSeat(seats, member.id));
-    if (seats === present || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
+    if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
     const next = validatorSetContext({ epoch: Epoch.next(epoch), validators: seats.map((each) => ({ ...each, seat: seatOf(each) })) });
     const newcomers = strangersIn(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
+    this.#hasSelected = true;
     return { next, timeMs, newcomers, answered: new Set(), readyHeight: undefined };
   }
 
-  #wishOf(row: Member, nowMs: number): Wish | undefined {
+  #wishOf(row: Member, nowMs: number, lesson: Lesson | undefined): Wish | undefined {
     const { id: member, leavingMs, convictedMs, absentMs } = row;
     const present = this.present.set.validators;
     /** When the voice came that made more than two thirds. */
@@ -139,8 +208,11 @@ export class EpochModel {
     const isSeated = hasSeat(present, member);
     const seat = { ...row.keys, weight: 1, seat: { member, store: row.store } };
     const isWelcome = isSeated || (absentMs === 0 && (row.isAdmitted || decidedMs(row.admitting) !== undefined));
-    const mayCome = isWelcome && goingMs === undefined && !isJailed(row) && nowMs >= (this.#passedOver.get(member) ?? 0);
-    if (mayCome && (!isSeated || strangersIn([seat], present).length > 0)) return { member, turn: [2, row.requestedMs], seat };
+    const waitedMs = this.#passedOver.get(member) ?? 0;
+    const mayCome = isWelcome && goingMs === undefined && !isJailed(row) && nowMs >= waitedMs;
+    const queuedMs = this.#key !== undefined && waitedMs > row.requestedMs ? waitedMs : row.requestedMs;
+    const isTrusted = lesson === undefined || hasKey(lesson.proven, seat);
+    if (mayCome && isTrusted && (!isSeated || strangersIn([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
     if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
     const sinceMs = goingMs ?? absentMs;
@@ -149,7 +221,7 @@ export class EpochModel {
 }
 
 /** E15, E16. `present` itself: nothing fits. */
-function grant(present: Seats, wishes: readonly Wish[], seatsMax: number): Seats {
+function grant(present: Seats, wishes: readonly Wish[], { seatsMax, down }: { readonly seatsMax: number; readonly down: Seats }): Seats {
   let [seats, open] = [present, wishes];
   function isGranted(...tried: readonly Wish[]): boolean {
     const next = tried.reduce(withWish, seats);
@@ -158,6 +230,7 @@ function grant(present: Seats, wishes: readonly Wish[], seatsMax: number): Seats
       strangersIn(next, present).length <= faults(next) && strangersIn(present, next).length <= faults(present),
       faults(next) >= faults(present) || !tried.some(({ isAbsence }) => isAbsence),
       new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey)).size === next.length,
+      canDoWithout(next, down),
     ].every(Boolean);
     if (fits) [seats, open] = [next, open.filter((wish) => !tried.includes(wish))];
     return fits;
@@ -177,6 +250,8 @@ function withWish(seats: Seats, { member, seat }: Wish): Seats {
 }
 
 const faults = (seats: Seats): number => Math.floor((seats.length - 1) / 3);
+const hasKey = (seats: Seats, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
+const canDoWithout = (seats: Seats, down: Seats): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
 const hasSeat = (seats: Seats, member: AccountId): boolean => seats.some((seat) => seatOf(seat).member === member);
 const isJailed = ({ convictedMs, requestedMs }: Member): boolean => convictedMs >= requestedMs;
 const nameOf = (seat: Validator): string =>

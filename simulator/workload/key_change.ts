@@ -4,11 +4,16 @@ import type { AccountId, StoreId } from "../../types/ids.ts";
 import { keyProofBytes, type MemberOperation } from "../../types/member_request.ts";
 import type { World } from "../cluster/world.ts";
 
-/** Keys of a node with its store, and the proof that they belong to the owner. */
-export function changeOf(world: World, node: number, owner: AccountId): Extract<MemberOperation, { readonly type: "rotate" }> {
+/** Keys of a node with its store or another one, and the proof that they belong to the owner. */
+export function changeOf(
+  world: World,
+  node: number,
+  owner: AccountId,
+  otherStore?: StoreId,
+): Extract<MemberOperation, { readonly type: "rotate" }> {
   const blsSecretKey = world.blsSecretKeys[node] as Uint8Array;
   const ed25519PublicKey = world.storeKeys[node] as string;
-  const store = ed25519PublicKey.slice(0, 32) as StoreId;
+  const store = otherStore ?? (ed25519PublicKey.slice(0, 32) as StoreId);
   const message = keyProofBytes({ chainId: world.chainId, owner, store });
   return {
     type: "rotate",

@@ -2,7 +2,7 @@
  *  accounts, so they act whatever becomes of their validators. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { Height } from "../../types/ids.ts";
+import { Height, type StoreId } from "../../types/ids.ts";
 import { type KeyChange, type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
 import { ANY_STORE } from "../../types/members.ts";
 import { lastingHonest } from "../scenario/check.ts";
@@ -18,11 +18,13 @@ export interface MemberTraffic {
   readonly owed: readonly MemberChange[];
 }
 
-/** The keys and the store of a node, proven for an owner. */
-export type KeyChangeOf = (node: number, owner: Actor["account"]) => KeyChange;
+/** The keys of a node with its store or another one, proven for an owner. */
+export type KeyChangeOf = (node: number, owner: Actor["account"], otherStore?: StoreId) => KeyChange;
 
 /** No run gets there. */
 const LATE = Height.of(10_000_000);
+/** No node runs with it. */
+const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
 /** E16. */
 const SEATS_MIN = 4;
@@ -98,6 +100,10 @@ export function startMemberTraffic(
   /** Nodes whose store a set has named. */
   const named = new Set<number>();
   for (const change of changes) courier.later(change.atMs * 1_000, () => begin(change, change.atMs * 1_000));
+  // E43: they ask first, so every change of the scenario finds them ahead of it in the queue.
+  for (const validator of scenario.members?.silent ?? []) {
+    ask(validator, { ...keyChangeOf(validator, ownerOf(validator).account, LOST_STORE), type: "rotate" }, { atUs: 0 });
+  }
 
   return {
     observe(fact) {

@@ -42,7 +42,7 @@ export function createMembersSide(given: {
   const epochs = new EpochModel(
     { set: { epoch: genesis.epoch, validators: genesis.validators }, timeMs: genesis.timeMs },
     parameters,
-    keygen?.custody,
+    keygen,
   );
   const members = new MemberModel(parameters, ({ evidence, set }) => {
     const validators = validatorSetContext(set);
@@ -66,6 +66,7 @@ export function createMembersSide(given: {
       hasBegun = header.height >= (fromHeight ?? 0);
       if (!hasBegun) return receipts;
       const before = epochs.present;
+      epochs.begin(header);
       for (const [at, answer] of read(signedSeatAnswerCodec)) free(at, epochs.answer(answer) ? 0 : 1);
       epochs.take(header, members.table.members);
       const seats = { before, after: epochs.present, waiting: epochs.waiting };

@@ -19,7 +19,7 @@ import {
 import type { Report } from "../../types/member_report.ts";
 import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from "../../types/member_request.ts";
 import type { MemberTable } from "../../types/member_table.ts";
-import type { Member } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members.ts";
 import type { Message } from "../../types/message.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
@@ -134,3 +134,7 @@ export const endingResponses: readonly SyncResponse[] = [
     .map((certificate): SyncResponse => ({ type: "snapshot", headers: [closingHeader], certificate, manifest: [samples.counting(32, 1)] })),
 ];
 export const boundaryMessages: readonly Message[] = boundaries.map((proof) => ({ type: "boundary", proof }));
+
+const { epochRules2FromHeight: _, ...hashed } = DEFAULT_MEMBERS_PARAMETERS;
+/** The default figures as far as a genesis format holds them (E41). */
+export const HASHED_MEMBERS_PARAMETERS = hashed;

@@ -45,7 +45,7 @@ import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountPr
 import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { memberTableCodec } from "../../types/member_table.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
+import { membersCodec } from "../../types/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
   openingRequestCodec,
@@ -99,8 +99,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(firstGenesisCodec, [samples.genesis]),
   codecCases(laterGenesisCodec, [samples.laterGenesis]),
   codecCases(membersGenesisCodec, [
-    { ...samples.laterGenesis, members: DEFAULT_MEMBERS_PARAMETERS },
-    { ...samples.laterGenesis, members: { ...DEFAULT_MEMBERS_PARAMETERS, bondMin: 5n } },
+    { ...samples.laterGenesis, members: epochs.HASHED_MEMBERS_PARAMETERS },
+    { ...samples.laterGenesis, members: { ...epochs.HASHED_MEMBERS_PARAMETERS, bondMin: 5n } },
   ]),
   codecCases(
     successorGenesisCodec,

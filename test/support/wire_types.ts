@@ -24,7 +24,7 @@ import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountPr
 import { reportCodec } from "../../types/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
 import { memberTableCodec } from "../../types/member_table.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, membersCodec } from "../../types/members.ts";
+import { membersCodec } from "../../types/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import {
   openingRequestCodec,
@@ -42,6 +42,7 @@ import { signedTransactionCodec, transactionPayloadCodec } from "../../types/tra
 import { validatorSetCodec } from "../../types/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
+import { HASHED_MEMBERS_PARAMETERS } from "../conformance/epoch_samples.ts";
 import { handoverMessage } from "../conformance/keygen_samples.ts";
 import { origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
@@ -111,7 +112,7 @@ export const CODECS: readonly WireType[] = [
   wireType(laterGenesisCodec, arbitraries.laterGenesisFiles),
   wireType(
     membersGenesisCodec,
-    arbitraries.laterGenesisFiles.map((genesis) => ({ ...genesis, members: DEFAULT_MEMBERS_PARAMETERS })),
+    arbitraries.laterGenesisFiles.map((genesis) => ({ ...genesis, members: HASHED_MEMBERS_PARAMETERS })),
   ),
   wireType(
     successorGenesisCodec,

@@ -1,13 +1,23 @@
 /** What holds nothing of changing validator sets keeps the version that release 0.1.0 reads. The bytes themselves are in `test/conformance/`. */
 
 import t from "tap";
+import { genesisAnswerOf, genesisOf } from "../../client/genesis.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { genesisSchema, genesisTemplateSchema, genesisToJson } from "../../node/operator/genesis_file.ts";
 import { blockCodec, proposalCodec } from "../../types/block.ts";
 import { blockHeaderCodec } from "../../types/block_header.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { genesisCodec } from "../../types/genesis.ts";
+import { type Genesis, genesisCodec } from "../../types/genesis.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members.ts";
 import { validatorSetCodec } from "../../types/validator_set.ts";
-import { closingHeader, endingBlock, endingProposal, seatedSet, tailHeader } from "../conformance/epoch_samples.ts";
+import {
+  closingHeader,
+  endingBlock,
+  endingProposal,
+  HASHED_MEMBERS_PARAMETERS,
+  seatedSet,
+  tailHeader,
+} from "../conformance/epoch_samples.ts";
 import { block, genesis, header, proposal, validatorSet } from "../conformance/samples.ts";
 
 t.test("E37: only what names a next set, a seat or members has the later version", async (t) => {
@@ -17,6 +27,16 @@ t.test("E37: only what names a next set, a seat or members has the later version
   t.same(versionsOf(blockCodec, block, endingBlock), [3, 4]);
   t.same(versionsOf(validatorSetCodec, validatorSet, seatedSet), [2, 3]);
   t.same(versionsOf(genesisCodec, genesis, { ...genesis, members: DEFAULT_MEMBERS_PARAMETERS }), [3, 5]);
+});
+
+t.test("E41: the height of epoch rules 2 is no part of the chain id, and a client reads a genesis with it", async (t) => {
+  const [before, after] = [HASHED_MEMBERS_PARAMETERS, DEFAULT_MEMBERS_PARAMETERS].map((members) => ({ ...genesis, members }));
+  const chainId = chainIdOf(before as Genesis);
+  const json = genesisToJson(after as Genesis);
+  t.same(genesisAnswerOf({ chainId, genesis: json })?.genesis.members, DEFAULT_MEMBERS_PARAMETERS);
+  t.equal(genesisOf({ ...json, members: { ...json.members, epochRules2FromHeight: "soon" } }), undefined);
+  t.equal(genesisTemplateSchema.parse({ members: {} }).members?.epochRules2FromHeight, 1, "a new chain begins with them");
+  t.equal(genesisSchema.parse(genesisToJson(before as Genesis)).members?.epochRules2FromHeight, undefined, "an older file does not");
 });
 
 t.test("E37: an ordinary header in version 4, with zeros for the two fields, is refused: a header has one hash", async (t) => {

@@ -1,4 +1,4 @@
-/** E1 to E4 on hand-made final blocks: when a set is fixed, who has to answer, and when the epoch may close. */
+/** E1 to E4 on hand-made final blocks, under epoch rules 1: when a set is fixed, who has to answer, and when the epoch may close. */
 
 import t from "tap";
 import { applyBlock, type ExecutionParts } from "../../../replica/blocks/apply_block.ts";
@@ -18,10 +18,11 @@ import {
   ZERO_HASH,
 } from "../../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../../types/member_request.ts";
-import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../types/members.ts";
+import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members.ts";
+import { HASHED_MEMBERS_PARAMETERS } from "../../conformance/epoch_samples.ts";
 import * as samples from "../../conformance/samples.ts";
 
-const PARAMETERS = { ...DEFAULT_MEMBERS_PARAMETERS, epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
+const PARAMETERS = { ...HASHED_MEMBERS_PARAMETERS, epochMsMin: 1_000, answerMs: 500, absentMs: 5_000, voiceMs: 60_000, seatsMax: 8 };
 const START_MS = 1_000_000;
 const idOf = (number: number): AccountId => number.toString(16).padStart(2, "0").repeat(32) as AccountId;
 

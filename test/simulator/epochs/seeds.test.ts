@@ -42,7 +42,12 @@ t.test("SC5, SC7: expandEpochSeed: every seed is a scenario that can pass, and m
   t.equal(new Set(kinds).size, 8, "each kind of change, with sealing and without");
   const triggers = SCENARIOS.flatMap(({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.content : when.on)));
   t.ok(triggers.includes("closing") && triggers.includes("boundary"), "faults wait for the end of an epoch");
-  t.equal(toHex(sha256(asciiBytes(SCENARIOS.map(describeScenario).join("\n")))).slice(0, 16), "77e405703476708f");
+  const described = SCENARIOS.map(describeScenario).join("\n");
+  const hashOf = (text: string): string => toHex(sha256(asciiBytes(text))).slice(0, 16);
+  t.equal(hashOf(described.replaceAll(/,epochRules2FromHeight:\d+|,silent:[\d+]+/g, "")), "f3b0cde16143e141", "apart from epoch rules");
+  t.equal(hashOf(described), "dd29ff0ecdc4fc25");
+  const rules = SCENARIOS.map(({ members }) => `${members?.parameters.epochRules2FromHeight === 1} ${members?.silent !== undefined}`);
+  t.equal(new Set(rules).size, 4, "epoch rules 2 from the first block and later, with silent candidates and without");
 });
 
 t.test("writeScenario: a scenario with members is read back as it was", async (t) => {
@@ -60,6 +65,7 @@ t.test("SC7: parseScenario: changes that cannot be, are named", async (t) => {
     [withChanges({ ...LEAVE, validator: 4 }), "members.changes[0].validator", /has a seat at genesis: 0 to 3/],
     [withChanges(JOIN, { ...LEAVE, type: "rotate", to: 4 }), "members.changes[1].to", /must be named once/],
     [withChanges({ ...JOIN, atMs: 1_500 }), "members.changes[0].atMs", /within the fault phase/],
+    [{ ...FILE, members: { seats: 4, silent: [4] } }, "members.silent[0]", /has a seat at genesis: 0 to 3/],
     [{ ...FILE, members: { seats: 6 } }, "members.seats", /must not exceed the 5 validators/],
     [{ ...FILE, application: "null" }, "members", /asks for the ledger/],
     [{ ...FILE, validators: 7, members: { seats: 7, changes: [LEAVE] }, byzantine: silent }, "expect", /smallest set can do without 1/],
