@@ -111,7 +111,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
       if (method === "GET" && isRead(url)) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
         return answerOf(404, { error: { code: "notFound", message: `this gateway answers ${ROUTES}` } });
-      const bytes = await readBody(request, BODY_BYTES_MAX);
+      const bytes = await readBody(request, BODY_BYTES_MAX).catch(() => "broken" as const);
+      if (bytes === "broken") return answerOf(400, { error: { code: "badRequest", message: "the body broke off; nothing was forwarded" } });
       if (bytes === undefined) return answerOf(413, { error: { code: "tooLarge", message: `at most ${BODY_BYTES_MAX} bytes` } });
       const contentType = request.headers.get("content-type") ?? "application/octet-stream";
       return firstGood(url, { body: { contentType, bytes }, signal });

@@ -115,3 +115,8 @@ t.test("createGateway: bodies without an end are given up, of pages and of nodes
   t.match(await gatewayOf([{}])("transactions", { method: "POST", body: endless(), duplex: "half" } as RequestInit), { http: 413 });
   t.match(await gatewayOf([{ say: () => new Response(endless()) }])("status"), { http: 502, error: { nodes: [{ reason: /exceeds/ }] } });
 });
+
+t.test("createGateway: a body that breaks off is refused, and not thrown", async (t) => {
+  const body = new ReadableStream<Uint8Array>({ pull: (controller) => controller.error(new Error("reset")) });
+  t.match(await gatewayOf([{}])("transactions", { method: "POST", body, duplex: "half" } as RequestInit), { http: 400 });
+});

@@ -153,6 +153,18 @@ t.test("CL1: createTrader: where validators can change, it seals only to the key
   }
 });
 
+t.test("CL1: sealingKey: a newest block whose certificate is not shown yet is asked for again", async (t) => {
+  const { options, newest } = start(WITH_MEMBERS);
+  const later = certify(WITH_MEMBERS, header({ height: Height.of(101) }), { signers: SIGNERS });
+  const answers = [
+    ok({ ...newest(), certificate: certificateCodec.encode(later) }),
+    Promise.resolve({ ok: false, failure: { type: "refused", code: "notFound" } }),
+  ];
+  const rpc = { ...options.rpc, certificate: () => answers.shift() ?? ok(newest()) } as unknown as Rpc;
+  t.match(await createLightClient({ ...options, rpc }).sealingKey(keyProof(WITH_MEMBERS)), { ok: true });
+  t.equal(answers.length, 0);
+});
+
 t.test("CL9: createTrader: open orders keep its trust alive", async (t) => {
   const { now, options } = start(WITH_MEMBERS);
   const trader = createTrader({ ...options, account: payer });
