@@ -32,6 +32,8 @@ export interface Submitted {
   answers: number;
   /** Codes of all refusals that settle something, by honest validators. */
   readonly refusals: Map<string, { readonly canRetry: boolean; readonly validator: number }>;
+  /** A validator refused it for its key while another key was live there, as at one that has not yet heard of a fresh key. */
+  metOtherKey?: boolean;
   isFinal: boolean;
 }
 
@@ -44,6 +46,7 @@ export interface Answers {
   /** What an honest validator must not have answered is returned. */
   noteAnswered(fact: FactOf<"answered">): string | undefined;
   noteDropped(fact: FactOf<"dropped">): void;
+  noteKey(fact: FactOf<"keyLive">): void;
   /** It took effect within a bundle. */
   noteFinal(hash: TransactionHash): void;
   noteUp(validator: number): void;
@@ -61,6 +64,8 @@ export const ANSWER_WITHIN_US = 5_000_000;
 export function createAnswers(options: {
   readonly isLedger: boolean;
   readonly hasMembers?: boolean;
+  /** The key may have changed between an answer and its report. */
+  readonly answersAreLate?: boolean;
   readonly isHonest: (validator: number) => boolean;
   readonly verify: VerifyEd25519;
   readonly truths?: SealedTruths | undefined;
@@ -70,6 +75,12 @@ export function createAnswers(options: {
   /** By validator: what it owes an answer to, and since when. */
   const owed = new Map<number, Map<string, number>>();
   const paused = new Set<number>();
+  /** By validator: the id of its live sealing key, and where answers are late that of the key before. */
+  const keyIds = new Map<number, readonly string[]>();
+
+  /** Around a fresh key this refusal is right whatever else is true of the envelope. */
+  const isOfOtherKey = ({ envelope }: Submitted, { validator, code }: { readonly validator: number; readonly code: string }): boolean =>
+    code === "wrongSealingKey" && (keyIds.get(validator) ?? []).some((keyId) => keyId !== envelope?.keyId);
 
   function read(fact: FactOf<"submitted">): Submitted | undefined {
     const { bytes, client, atUs, validator } = fact;
@@ -125,6 +136,10 @@ export function createAnswers(options: {
       entry.answers += 1;
       if (refusal !== undefined) {
         entry.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+        if (isOfOtherKey(entry, { validator, code: refusal.code })) {
+          entry.metOtherKey = true;
+          return undefined;
+        }
         const isWrong = entry.truth?.type === "refused" && entry.isSigned && !entry.truth.codes.includes(refusal.code);
         return isWrong
           ? `Validator ${validator} refused the flawed envelope ${hash} with ${refusal.code}, which is not what is wrong with it.`
@@ -139,6 +154,10 @@ export function createAnswers(options: {
     },
     noteDropped({ validator, hash, refusal }) {
       if (isHonest(validator)) submitted.get(hash)?.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+    },
+    noteKey({ validator, key }) {
+      const before = (keyIds.get(validator) ?? []).filter((keyId) => keyId !== key.keyId);
+      keyIds.set(validator, [...before, key.keyId].slice(options.answersAreLate === true ? -2 : -1));
     },
     noteFinal(hash) {
       const entry = submitted.get(hash);
@@ -175,7 +194,7 @@ export function lossOf(
   const reasons = told.filter(([code]) => !HELD_CODES.has(code));
   if (reasons.length === 0) return entry.answers > 0 ? "it was accepted" : "nobody answered";
   if (now.verdict !== "ok") return undefined;
-  if (reasons.some(([code]) => TEMPORARY_REASONS.has(code))) return undefined;
+  if (entry.metOtherKey === true || reasons.some(([code]) => TEMPORARY_REASONS.has(code))) return undefined;
   if (reasons.some(([code]) => KEY_REASONS.has(code)) && entry.envelope?.keyId !== now.keyId) return undefined;
   return `it was refused with ${reasons.map(([code]) => code).join(", ")}, and nothing is wrong with it`;
 }

@@ -109,6 +109,7 @@ class Audit {
     this.#answers = createAnswers({
       isLedger: this.#isLedger,
       hasMembers: this.#hasMembers,
+      answersAreLate,
       isHonest,
       verify: cluster.verifyEd25519,
       truths: scenario.sealing === undefined ? undefined : truths,
@@ -143,6 +144,8 @@ class Audit {
         return this.#answers.noteSubmitted(fact);
       case "answered":
         return this.#onAnswered(fact);
+      case "keyLive":
+        return this.#answers.noteKey(fact);
       case "bidMade":
         return this.#bids.noteBid(fact);
       case "signedProposal":

@@ -26,6 +26,7 @@ export const INTERESTS = [
   "dropped",
   "signedProposal",
   "bidMade",
+  "keyLive",
   "saved",
   "finalized",
   "started",

@@ -314,6 +314,12 @@ function broken(change: (bytes: Uint8Array, stream: Stream) => Uint8Array): Reci
   };
 }
 
+/** By one only: a real node checks the nonce window before the seal, and would rightly refuse a far nonce for that. */
+function raiseNonce(bytes: Uint8Array): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  view.setBigUint64(ENVELOPE_AT.nonce, view.getBigUint64(ENVELOPE_AT.nonce, true) + 1n, true);
+}
+
 function withFlip(bytes: Uint8Array, at: number): Uint8Array {
   bytes[at] = (bytes[at] as number) ^ 0x40;
   return bytes;
@@ -326,7 +332,7 @@ const REFUSED: readonly Recipe[] = [
   flawed(({ traffic }) => ({ expiryHeight: traffic.courier.finalHeight + 100_000 }), ["expiryTooFar"]),
   // Mislabelled: a clear field is another one than under the seal.
   tampered((bytes) => withFlip(bytes, ENVELOPE_AT.fee + 1), ["badSeal"]),
-  tampered((bytes) => withFlip(bytes, ENVELOPE_AT.nonce + 2), ["badSeal"]),
+  tampered(raiseNonce, ["badSeal"]),
   tampered((bytes, stream) => withFlip(bytes, ENVELOPE_AT.sealed + stream.below(bytes.length - ENVELOPE_AT.sealed)), ["badSeal"]),
   // The identity for U.
   tampered((bytes) => bytes.fill(0, ENVELOPE_AT.sealed, ENVELOPE_AT.sealed + 32), ["badSeal"]),
