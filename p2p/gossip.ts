@@ -52,7 +52,7 @@ const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined
 /** Does it get nothing but by gossip? */
 const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
 
-export function createGossip(options: {
+export interface GossipOptions {
   readonly host: Host;
   readonly chainId: ChainId;
   readonly self: ValidatorIndex | undefined;
@@ -67,7 +67,9 @@ export function createGossip(options: {
   readonly onTransactions: (peer: Peer, transactions: readonly Uint8Array[]) => Promise<boolean>;
   readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
   readonly onPublishFailed: (detail: string) => void;
-}): Gossip {
+}
+
+export function createGossip(options: GossipOptions): Gossip {
   const { host, self, limits, peers, nowMs } = options;
   const gossip = host.services.gossip;
   const streams = createGossipStreams(gossip);

@@ -60,7 +60,9 @@ const SHOWN_MS = 10_000;
 /** Throws what keeps the testnet from starting, and the signal's reason. */
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
   const { name, plan, runtime, output, signal } = options;
-  const { scenario, validators, application, drill } = plan;
+  const { scenario, validators, application } = plan;
+  let weights: readonly number[] | undefined;
+  const drill = { ...plan.drill, presentWeights: () => weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
   takePlace(placeOf(name));
@@ -84,7 +86,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const present = createPresentSet(scenario, {
       keys: members?.keys.map(({ ed25519PublicKey }) => ed25519PublicKey) ?? [],
       onChange(change) {
-        testnet.setWeights(present.weights);
+        ({ weights } = present);
         output.say(`epoch ${change.epoch} begins after height ${change.height}: the validators are ${change.validators.join(", ")}`);
         output.event({ type: "epoch", ...change });
       },

@@ -56,6 +56,8 @@ export interface Drill {
   readonly timing: ChainTiming;
   /** In its place, with accounts for the clients of a scenario: the testnet itself sends nothing then. */
   readonly chain?: GivenChain;
+  /** By node, where the validator set changes; undefined: those of the chain. */
+  readonly presentWeights?: () => readonly number[] | undefined;
   /** Validators that do not start with the others. */
   readonly late: readonly number[];
   /** What faults of the drill wait for. Left out: nothing does, and validators do not write down what they do either. */
@@ -86,8 +88,6 @@ export interface LiveTestnet {
   readonly servingBuilders: readonly ServingBuilder[];
   /** Those of links alone. */
   readonly faults: readonly ActiveFault[];
-  /** The validator set has changed: quorums count by these weights, which are by node. */
-  setWeights(weights: readonly number[]): void;
   /** Have two validators shown different final blocks, or different states? */
   isBroken(): boolean;
   /** The load ends. Resolves with what is wrong when every transaction has its answer and all validators show the same blocks, or when the time is over. */
@@ -118,7 +118,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let lastFinal = { height: 0, atMs: nowMs() };
   let load: Load | undefined;
   let loadPerSecond = options.load;
-  let weights = drill?.chain?.weights;
   let isStopping = false;
 
   const markets = createLiveMarkets({ ...options, loadMax: LIVE_LOAD_MAX });
@@ -152,7 +151,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       name: options.name,
       sample: { ...sample, finalHeight: lastFinal.height },
       states: shown,
-      weights: weights ?? shown.map(() => 1),
+      weights: drill?.presentWeights?.() ?? drill?.chain?.weights ?? shown.map(() => 1),
       rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
       isOpen: (from, to) => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false,
       lastFinalMs: lastFinal.atMs,
@@ -354,9 +353,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
     get faults() {
       return [...ofLinks(faults.active), ...(connections?.stalls ?? [])];
-    },
-    setWeights(next) {
-      weights = next;
     },
     isBroken: () => monitor.agreement.divergences.length > 0,
     conclude(untilMs) {
