@@ -1,4 +1,4 @@
-/** The whole gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` or `deno task test`.
+/** The gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` runs its quick part, `npm run test:long` all the rest.
  *  Nothing is tried twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
 import { EXIT_CODES } from "../command/failure.ts";
@@ -7,6 +7,7 @@ import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.t
 import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../command/runtimes.ts";
 import { type Check, type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
 import { endAllProcesses, runBounded } from "./gate/processes.ts";
+import { filesOf, type Gate } from "./gate/split.ts";
 import { type FileResult, findTestFiles, runTestFile } from "./gate/test_files.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
@@ -25,6 +26,7 @@ const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
 };
 
 const OPTIONS = {
+  long: { type: "boolean", about: "the long gate: all that the quick one leaves out" },
   only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
   jobs: { type: "string", value: "N", about: "processes at a time (2)" },
   help: { type: "boolean", short: "h", about: "this text" },
@@ -32,11 +34,14 @@ const OPTIONS = {
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm test -- [options] [FILTER ...]        (with Deno: deno task test [options] [FILTER ...])",
-  about: "Runs every check, then every test file on Node and on Deno. A FILTER keeps the test files whose path contains it.",
+  about:
+    "Runs the quick gate: checks, then tests of every folder on Node and on Deno. A FILTER runs all test files whose path contains it, on both; --only runs all of one part.",
   examples: ["npm test -- consensus ledger", "npm test -- --only node client/rpc"],
 });
 
 interface Options {
+  /** Undefined: what `only` and `filters` name, of both gates. */
+  readonly gate: Gate | undefined;
   readonly only: readonly Part[];
   readonly filters: readonly string[];
   readonly jobs: number;
@@ -69,18 +74,26 @@ async function runGate(options: Options): Promise<number> {
   const deno = findRuntime("deno");
   const groups = options.only.flatMap((part) => CHECK_GROUPS[part]);
   const isWhole = options.only.length === 0;
-  const checks = listChecks(deno).filter((check) => (isWhole && options.filters.length === 0) || groups.includes(check.group));
+  const { gate } = options;
+  const named = listChecks(deno).filter((check) => (isWhole && options.filters.length === 0) || groups.includes(check.group));
+  const checks = named.filter((check) => gate === undefined || check.gate === gate);
   await runChecks(checks, options.jobs);
   const files = findTestFiles(options.filters);
   const runtimes = (["node", "deno"] as const)
     .filter((name) => isWhole || options.only.includes(name))
-    .map((name) => requireRuntime(name, deno));
-  const jobs = runtimes
-    .filter((runtime) => runtime !== undefined)
-    .flatMap((runtime) => files.map((file) => () => runAndReport(runtime, file)));
+    .flatMap((name) => requireRuntime(name, deno) ?? []);
+  // With Deno alone, it takes the place of Node.
+  const filesOn = (name: RuntimeName, of = gate) =>
+    of === undefined ? files : filesOf(of, runtimes.length === 1 && isWhole ? "node" : name, files);
+  const jobs = runtimes.flatMap((runtime) => filesOn(runtime.name).map((file) => () => runAndReport(runtime, file)));
   if (jobs.length > 0) await providePrebuild();
   const results = await runBounded(jobs, options.jobs);
   reportSkips(results);
+  if (gate === "quick") {
+    const counts = runtimes.map(({ name }) => `${filesOn(name, "long").length} of ${files.length} test files on ${name}`);
+    const others = named.filter((check) => !checks.includes(check)).map(({ name }) => name);
+    print(`left out, for \`npm run test:long\`: ${counts.join(", ")}; the checks: ${others.join("; ")}`);
+  }
   const ran = totals.passed + totals.failed;
   if (ran === 0) print("Nothing ran: no test file matched.");
   print(summaryOf(results, checks.length));
@@ -157,7 +170,9 @@ function readTestOptions(args: readonly string[]): Options | undefined {
   const { values, words } = readOptionsAndWords(args, OPTIONS);
   if (values.help === true) return undefined;
   const only = (values.only ?? []).map((name) => choiceOf<Part>(name, { name: "--only", allowed: PARTS, fallback: "check" }));
-  return { only, filters: words, jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 2 }) };
+  const isNarrowed = only.length > 0 || words.length > 0;
+  const gate = values.long === true ? "long" : isNarrowed ? undefined : "quick";
+  return { gate, only, filters: words, jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 2 }) };
 }
 
 function seconds(durationMs: number): string {

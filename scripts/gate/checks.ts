@@ -8,12 +8,14 @@ import { CANARY } from "../../simulator/mutants/canary.ts";
 import { GATE_ENVIRONMENT } from "./environment.ts";
 import { findNpm } from "./npm.ts";
 import { type ProcessResult, runProcess } from "./processes.ts";
+import type { Gate } from "./split.ts";
 
 export type CheckGroup = "lint" | "tidy" | "types" | "simulate" | "package";
 
 export interface Check {
   readonly name: string;
   readonly group: CheckGroup;
+  readonly gate: Gate;
   readonly command: string;
   readonly args: readonly string[];
 }
@@ -26,14 +28,15 @@ export interface CheckResult {
 /** Folders whose promises typescript-eslint watches. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "command", "node", "client", "simulator", "testnet", "scripts", "web"];
 const CHECK_DEADLINE_MS = 480_000;
-/** One about messages, one about connections, one about processes, one about a changing validator set; together about a minute. */
-const DRILLS = ["halves", "broken_connections", "one_key_twice", "members_partition"];
+/** On real processes. The quick gate's is about messages; these are about connections, processes and a changing validator set. */
+const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 
 /** All checks, in the order in which they are started. Without Deno its compiler's check is left out. */
 export function listChecks(deno: Runtime | undefined): Check[] {
   const tool = (name: string, group: CheckGroup, script: string, ...args: readonly string[]): Check => ({
     name,
     group,
+    gate: "quick",
     command: process.execPath,
     args: scriptArgs(OWN_RUNTIME, script, args),
   });
@@ -44,30 +47,44 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     tool("tidy", "tidy", "scripts/tidy.ts"),
     tool("tsc", "types", tsc, "-p", "."),
     ...simulations(tool),
-    ...packageCheck(tool),
+    ...packageCheck(tool).map(long),
     ...nestedProjects().map((folder) => tool(`tsc ${folder}`, "types", tsc, "-p", folder)),
   ];
   if (deno !== undefined) {
     const command = deno.executable;
-    checks.push({ name: "deno check", group: "types", command, args: ["check", "--quiet", ...sourceFolders()] });
-    checks.push({ name: "the client for JSR", group: "package", command, args: ["publish", "--dry-run", "--allow-dirty", "--quiet"] });
+    checks.push({ name: "deno check", group: "types", gate: "long", command, args: ["check", "--quiet", ...sourceFolders()] });
+    checks.push({
+      name: "the client for JSR",
+      group: "package",
+      gate: "long",
+      command,
+      args: ["publish", "--dry-run", "--allow-dirty", "--quiet"],
+    });
   }
   return checks;
 }
 
+const long = (check: Check): Check => ({ ...check, gate: "long" });
+
 type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: readonly string[]) => Check;
 
-/** Bounded parts of the long sweeps, which are commands of their own: seeds, the exhaustive small Twins, drills, and one planted bug that must be
+/** Bounded parts of the long sweeps, which are commands of their own: seeds, the exhaustive small Twins, chaos scenarios, and one planted bug that must be
  *  caught. */
 function simulations(tool: MakeCheck): Check[] {
-  return [
-    tool("simulate 300 seeds", "simulate", "scripts/simulate.ts", "--seeds", "300"),
+  const quick = [
+    tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
+    tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
+  ];
+  const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
+  const others = [
+    tool("simulate seeds 21 to 300", "simulate", "scripts/simulate.ts", "--seeds", "21..300"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
-    tool("chaos, four drills on real processes", "simulate", "scripts/chaos.ts", ...DRILLS.flatMap((name) => ["--scenario", name])),
+    tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
   ];
+  return [...quick, ...others.map(long)];
 }
 
 /** Npm makes and installs the package; with Deno alone there is none. */
