@@ -4,7 +4,7 @@ name: members_partition_sealed
 seed: 941
 validators: 6
 protocol: { deltaMsMin: 100, deltaMsMax: 2000 }
-sealing: { keygenWindowMs: 1000, perSecond: 3 }
+sealing: { keygenWindowMs: 1000, perSecond: 3, mix: { valid: 3, failing: 1 } }
 members:
   seats: 4
   parameters: { answerMs: 10000, absentMs: 2000 }
