@@ -1,4 +1,4 @@
-/** One seeded round of the fuzzer over every decoder, and proof that each of its properties can fail. */
+/** One seeded round of the fuzzer over every decoder, the safety journal (R9) among them, and proof that each of its properties can fail. */
 
 import { fileURLToPath } from "node:url";
 import t from "tap";
