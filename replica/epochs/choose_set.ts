@@ -26,6 +26,8 @@ export interface Choice {
   readonly observed?: Readiness | undefined;
   /** E44: the epoch has to end even if no validator changes. */
   readonly isEndDue?: boolean;
+  /** E43: no change is made but the removal of convicted members. */
+  readonly isConvictedOnly?: boolean;
 }
 
 /** Validators of a void selection, by their Ed25519 keys. */
@@ -56,7 +58,7 @@ export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
   const { present } = choice;
   const worth = new Map(choice.members.map(({ id, weight }) => [id, weight]));
   let seats = present;
-  const waiting = new Set(changesOf(choice));
+  const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isConvictedOnly !== true || rank === 0));
   function take(...changes: readonly Change[]): boolean {
     const next = changes.reduce((before, change) => change.apply(before), seats);
     const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);

@@ -175,6 +175,7 @@ export function createEpochMachine(options: {
   function makeVoid(cut: Cut, silent: ReadonlySet<string>, block: EpochBlock): void {
     const { absent, set, rules2 } = state;
     const nowMs = block.header.timeMs;
+    const isUnproven = !isProven(cut, state);
     const newcomers = newcomerKeysOf(cut, set);
     const down = new Set([...silent].filter((key) => !newcomers.includes(key)));
     const passed = cut.nextSet.validators
@@ -190,6 +191,7 @@ export function createEpochMachine(options: {
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
     cutIfDue(block, { ready, silent: down });
+    if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
   }
 
   /** E1: is another set asked for, and is it time? */
@@ -265,6 +267,24 @@ export function createEpochMachine(options: {
       return true;
     },
   };
+}
+
+/** E43: a selection that only removes convicted members. Validators that take their turns to lead (E23) count as ready in it, so nobody shields a convicted
+ *  member by withholding a proof. Undefined: nobody can be removed, or those validators would be no quorum. */
+function removalOfConvicted(
+  set: ValidatorSet,
+  { header: { timeMs }, members }: EpochBlock,
+  parameters: MembersParameters,
+): Cut | undefined {
+  const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
+  const silent = new Set(set.validators.filter((each) => losing.has(seatOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey));
+  const observed = { ready: new Set<string>(), silent };
+  const present = set.validators;
+  const validators = chooseSeatsEarly({ present, members, nowMs: timeMs, absent: new Map(), parameters, observed, isConvictedOnly: true });
+  if (validators === undefined) return undefined;
+  const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators };
+  const answered = keysOf(nextSet).filter((key) => !silent.has(key));
+  return { timeMs, nextSet, answered: answered.sort(), readyHeight: undefined };
 }
 
 /** E2, E42: whose readiness proof would still count. */

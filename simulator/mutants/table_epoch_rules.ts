@@ -59,6 +59,16 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     scenario: "epochs/leave-while-two-are-down",
   },
   {
+    name: "removal-ignores-lost-turns",
+    rule: "E43",
+    class: "epochs",
+    file: MACHINE,
+    find: "lostTurns > 0",
+    replace: "lostTurns < 0",
+    what: "A convicted validator is removed without proofs although the others that lead are no quorum.",
+    test: "test/replica/epochs/epoch_rules.test.ts",
+  },
+  {
     name: "next-set-needs-no-quorum",
     rule: "E42",
     class: "epochs",

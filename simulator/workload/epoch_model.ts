@@ -164,6 +164,7 @@ export class EpochModel {
   #giveUp(silent: Seats, nowMs: TimestampMs, members: readonly Member[]): void {
     const newcomers = this.#newcomers();
     const down = silent.filter((seat) => !newcomers.includes(seat));
+    const lacksProofs = !this.#isProven();
     const isHopeless = !canDoWithout(this.waiting, down);
     const untilMs = isHopeless ? nowMs : TimestampMs.of(nowMs + this.#parameters.absentMs);
     this.#cut = undefined;
@@ -178,6 +179,17 @@ export class EpochModel {
     if (this.#key === undefined) return;
     const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down };
     this.#cut = this.#cutAt(nowMs, members, lesson);
+    if (lacksProofs) this.#cut ??= this.#removalAt(nowMs, members);
+  }
+
+  /** E43: the convicted go by themselves, and turns count for proofs. */
+  #removalAt(timeMs: TimestampMs, members: readonly Member[]): Cut | undefined {
+    const down = this.present.set.validators.filter((seat) => members.some((row) => row.lostTurns > 0 && hasSeat([seat], row.id)));
+    const convicted = members.filter(({ convictedMs }) => convictedMs > 0);
+    const cut = this.#cutAt(timeMs, convicted, { proven: [], down });
+    const seats = cut?.next.set.validators ?? [];
+    for (const seat of seats) if (!hasKey(down, seat)) cut?.answered.add(seat.ed25519PublicKey);
+    return convicted.some((row) => row.isSeated && isJailed(row) && !hasSeat(seats, row.id)) ? cut : undefined;
   }
 
   #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): Cut | undefined {

@@ -87,6 +87,16 @@ t.test("E43: a newcomer is not passed over for a selection that had no quorum wi
   t.same(selected, [...range(1, 5), 7, 100], "two are down, so only one leaves");
 });
 
+t.test("E43: withheld proofs do not shield a convicted validator, unless the others would be no quorum by their turns", async (t) => {
+  const membersWith = (lostTurns: number): readonly Member[] => [
+    ...[memberOf(1, CONVICTED), memberOf(2, LEAVING), ...plain([3, 4, 5])],
+    ...[6, 7].map((number) => memberOf(number, { lostTurns })),
+    ...SILENT,
+  ];
+  t.same(createChain(membersWith(0)).awaitReady([]), [31, range(2, 6)], "and the leave still needs proofs");
+  t.equal(createChain(membersWith(1)).awaitReady([2, 3, 4, 5]), undefined);
+});
+
 t.test("E43: the state remembers only candidates that are still registered", async (t) => {
   const { machine, step } = createChain([...plain(range(1, 4)), ...SILENT]);
   const remembered = () => machine.state.absent.map(({ member }) => member);
