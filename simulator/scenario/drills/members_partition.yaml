@@ -13,6 +13,6 @@ members:
     - { type: rotate, validator: 1, to: 5, atMs: 4000 }
 workload: { perSecond: 5, mix: { transfer: 1 } }
 faults:
-  - { when: { on: time, atMs: 200 }, action: { type: partition, groups: [[0], [1, 2, 3, 4, 5]] }, forMs: 9500 }
-phases: { faultsMs: 10000, settleMsMax: 90000 }
+  - { when: { on: time, atMs: 200 }, action: { type: partition, groups: [[0], [1, 2, 3, 4, 5]] }, forMs: 14500 }
+phases: { faultsMs: 15000, settleMsMax: 90000 }
 expect: pass
