@@ -1,9 +1,11 @@
 /** What a proof that an epoch has ended says, if its parts belong together (E7). Its certificate is checked by whoever knows the set of that epoch. */
 
 import { type BlockHeader, isClosing, isTail } from "../types/block.ts";
-import type { BoundaryProof } from "../types/boundary.ts";
+import type { BoundariesHash, BoundaryProof } from "../types/boundary.ts";
+import { fromHex, toHex } from "../types/bytes.ts";
+import { ZERO_HASH } from "../types/ids.ts";
 import type { ValidatorSetContext } from "../types/validator_set.ts";
-import { hashHeader, validatorSetContext } from "./hashes.ts";
+import { hashHeader, sha256, validatorSetContext } from "./hashes.ts";
 
 /** The header that the certificate is of. */
 export const provenHeaderOf = ({ closing, tail }: BoundaryProof): BlockHeader => tail ?? closing;
@@ -21,3 +23,10 @@ export function nextSetOf(proof: BoundaryProof): ValidatorSetContext | undefined
   const next = validatorSetContext(nextSet);
   return next.hash === closing.end?.nextSetHash ? next : undefined;
 }
+
+/** Of a chain in its first epoch. */
+export const NO_BOUNDARIES = ZERO_HASH as string as BoundariesHash;
+
+/** E25: SHA-256 of the hash so far and the hash of the next closing block. */
+export const extendBoundariesHash = (before: BoundariesHash, { closing }: Pick<BoundaryProof, "closing">): BoundariesHash =>
+  toHex<BoundariesHash>(sha256(fromHex(before + hashHeader(closing))));

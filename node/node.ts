@@ -8,6 +8,7 @@ import { CommandFailure } from "../command/failure.ts";
 import type { Network } from "../p2p/interface.ts";
 import type { Replica, ReplicaInput } from "../replica/interface.ts";
 import { isAdoptable, type LoadedHistory, type OwnChain } from "../replica/joining/interface.ts";
+import { followStoredSets } from "../replica/joining/stored_sets.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
 import { RANGE_BYTES_MAX } from "../types/limits.ts";
@@ -248,9 +249,10 @@ function startNodeJoining(
 ): Joining {
   const { config, machine, log, ending, inputs, cleanups, distances } = base;
   const { store, replica, application, identity } = machine;
+  const setAfter = followStoredSets(machine.validators, store);
   const own = (): OwnChain => {
-    const { executedHeight: finalHeight, syncAnswers } = replica.status;
-    return { finalHeight, syncAnswers, validators: machine.epochs?.machine.validators ?? machine.validators, timeMs: Date.now() };
+    const { executedHeight: finalHeight, checkpointPages } = replica.status;
+    return { ...setAfter(finalHeight), finalHeight, checkpointPages, timeMs: Date.now() };
   };
   const onLoaded = async (history: LoadedHistory): Promise<void> => {
     await driving.stop();

@@ -239,8 +239,8 @@ export interface ReplicaStatus {
   /** Votes, commit votes and timeouts that consensus keeps (R10). */
   readonly votesHeld: number;
   readonly isCatchingUp: boolean;
-  /** Responses that have brought headers or blocks. It grows while catching up makes progress. */
-  readonly syncAnswers: number;
+  /** E25: pages of headers that have led down from the checkpoint. Catching up may be busy with them for long before any block is executed. */
+  readonly checkpointPages: number;
   /** E25: why it is, where a checkpoint has a part in it. */
   readonly obstacle?: CheckpointObstacle;
   readonly hasDiverged: boolean;

@@ -35,7 +35,7 @@ export function statusOf(context: Context): ReplicaStatus {
     poolBytes: context.pool.bytes,
     votesHeld: status.votesHeld,
     isCatchingUp,
-    syncAnswers: context.blocks.syncPeers.answers,
+    checkpointPages: context.blocks.checkpoint.pages,
     hasDiverged: context.blocks.hasDiverged,
     hasStoppedSigning: status.hasStoppedSigning,
     stop: status.stop,

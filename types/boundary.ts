@@ -1,6 +1,7 @@
 /** E7: what proves that an epoch has ended, where, and who comes next. One follows from the other, so whoever trusts the first set can follow them all. */
 
 import { type BlockHeader, ENDED_HEADERS } from "./block_header.ts";
+import type { Brand } from "./brand.ts";
 import { type Codec, defineCodec, ssz } from "./codec.ts";
 import { type ValidatorSet, validatorSetCodec } from "./validator_set.ts";
 import { type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "./vote.ts";
@@ -14,6 +15,9 @@ export interface BoundaryProof {
   /** A tail block that names the closing block, if the certificate is of one. */
   readonly tail: BlockHeader | undefined;
 }
+
+/** E25: names the closing blocks of all epochs up to one, and so all their validator sets. */
+export type BoundariesHash = Brand<string, "BoundariesHash">;
 
 /** E25: validators of long ago may have lost their keys since. An older end of an epoch, in ms, is believed only below a checkpoint. */
 export const BOUNDARY_AGE_MS_MAX = 10 * 86_400_000;

@@ -42,10 +42,10 @@ const REFUSALS = {
   otherChain:
     'no snapshot is loaded: what peers have shown so far is not on the chain of the "checkpoint" in the configuration; compare it with what `sealstone checkpoint` prints for a node that you trust, and connect this node with peers of that chain',
   twoEnds:
-    "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; ask their operators which block is right, and connect this node with peers that have it",
+    "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; put what `sealstone checkpoint` prints now for a node that you trust into the configuration, and start again",
 } as const;
 const SET_NOT_NAMED =
-  'the "checkpoint" in the configuration has no "validatorSetHash", so the loaded state is true only if one of the peers is honest; compare a later "finalHash" of /v1/status with a node that you trust';
+  'the "checkpoint" in the configuration has no "boundariesHash", so the loaded state is true only if an honest peer was heard in time; compare a later "finalHash" of /v1/status with a node that you trust';
 
 export function startJoining(options: {
   readonly store: Store;
@@ -123,7 +123,7 @@ export function startJoining(options: {
     const { checkpoint } = options.rules;
     const isSetUnproved = typeof checkpoint === "object" && checkpoint.epoch === undefined && checkpoint.height <= history.snapshot.height;
     if (isSetUnproved && history.boundaries.some(({ closing }) => closing.height <= checkpoint.height)) log.warn(checkpoint, SET_NOT_NAMED);
-    if (!hasStopped && isAdoptable(history, own())) options.onLoaded(history);
+    if (!hasStopped && joiner.standsBy(history) && isAdoptable(history, own())) options.onLoaded(history);
   }
 
   function perform(effect: JoinerEffect): void {

@@ -8,8 +8,9 @@ import { STRATEGIES, type StrategyName } from "../../builder/strategies.ts";
 import type { MarketsSwitch } from "../../ledger/ledger.ts";
 import type { MembersSwitch } from "../../ledger/members_switch.ts";
 import type { Checkpoint } from "../../replica/joining/interface.ts";
+import type { BoundariesHash } from "../../types/boundary.ts";
 import type { BuilderEndpoint } from "../../types/builder.ts";
-import { type BlockHash, Epoch, Height, type ValidatorSetHash } from "../../types/ids.ts";
+import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
@@ -153,7 +154,7 @@ export const HISTORY_GB_DEFAULT = 64;
 const HISTORY_GB_MIN = 0.25;
 
 const blockHashError = { error: "must be the hash of a block, as `sealstone checkpoint` prints it" };
-const setHashError = { error: "must be the hash of a validator set, as `sealstone checkpoint` prints it" };
+const boundariesHashError = { error: "must be a hash, as `sealstone checkpoint` prints it" };
 const checkpoint = strict({
   height: integer(1, Number.MAX_SAFE_INTEGER),
   hash: z
@@ -161,14 +162,14 @@ const checkpoint = strict({
     .regex(/^[0-9a-f]{64}$/, blockHashError)
     .transform((hash) => hash as BlockHash),
   epoch: integer(0, Number.MAX_SAFE_INTEGER).transform(Epoch.of).optional(),
-  validatorSetHash: z
-    .string(setHashError)
-    .regex(/^[0-9a-f]{64}$/, setHashError)
-    .transform((hash) => hash as ValidatorSetHash)
+  boundariesHash: z
+    .string(boundariesHashError)
+    .regex(/^[0-9a-f]{64}$/, boundariesHashError)
+    .transform((hash) => hash as BoundariesHash)
     .optional(),
 })
-  .refine(({ epoch, validatorSetHash }) => (epoch === undefined) === (validatorSetHash === undefined), {
-    error: 'must have both "epoch" and "validatorSetHash", as `sealstone checkpoint` prints them',
+  .refine(({ epoch, boundariesHash }) => (epoch === undefined) === (boundariesHash === undefined), {
+    error: 'must have both "epoch" and "boundariesHash", as `sealstone checkpoint` prints them',
   })
   .transform((named): Checkpoint => ({ ...named, height: Height.of(named.height) }));
 

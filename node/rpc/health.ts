@@ -24,14 +24,18 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
-type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "members">;
+type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "members" | "joining" | "views">;
 
 export function whyNotReady(core: Standing): string | undefined {
   const { replica, peers, genesis } = core;
   const { executedHeight, isCatchingUp, hasDiverged } = replica;
   if (hasDiverged) return "this node's state differs from a certified one";
   if (peers.length === 0 && genesis.validators.length > 1) return "no other node is connected";
-  const behind = vouchedHeight(core) - executedHeight;
+  // Until it has executed a block, the node knows nothing better than what any peer says.
+  const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
+  const { progress } = core.joining;
+  const loaded = progress.phase === "loading" ? progress.height : 0;
+  const behind = Math.max(vouchedHeight(core), loaded, ...claimed) - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
   return undefined;
 }

@@ -109,13 +109,15 @@ function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boo
 }
 
 /** Who has not opened a block serves it without openings; some of them are never all. */
-const isBegun = ({ block, openings }: ServedBlock): boolean => openings.length > 0 && openings.length < openingCountOf(block.header);
+const isBegun = ({ block, openings }: Pick<ServedBlock, "block" | "openings">): boolean =>
+  openings.length > 0 && openings.length < openingCountOf(block.header);
 
 /** A block that came and is whole. */
 export function takeServed(context: Context, blockHash: BlockHash): ServedBlock | undefined {
   const served = context.blocks.catchUp.served.get(blockHash);
   if (served === undefined || isBegun(served)) return undefined;
   context.blocks.catchUp.served.delete(blockHash);
+  if (served.openings.length > 0) context.blocks.catchUp.slowOpenings = 0;
   return served;
 }
 
@@ -150,7 +152,9 @@ function keep(
   for (const [index, block] of blocks.entries()) {
     const blockHash = hashes[index] as BlockHash;
     const part = openings[index] ?? [];
-    if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || part.length > openingCountOf(block.header)) {
+    // Only the last block's openings may go on in another answer: each begun block is bound to this peer.
+    const isPartWrong = part.length > openingCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
+    if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || isPartWrong) {
       penalizePeer(context, from, "wrongResponse");
       return false;
     }
@@ -177,9 +181,9 @@ function continueOpenings(context: Context, request: BlocksRequest, part: Served
   const isSlow = context.nowMs - begun.sinceMs > context.config.requestDeadlineMs * 2 ** (catchUp.slowOpenings + 1);
   if (isSlow && isBegun(continued)) {
     catchUp.slowOpenings++;
+    for (const [hash, other] of served) if (other.from === from && isBegun(other)) served.delete(hash);
     return false;
   }
-  if (!isBegun(continued)) catchUp.slowOpenings = 0;
   served.set(blockHash, continued);
   return true;
 }

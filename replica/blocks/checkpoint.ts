@@ -24,6 +24,8 @@ export interface CheckpointWalk {
   readonly wanted: { readonly fromHeight: Height; readonly last: Checkpoint["hash"] } | undefined;
   /** That page, descending and checked by hash. False: it is of no use. */
   follow(page: readonly HashedHeader[]): boolean;
+  /** How many were of use so far. */
+  readonly pages: number;
   /** Blocks that were judged right do not stand on our final head. */
   noteOtherChain(): void;
   obstacleAt(finalHeight: Height, wallMs: TimestampMs): CheckpointObstacle | undefined;
@@ -38,6 +40,7 @@ export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefi
   let reached: Checkpoint | undefined;
   let oldEndMs: TimestampMs | undefined;
   let isOnOtherChain = false;
+  let pages = 0;
 
   const isOld = (timeMs: TimestampMs, wallMs: TimestampMs): boolean => configured !== "genesis" && wallMs - timeMs > BOUNDARY_AGE_MS_MAX;
 
@@ -60,6 +63,7 @@ export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefi
       const [first, lowest, mark] = [page[0], page.at(-1), marks.at(-1)];
       if (target === undefined || lowest === undefined || first?.blockHash !== mark?.hash || first?.header.height !== mark?.height)
         return false;
+      pages++;
       const found = page.find(({ header }) => header.height === target);
       if (found !== undefined) {
         reached = { height: target, hash: found.blockHash };
@@ -70,6 +74,9 @@ export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefi
       if ((marks.at(-2)?.height ?? Number.POSITIVE_INFINITY) - height <= PAGE_HEADERS_MAX) marks.pop();
       marks.push({ height, hash: lowest.header.parentHash });
       return true;
+    },
+    get pages() {
+      return pages;
     },
     noteOtherChain() {
       isOnOtherChain = true;

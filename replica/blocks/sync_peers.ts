@@ -24,8 +24,6 @@ export interface SyncPeers {
   forget(peer: PeerKey): void;
   noteFailure(peer: PeerKey, nowMs: number): void;
   noteAnswer(peer: PeerKey): void;
-  /** How many were noted. */
-  readonly answers: number;
   /** E25: it has shown another chain than that of the checkpoint, and is treated like one that has failed for long. */
   noteOtherChain(peer: PeerKey, nowMs: number): void;
   isBelieved(peer: PeerKey, nowMs: number): boolean;
@@ -40,7 +38,7 @@ export interface SyncPeers {
 
 export function createSyncPeers(options: { readonly pauseMs: number }): SyncPeers {
   const peers = createBoundedMap<PeerKey, SyncPeer>(STATUSES_MAX);
-  let [turns, answers] = [0, 0];
+  let turns = 0;
 
   return {
     noteStatus(peer, status) {
@@ -55,11 +53,7 @@ export function createSyncPeers(options: { readonly pauseMs: number }): SyncPeer
       known.failures++;
       known.pausedUntilMs = nowMs + Math.min(PAUSE_MS_MAX, options.pauseMs * 2 ** Math.min(known.failures, 16));
     },
-    get answers() {
-      return answers;
-    },
     noteAnswer(peer) {
-      answers++;
       const known = peers.peek(peer);
       if (known !== undefined) Object.assign(known, { failures: 0, pausedUntilMs: 0 });
     },

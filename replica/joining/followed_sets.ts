@@ -2,7 +2,7 @@
  *  skipped. Every peer shows its own proofs, so that a second end of an epoch is noticed whoever speaks first. Neither asks nor blames anybody. */
 
 import { isCertificateValid } from "../../consensus/certificate_check.ts";
-import { nextSetOf } from "../../crypto/boundary.ts";
+import { extendBoundariesHash, nextSetOf } from "../../crypto/boundary.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { type BlockHash, type ChainId, Epoch, type Height } from "../../types/ids.ts";
@@ -11,7 +11,7 @@ import { domainOf } from "../../types/signing.ts";
 import type { BlsSuite } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Certificate } from "../../types/vote.ts";
-import type { Checkpoint, TwoEnds } from "./interface.ts";
+import type { Checkpoint, ReachedSet, TwoEnds } from "./interface.ts";
 
 /** The validator sets from ours on, as far as they are proved. */
 export interface Succession {
@@ -23,7 +23,7 @@ export interface Succession {
   isCertificateValid(certificate: Certificate): boolean;
 }
 
-/** foreign: the proofs are certified, and do not lead to the validator set of the checkpoint. */
+/** foreign: the proofs are certified, and are not those that the checkpoint names. */
 export type Followed = "right" | "wrong" | "foreign" | TwoEnds;
 
 export interface FollowedSets {
@@ -36,7 +36,7 @@ export interface FollowedSets {
   /** What this peer's snapshot is checked against. Undefined: it has not proved the sets up to the checkpoint's. */
   successionOf(peer: PeerKey): Succession | undefined;
   /** Our own chain has reached a later epoch: earlier sets count for nothing any more. */
-  startFrom(validators: ValidatorSetContext): void;
+  startFrom(own: ReachedSet): void;
   forget(peer: PeerKey): void;
 }
 
@@ -44,8 +44,7 @@ export interface FollowedSets {
 export interface SetsOptions {
   readonly chainId: ChainId;
   readonly bls: BlsSuite;
-  /** As our own state names them. */
-  readonly validators: ValidatorSetContext;
+  readonly own: ReachedSet;
   readonly checkpoint: Checkpoint | undefined;
 }
 
@@ -53,37 +52,41 @@ export interface SetsOptions {
 interface End {
   readonly proof: BoundaryProof;
   readonly blockHash: BlockHash;
-  readonly signers: ValidatorSetContext;
-  readonly next: ValidatorSetContext;
+  readonly before: ReachedSet;
+  readonly next: ReachedSet;
 }
 
-export function createFollowedSets({ chainId, bls, validators, checkpoint }: SetsOptions): FollowedSets {
-  let own = validators;
+export function createFollowedSets(options: SetsOptions): FollowedSets {
+  const { chainId, bls, checkpoint } = options;
+  let { own } = options;
+  const ownEpoch = (): Epoch => own.validators.set.epoch;
   /** By peer: the ends that it has proved, from our epoch on. */
   const paths = new Map<PeerKey, End[]>();
   /** The ends from the trusted epoch on, whoever proved them. Below it retired keys may have signed anything, so there no peer speaks for another. */
   const common = new Map<Epoch, End>();
-  const trustedEpoch = (): number => Math.max(own.set.epoch, checkpoint?.epoch ?? 0);
+  const trustedEpoch = (): number => Math.max(ownEpoch(), checkpoint?.epoch ?? 0);
 
   const isSignedBy = (certificate: Certificate, signers: ValidatorSetContext): boolean =>
     isCertificateValid(certificate, { domain: domainOf(chainId, signers), validators: signers, bls });
 
   /** The signature is checked once, however many peers show the same end. */
   function verify(proof: BoundaryProof, path: readonly End[]): End | undefined {
-    const before = path.at(-1);
-    const signers = before?.next ?? own;
-    if (proof.closing.epoch !== signers.set.epoch || proof.closing.height <= (before?.proof.closing.height ?? 0)) return undefined;
-    const blockHash = hashHeader(proof.closing);
-    const known = [...paths.values()].map((other) => other[path.length]);
-    const same = known.find((end) => end?.blockHash === blockHash && end.signers.hash === signers.hash);
+    const last = path.at(-1);
+    const before = last?.next ?? own;
+    if (proof.closing.epoch !== before.validators.set.epoch || proof.closing.height <= (last?.proof.closing.height ?? 0)) return undefined;
+    const boundariesHash = extendBoundariesHash(before.boundariesHash, proof);
+    const same = [...paths.values()].map((other) => other[path.length]).find((end) => end?.next.boundariesHash === boundariesHash);
     if (same !== undefined) return same;
-    const next = nextSetOf(proof);
-    return next !== undefined && isSignedBy(proof.certificate, signers) ? { proof, blockHash, signers, next } : undefined;
+    const validators = nextSetOf(proof);
+    if (validators === undefined || !isSignedBy(proof.certificate, before.validators)) return undefined;
+    return { proof, blockHash: hashHeader(proof.closing), before, next: { validators, boundariesHash } };
   }
 
   function leadsToCheckpoint({ proof: { closing }, next }: End): boolean {
     if (checkpoint?.epoch === undefined || closing.epoch >= checkpoint.epoch) return true;
-    return closing.height <= checkpoint.height && (next.set.epoch < checkpoint.epoch || next.hash === checkpoint.validatorSetHash);
+    return (
+      closing.height <= checkpoint.height && (closing.epoch + 1 < checkpoint.epoch || next.boundariesHash === checkpoint.boundariesHash)
+    );
   }
 
   function followOne(proof: BoundaryProof, path: End[]): Followed {
@@ -99,7 +102,7 @@ export function createFollowedSets({ chainId, bls, validators, checkpoint }: Set
   }
 
   return {
-    provenBy: (peer) => Epoch.of(own.set.epoch + (paths.get(peer)?.length ?? 0)),
+    provenBy: (peer) => Epoch.of(ownEpoch() + (paths.get(peer)?.length ?? 0)),
     follow(peer, proofs) {
       const path = paths.get(peer) ?? [];
       paths.set(peer, path);
@@ -111,13 +114,13 @@ export function createFollowedSets({ chainId, bls, validators, checkpoint }: Set
     },
     hasEnded: (epoch) => epoch < trustedEpoch() || common.has(epoch),
     successionOf(peer) {
-      const first = own;
+      const first = own.validators;
       const count = trustedEpoch() - first.set.epoch;
       const below = paths.get(peer)?.slice(0, count) ?? [];
       if (below.length < count) return undefined;
       const ends = [...below, ...common.values()];
       const validatorsAt = (height: Height): ValidatorSetContext =>
-        ends.findLast(({ proof }) => proof.closing.height < height)?.next ?? first;
+        ends.findLast(({ proof }) => proof.closing.height < height)?.next.validators ?? first;
       return {
         ends: ends.map(({ proof }) => proof),
         validatorsAt,
@@ -125,12 +128,12 @@ export function createFollowedSets({ chainId, bls, validators, checkpoint }: Set
       };
     },
     startFrom(later) {
-      const passed = later.set.epoch - own.set.epoch;
+      const passed = later.validators.set.epoch - ownEpoch();
       own = later;
-      const isOurs = (end: End | undefined): boolean => end?.signers.hash === own.hash;
+      const isOurs = (end: End | undefined): boolean => end?.before.boundariesHash === own.boundariesHash;
       for (const [peer, path] of paths) paths.set(peer, isOurs(path[passed]) ? path.slice(passed) : []);
-      const isForeign = common.has(own.set.epoch) && !isOurs(common.get(own.set.epoch));
-      for (const epoch of common.keys()) if (isForeign || epoch < own.set.epoch) common.delete(epoch);
+      const isForeign = common.has(ownEpoch()) && !isOurs(common.get(ownEpoch()));
+      for (const epoch of common.keys()) if (isForeign || epoch < ownEpoch()) common.delete(epoch);
     },
     forget: (peer) => void paths.delete(peer),
   };

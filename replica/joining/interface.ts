@@ -2,22 +2,26 @@
  *  time, what peers say, and answers, and performs its effects. */
 
 import type { ChunkName } from "../../types/application.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
-import type { BlockHash, Epoch, Height, StateRoot, ValidatorSetHash } from "../../types/ids.ts";
+import type { BoundariesHash, BoundaryProof } from "../../types/boundary.ts";
+import type { BlockHash, Epoch, Height, StateRoot } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { PeerStatus } from "../../types/sync.ts";
 import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Certificate } from "../../types/vote.ts";
 import type { ReplicaEffect, ReplicaInput } from "../interface.ts";
 
-/** Where our own chain stands. */
-export interface OwnChain {
+/** A validator set, and the boundaries that lead to it. */
+export interface ReachedSet {
+  readonly validators: ValidatorSetContext;
+  readonly boundariesHash: BoundariesHash;
+}
+
+/** Where our own chain stands, with the set that certifies its next block. */
+export interface OwnChain extends ReachedSet {
   /** The last executed block. */
   readonly finalHeight: Height;
-  /** The set that the state after it names. */
-  readonly validators: ValidatorSetContext;
   /** As in the replica's status. */
-  readonly syncAnswers: number;
+  readonly checkpointPages: number;
   /** The wall clock. */
   readonly timeMs: number;
 }
@@ -51,9 +55,10 @@ export interface KeptPart {
 export interface Checkpoint {
   readonly height: Height;
   readonly hash: BlockHash;
-  /** The set that certifies the next block, both or neither. No header names it, so without it retired keys can put another set in its place. */
+  /** The epoch of the next block, and the boundaries that lead to it; both or neither. No header names its validator set, so without them retired keys
+   *  can put other sets in the place of the true ones. */
   readonly epoch?: Epoch | undefined;
-  readonly validatorSetHash?: ValidatorSetHash | undefined;
+  readonly boundariesHash?: BoundariesHash | undefined;
 }
 
 export interface LoadedSnapshot {
@@ -100,6 +105,8 @@ export type JoiningProgress =
 export interface Joiner {
   step(input: JoinerInput, nowMs: number): readonly JoinerEffect[];
   readonly progress: JoiningProgress;
+  /** Is this still what the joiner would adopt? More may have been proved since its `adopt`. */
+  standsBy(history: LoadedHistory): boolean;
   /** The replica is not to fetch blocks now: a snapshot far above them is proved, and is being loaded. */
   readonly holdsBlocks: boolean;
 }

@@ -12,9 +12,9 @@ import { createFollowedSets, type SetsOptions, type Succession } from "./followe
 import type { Checkpoint, Joiner, JoinerEffect, JoinerInput, JoiningProgress, KeptPart, Obstacle, OwnChain } from "./interface.ts";
 import { knownBlocksOf } from "./known_blocks.ts";
 import { createLoading, type Loading } from "./loading.ts";
-import { createNeed, type NeedOptions } from "./need.ts";
+import { type Claim, createNeed, type NeedOptions } from "./need.ts";
 import { createVouchers, judgeOffer, type Offer, type OfferRules } from "./offers.ts";
-import { createSource, freeSources, pauseUntil, REQUESTS_PER_PEER, type Source } from "./sources.ts";
+import { createSource, freeSources, kindOf, pauseUntil, REQUESTS_PER_PEER, type RequestKind, type Source } from "./sources.ts";
 
 export interface JoinerOptions extends Pick<OfferRules, "planOf">, Pick<SetsOptions, "chainId" | "bls">, NeedOptions {
   /** So many validators have to agree on the state of key generation, where no state root covers it: one more than may lie. */
@@ -62,7 +62,7 @@ interface Asked {
 export function createJoiner(options: JoinerOptions): Joiner {
   const checkpoint = options.checkpoint === "genesis" ? undefined : options.checkpoint;
   let { own } = options;
-  const sets = createFollowedSets({ ...options, validators: own.validators, checkpoint });
+  const sets = createFollowedSets({ ...options, checkpoint });
   const need = createNeed(options);
   const vouchers = createVouchers(options.vouchersWanted);
   const sources = new Map<PeerKey, Source>();
@@ -75,12 +75,12 @@ export function createJoiner(options: JoinerOptions): Joiner {
 
   function ask(source: Source, request: SyncRequest, about: Pick<Asked, "chosen" | "offered"> = {}): void {
     const requestId = nextRequestId++;
+    source.turns[kindOf(request)] = requestId;
     open.set(requestId, { ...about, source, request, lateFromMs: nowMs + options.requestDeadlineMs });
     effects.push({ type: "request", requestId, candidates: [source.peer], request, deadlineMs: options.requestDeadlineMs });
   }
 
-  const free = (kind: "pages" | "other"): Source[] =>
-    freeSources(sources.values(), open.values(), { kind, finalHeight: own.finalHeight, nowMs });
+  const free = (kind: RequestKind): Source[] => freeSources(sources.values(), open.values(), { kind, finalHeight: own.finalHeight, nowMs });
   const pause = (source: Source): void => pauseUntil(source, nowMs + PAUSE_MS);
   const askBoundaries = (source: Source): void => ask(source, { type: "boundaries", fromEpoch: sets.provenBy(source.peer) });
   /** A snapshot is of use above this height. */
@@ -235,7 +235,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
   function tick(now: OwnChain): void {
     const before = own;
     own = now;
-    need.update(own, statuses(), nowMs);
+    need.update(own, claims(), nowMs);
     // A peer may let its answer trickle.
     for (const asked of open.values()) {
       if (asked.lateFromMs > nowMs) continue;
@@ -243,13 +243,15 @@ export function createJoiner(options: JoinerOptions): Joiner {
       fail(asked);
     }
     // Blocks come after all, or have overtaken the snapshot.
-    if (own.finalHeight > before.finalHeight && !need.isFar(reachedHeight())) chosen = undefined;
+    const isWanted = reachedHeight() > own.finalHeight && (need.isFar(reachedHeight()) || need.areBlocksGone);
+    if (own.finalHeight > before.finalHeight && !isWanted) chosen = undefined;
     if (own.validators.set.epoch <= before.validators.set.epoch) return;
-    sets.startFrom(own.validators);
+    sets.startFrom(own);
     chosen = obstacle = undefined;
   }
 
-  const statuses = () => [...sources.values()].map(({ status }) => status);
+  const claims = (): Claim[] =>
+    [...sources.values()].map(({ peer, status }) => ({ status, isOfValidator: options.validatorOf(peer) !== undefined }));
 
   function take(input: JoinerInput): void {
     switch (input.type) {
@@ -282,7 +284,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
       effects = [];
       nowMs = atMs;
       take(input);
-      need.update(own, statuses(), nowMs);
+      need.update(own, claims(), nowMs);
       if (chosen !== undefined) load(chosen);
       else if (need.isSought && typeof obstacle !== "object") for (const source of free("other")) askOther(source);
       return effects;
@@ -292,6 +294,7 @@ export function createJoiner(options: JoinerOptions): Joiner {
       if (!need.isSought) return { phase: "following" };
       return obstacle === undefined ? { phase: "seeking" } : { phase: "refusing", obstacle };
     },
+    standsBy: ({ snapshot }) => snapshot === chosen?.offer.snapshot,
     get holdsBlocks() {
       return chosen?.loading.isLinked === true && need.isFar(chosen.offer.snapshot.height);
     },

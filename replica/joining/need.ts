@@ -1,45 +1,57 @@
-/** E30: when a snapshot is better than blocks. What peers claim only makes us ask for one. It is loaded where its certificate proves that we are far behind, or
- *  where catching up has brought nothing for a while: adopting it drops our own history, so no single claim may bring that about, or prevent it. */
+/** E30: when a snapshot is better than blocks. What peers claim only makes us ask for one. Adopting it drops our own history, so it is loaded only where its
+ *  certificate proves that we are far behind, where enough validators say that they have pruned our next block, or where that block has not come for long. */
 
 import type { Height } from "../../types/ids.ts";
 import type { PeerStatus } from "../../types/sync.ts";
 import type { OwnChain } from "./interface.ts";
 
 export interface NeedOptions {
-  /** A chain so many heights ahead makes a snapshot better than blocks; undefined: only blocks that nobody has any more do. */
+  /** A chain so many heights ahead makes a snapshot better than blocks; undefined, for an archive: only blocks that nobody has any more do. */
   readonly leadMin: number | undefined;
   readonly commonHeightsApart: number;
   readonly requestDeadlineMs: number;
 }
 
+export interface Claim {
+  readonly status: PeerStatus;
+  readonly isOfValidator: boolean;
+}
+
 export interface Need {
-  update(own: OwnChain, statuses: readonly PeerStatus[], nowMs: number): void;
+  update(own: OwnChain, claims: readonly Claim[], nowMs: number): void;
   /** Are peers to be asked for snapshots? */
   readonly isSought: boolean;
-  /** Some peers have pruned our next block, and no other has served it. */
+  /** Peers have pruned our next block, and we wait for it no longer. */
   readonly areBlocksGone: boolean;
   /** Is a certified snapshot of this height far ahead of us? */
   isFar(height: Height): boolean;
 }
 
-/** In request deadlines: so long catching up has to bring nothing where all peers have pruned our next block, and where some claim to have it. */
-const STALL_DEADLINES = { allPruned: 1, somePruned: 12 } as const;
+/** In request deadlines. The short wait is for peers that have the block and are not connected yet. */
+const WAIT_DEADLINES = { short: 1, long: 12 } as const;
 
-export function createNeed({ leadMin = Number.POSITIVE_INFINITY, commonHeightsApart, requestDeadlineMs }: NeedOptions): Need {
+export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: NeedOptions): Need {
+  const isArchive = leadMin === undefined;
   let seen: OwnChain | undefined;
-  let stalledSinceMs: number | undefined;
+  let waitingSinceMs: number | undefined;
   let [isClaimedFar, areBlocksGone] = [false, false];
 
   return {
-    update(own, statuses, nowMs) {
-      const ahead = statuses.filter(({ finalHeight }) => finalHeight > own.finalHeight);
-      const pruned = ahead.filter(({ oldestHeight }) => oldestHeight > own.finalHeight + 1);
-      if (pruned.length === 0 || own.finalHeight !== seen?.finalHeight || own.syncAnswers !== seen.syncAnswers) stalledSinceMs = undefined;
-      if (pruned.length > 0) stalledSinceMs ??= nowMs;
+    update(own, claims, nowMs) {
+      const ahead = claims.filter(({ status }) => status.finalHeight > own.finalHeight);
+      const pruned = ahead.filter(({ status }) => status.oldestHeight > own.finalHeight + 1);
+      // More than a third of the validators include an honest one. An empty store has nothing to lose.
+      const validators = pruned.filter(({ isOfValidator }) => isOfValidator).length;
+      const isBelieved = own.finalHeight === 0 || 3 * validators > own.validators.set.validators.length;
+      const isUndisputed = isBelieved && pruned.length === ahead.length;
+      // The one peer that has the blocks could let them trickle. Only an archive takes them at any pace.
+      const hasProgressed = own.finalHeight !== seen?.finalHeight || own.checkpointPages !== seen.checkpointPages;
+      if (pruned.length === 0 || (hasProgressed && !isUndisputed && (isArchive || !isBelieved))) waitingSinceMs = undefined;
+      if (pruned.length > 0) waitingSinceMs ??= nowMs;
       seen = own;
-      const deadlines = pruned.length === ahead.length ? STALL_DEADLINES.allPruned : STALL_DEADLINES.somePruned;
-      areBlocksGone = stalledSinceMs !== undefined && nowMs - stalledSinceMs >= deadlines * requestDeadlineMs;
-      isClaimedFar = ahead.some(({ finalHeight }) => finalHeight - own.finalHeight >= leadMin);
+      const waitMs = requestDeadlineMs * (isUndisputed ? WAIT_DEADLINES.short : WAIT_DEADLINES.long);
+      areBlocksGone = waitingSinceMs !== undefined && nowMs - waitingSinceMs >= waitMs;
+      isClaimedFar = !isArchive && ahead.some(({ status }) => status.finalHeight - own.finalHeight >= leadMin);
     },
     get isSought() {
       return isClaimedFar || areBlocksGone;
@@ -48,6 +60,6 @@ export function createNeed({ leadMin = Number.POSITIVE_INFINITY, commonHeightsAp
       return areBlocksGone;
     },
     // The newest snapshot lies up to one common height below the end of the chain.
-    isFar: (height) => seen !== undefined && height - seen.finalHeight > Math.max(0, leadMin - commonHeightsApart),
+    isFar: (height) => !isArchive && seen !== undefined && height - seen.finalHeight > Math.max(0, leadMin - commonHeightsApart),
   };
 }

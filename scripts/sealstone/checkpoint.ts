@@ -5,11 +5,15 @@ import * as z from "zod";
 import type { Checkpoint } from "../../client/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { printResult } from "../../command/options.ts";
+import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
+import { boundaryCodec } from "../../types/boundary.ts";
+import { fromHex } from "../../types/bytes.ts";
 import { type NodeChoice, nameOf, nodeOption } from "./node_option.ts";
 import { fetchJson } from "./query.ts";
 
 const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string(), epoch: z.int().default(0) });
 const blockSchema = z.object({ timeMs: z.int() });
+const boundariesSchema = z.object({ boundaries: z.array(z.string().regex(/^(?:[0-9a-f]{2})+$/)) });
 const membersSchema = z.object({ epoch: z.int(), validatorSetHash: z.string() });
 
 export function addCheckpoint(program: Command): void {
@@ -26,12 +30,18 @@ export function addCheckpoint(program: Command): void {
     });
 }
 
-/** The block, and the set that certifies the next one. The set of the first epoch is in the genesis. */
+/** The block, and the boundaries that lead to the epoch of the next one. The validator set of the first epoch is in the genesis. */
 async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalHash: hash, epoch }: z.output<typeof statusSchema>) {
-  if (epoch === 0) return { height, hash };
-  const set = await read(options, "members", membersSchema);
-  if (set.epoch === epoch) return { height, hash, ...set };
-  throw new CommandFailure("environment", `the validator set at ${nameOf(options.node)} changed while it was asked; ask again`);
+  let boundariesHash = NO_BOUNDARIES;
+  let shown: string[] = [];
+  for (let ended = 0; ended < epoch; ended++) {
+    if (shown.length === 0) shown = (await read(options, `boundaries?from=${ended}`, boundariesSchema)).boundaries;
+    const proof = boundaryCodec.decode(fromHex(shown.shift() ?? ""));
+    if (!proof.ok || proof.value.closing.epoch !== ended)
+      throw new CommandFailure("environment", `${nameOf(options.node)} does not show how epoch ${ended} ended; ask again`);
+    boundariesHash = extendBoundariesHash(boundariesHash, proof.value);
+  }
+  return epoch === 0 ? { height, hash } : { height, hash, epoch, boundariesHash };
 }
 
 /** The time is that of the node's newest block, since the node may be behind. The set is asked for afterwards, so it is no older than that. */

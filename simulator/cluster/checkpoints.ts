@@ -1,31 +1,17 @@
 /** E25: checkpoints as an operator gets them from a node that he trusts. */
 
-import { nextSetOf } from "../../crypto/boundary.ts";
 import type { Checkpoint } from "../../replica/joining/interface.ts";
+import { followStoredSets } from "../../replica/joining/stored_sets.ts";
 import type { Store } from "../../storage/interface.ts";
-import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
-import type { ValidatorSetContext } from "../../types/validator_set.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import type { World } from "./world.ts";
-
-/** The set that certifies the block after this height, by the boundary proofs in a store. */
-export function storedValidators(world: World, store: Pick<Store, "boundary">, height: Height): ValidatorSetContext {
-  let { validators } = world;
-  for (let proof = store.boundary(validators.set.epoch); proof !== undefined && proof.closing.height <= height; ) {
-    const next = nextSetOf(proof);
-    assert(next !== undefined, "the parts of a stored proof belong together");
-    validators = next;
-    proof = store.boundary(validators.set.epoch);
-  }
-  return validators;
-}
 
 /** Undefined: the store has no final block of this height. */
 export function checkpointAt(world: World, store: Pick<Store, "boundary" | "finality">, height: Height): Checkpoint | undefined {
   const hash = store.finality(height)?.blockHash;
-  const { set, hash: validatorSetHash } = storedValidators(world, store, height);
-  return hash === undefined ? undefined : { height, hash, epoch: set.epoch, validatorSetHash };
+  const { validators, boundariesHash } = followStoredSets(world.validators, store)(height);
+  return hash === undefined ? undefined : { height, hash, epoch: validators.set.epoch, boundariesHash };
 }
 
 /** For a node that starts, in a scenario with `checkpointDepth`. Undefined: it is not that far behind. */

@@ -11,11 +11,11 @@ import {
   type OwnChain,
 } from "../../replica/joining/interface.ts";
 import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
+import { followStoredSets } from "../../replica/joining/stored_sets.ts";
 import { blockCodec } from "../../types/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { storedValidators } from "./checkpoints.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
@@ -91,10 +91,9 @@ function startSimulatedJoining(
   }
 
   function own(): OwnChain {
-    const { executedHeight: finalHeight, syncAnswers } = validator.machineStatus;
-    // The machine is ahead of its store while a boundary proof is being written.
-    const validators = storedValidators(host.world, validator.disk.store, finalHeight);
-    return { finalHeight, validators, syncAnswers, timeMs: validator.clock.now().wallMs };
+    const { executedHeight: finalHeight, checkpointPages } = validator.machineStatus;
+    const reached = followStoredSets(host.world.validators, validator.disk.store)(finalHeight);
+    return { ...reached, finalHeight, checkpointPages, timeMs: validator.clock.now().wallMs };
   }
 
   /** By what other nodes have really stored, never by what they claim. */

@@ -2,6 +2,7 @@
  *  answers that node's state sync with what it has forged. Everything else it does honestly. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
+import { followStoredSets } from "../../replica/joining/stored_sets.ts";
 import { assert } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/block.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
@@ -9,7 +10,6 @@ import { domainOf } from "../../types/signing.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
 import { Signers, type ValidatorSetContext } from "../../types/validator_set.ts";
 import type { Certificate } from "../../types/vote.ts";
-import { storedValidators } from "../cluster/checkpoints.ts";
 import { FIRST_REQUEST_ID } from "../cluster/joining.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
@@ -67,7 +67,7 @@ export function graft(stage: Stage, { offer, chain, onto }: { offer: Offered; ch
   const parent = naming && onto.disk.store.finality(Height.previous(naming.height));
   assert(naming !== undefined && parent !== undefined, "the true chain is as long as the false one");
   const header = { ...naming, parentHash: parent.blockHash, parentView: parent.view };
-  const signers = storedValidators(world, chain.node.disk.store, Height.previous(header.height));
+  const signers = followStoredSets(world.validators, chain.node.disk.store)(Height.previous(header.height)).validators;
   return { ...offer, headers: [header], certificate: certify(world, header, signers) };
 }
 

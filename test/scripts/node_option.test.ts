@@ -4,10 +4,14 @@ import process from "node:process";
 import { Hono } from "hono";
 import t from "tap";
 import { messageOf } from "../../command/failure.ts";
+import { hashHeader, sha256 } from "../../crypto/hashes.ts";
 import { startRpcServer } from "../../node/rpc/server.ts";
 import { runMemberCommand } from "../../scripts/sealstone/members.ts";
 import { baseUrlOf } from "../../scripts/sealstone/node_option.ts";
 import { runProgram } from "../../scripts/sealstone/program.ts";
+import { boundaryCodec } from "../../types/boundary.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
+import { boundaries } from "../conformance/epoch_samples.ts";
 
 const HASH = "ab".repeat(32);
 const ANSWERS: Readonly<Record<string, object>> = {
@@ -110,11 +114,14 @@ t.test("CL9: checkpoint: for a node as before, and with --client the set with th
   t.strictSame(await checkpointBy("--client"), { checkpoint: { epoch: 3, validatorSetHash: HASH, timeMs: 1_234 } });
 });
 
-t.test("E25: checkpoint: after a change of the validator set it names the set too, never one of another moment", async (t) => {
+t.test("E25: checkpoint: after changes of the validator set it names the boundaries up to its epoch", async (t) => {
   const checkpointIn = (epoch: number) => {
     Object.assign(ANSWERS.status, { epoch });
     return run("checkpoint", "--node", `${host}/good`);
   };
-  t.strictSame(JSON.parse(await checkpointIn(3)), { checkpoint: { height: 7, hash: HASH, epoch: 3, validatorSetHash: HASH } });
-  t.match(await checkpointIn(2), /changed while it was asked; ask again/);
+  const ends = [0, 1].map((epoch) => ({ ...boundaries[0], closing: { ...boundaries[0].closing, epoch } }));
+  Object.assign(ANSWERS, { boundaries: { boundaries: ends.map((proof) => toHex(boundaryCodec.encode(proof))) } });
+  const boundariesHash = toHex(sha256(fromHex("00".repeat(32) + hashHeader(ends[0].closing))));
+  t.strictSame(JSON.parse(await checkpointIn(1)), { checkpoint: { height: 7, hash: HASH, epoch: 1, boundariesHash } });
+  t.match(await checkpointIn(3), /does not show how epoch 2 ended/);
 });

@@ -69,10 +69,10 @@ t.test("readConfig: an impossible port or IP address is refused for the node its
   t.strictSame(warnings, []);
 });
 
-t.test("E25: readConfig: a checkpoint names its validator set whole, or not at all", async (t) => {
+t.test("E25: readConfig: a checkpoint names its epoch and boundaries together, or not at all", async (t) => {
   const { read } = reader(t);
   const block = { height: 7, hash: "ab".repeat(32) };
-  for (const checkpoint of [block, { ...block, epoch: 3, validatorSetHash: "cd".repeat(32) }])
+  for (const checkpoint of [block, { ...block, epoch: 3, boundariesHash: "cd".repeat(32) }])
     t.strictSame((await read({ checkpoint })).checkpoint, checkpoint);
   await t.rejects(read({ checkpoint: { ...block, epoch: 3 } }), /checkpoint.*`sealstone checkpoint` prints/);
 });

@@ -173,4 +173,11 @@ t.test("GET /health and /ready: alive always; ready with the newest blocks and o
   t.match(await ask({ peers: [peer(34, 1), peer(1e6, 2)] }, "/ready"), [503, /at height 1, 33 behind/]);
   const liars = [peer(1e6, 1), peer(1, 2), peer(1e6), peer(1e6), peer(1e6)];
   t.match(await ask({ peers: liars }, "/ready"), [200, /"height":1/], "one validator of four and any number of full nodes may lie");
+  t.match(
+    await ask({ peers: liars, views: fakeCore().views }, "/ready"),
+    [503, /999999 behind/],
+    "it has executed nothing since its start",
+  );
+  const joining = { progress: { phase: "loading", height: 4_096 } };
+  t.match(await ask({ peers: liars, joining }, "/ready"), [503, /4095 behind/], "a certified snapshot is ahead");
 });

@@ -141,7 +141,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       heardFrom: [],
       ...NOTHING_AWAITED,
       waitingFor: "idle",
-      syncAnswers: 0,
+      checkpointPages: 0,
     },
     builtBlocks: undefined,
     builder: undefined,

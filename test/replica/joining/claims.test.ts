@@ -2,11 +2,12 @@
 
 import t from "tap";
 import { createVouchers } from "../../../replica/joining/offers.ts";
+import { createSource, freeSources } from "../../../replica/joining/sources.ts";
 import type { ChunkName } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
 import { counting } from "../../conformance/samples.ts";
-import { APART, ENDED_MS, honest, meet, offerIn, plan } from "./peers.ts";
+import { APART, AT_GENESIS, ENDED_MS, honest, meet, offerIn, plan } from "./peers.ts";
 
 const NOTHING: SyncResponse = { type: "snapshot", headers: [], certificate: undefined, manifest: [] };
 const silent = () => undefined;
@@ -30,26 +31,67 @@ t.test("E30: holdsBlocks: for a certified snapshot that is far ahead", async (t)
   t.equal(joiner.holdsBlocks, true);
 });
 
-t.test("E30: an archive keeps its history while blocks come, whoever claims to have pruned them", async (t) => {
-  const { joiner, hear, pass, asked } = meet({ leadMin: undefined }, { a: offering });
+/** In steps of two seconds, with deadlines of one: when a node at height 1 begins to load, if at all. `ownAt`: what its catching up has brought by then. */
+function stepOfLoading(options, peers: Record<string, "pruned" | "holding">, ownAt = (_step: number) => ({})): number | undefined {
+  const own = { ...AT_GENESIS, finalHeight: 1 };
+  const validatorOf = (peer: string) => (peer === "validator" ? 0 : undefined);
+  const answers = Object.fromEntries(Object.keys(peers).map((peer) => [peer, offering]));
+  const { joiner, hear, pass } = meet({ own, validatorOf, ...options }, answers);
+  for (const [peer, claim] of Object.entries(peers)) hear(peer, 2, claim === "holding" ? { oldestHeight: 0 } : {});
+  for (let step = 1; step <= 20; step++) {
+    pass(ENDED_MS, ownAt(step));
+    if (joiner.progress.phase === "loading") return joiner.holdsBlocks ? -step : step;
+  }
+  return undefined;
+}
+
+const [ARCHIVE, PRUNING] = [{ leadMin: undefined }, { leadMin: 1_000 }];
+const blocksCome = (step: number) => ({ finalHeight: 1 + step });
+const headersCome = (step: number) => ({ checkpointPages: step });
+
+for (const [what, options, peers, ownAt, expected] of [
+  ["the validators have pruned, and nobody has the block: soon", ARCHIVE, { validator: "pruned" }, headersCome, 1],
+  ["only a full node says so: after the long wait", ARCHIVE, { full: "pruned" }, undefined, 6],
+  ["only a full node says so, and blocks come: never", PRUNING, { full: "pruned" }, blocksCome, undefined],
+  [
+    "a peer claims to have the block and never serves it: after the long wait",
+    ARCHIVE,
+    { validator: "pruned", full: "holding" },
+    undefined,
+    6,
+  ],
+  ["an archive gets blocks of that peer: never", ARCHIVE, { validator: "pruned", full: "holding" }, blocksCome, undefined],
+  ["an archive is on its way down from its checkpoint: never", ARCHIVE, { validator: "pruned", full: "holding" }, headersCome, undefined],
+  [
+    "that peer lets blocks trickle to a node that prunes: after the long wait",
+    PRUNING,
+    { validator: "pruned", full: "holding" },
+    blocksCome,
+    6,
+  ],
+]) {
+  t.test(`E30: a snapshot in place of pruned blocks, which it never holds back; ${what}`, async (t) => {
+    t.equal(stepOfLoading(options, peers, ownAt), expected);
+  });
+}
+
+t.test("E30: an archive gives a snapshot up when blocks come after all", async (t) => {
+  const { joiner, hear, pass } = meet({ ...ARCHIVE, own: { ...AT_GENESIS, finalHeight: 1 } }, { a: offering });
   hear("a", 2);
-  for (let step = 1; step <= 20; step++) pass(ENDED_MS, { syncAnswers: step });
-  t.same([joiner.progress.phase, asked], ["following", []]);
-  pass(ENDED_MS, { syncAnswers: 20 });
-  t.same([joiner.progress.phase, joiner.holdsBlocks], ["loading", false], "none has come for a while");
-  pass(ENDED_MS, { syncAnswers: 21, finalHeight: 1 });
-  t.equal(joiner.progress.phase, "following", "they come again");
+  for (let step = 0; step < 6; step++) pass(ENDED_MS);
+  t.equal(joiner.progress.phase, "loading");
+  pass(ENDED_MS, { finalHeight: 2 });
+  t.equal(joiner.progress.phase, "following");
 });
 
-t.test("E30: a peer that claims to have our next block and never serves it does not keep the snapshot out", async (t) => {
-  const { joiner, hear, pass } = meet({ leadMin: undefined }, { a: offering, liar: silent });
-  hear("a", 2);
-  hear("liar", 0, { oldestHeight: 0 });
-  const phases = Array.from({ length: 6 }, () => {
-    pass(ENDED_MS);
-    return joiner.progress.phase;
+t.test("E30: freeSources: equals take turns, so a peer that answers little does not get every request", async (t) => {
+  const sources = ["a", "b", "c"].map((peer) => createSource(peer, { finalHeight: 9 }));
+  const asked = [0, 1, 2, 3].map((turn) => {
+    const [first] = freeSources(sources, [], { kind: "other", finalHeight: 0, nowMs: 0 });
+    first.turns.other = turn;
+    return first.peer;
   });
-  t.same(phases, [...new Array(5).fill("following"), "loading"]);
+  t.same(asked, ["a", "b", "c", "a"]);
 });
 
 t.test("E30: the only peer that still has a snapshot does not keep us from a newer one of the others", async (t) => {
@@ -66,16 +108,17 @@ t.test("E30: the only peer that still has a snapshot does not keep us from a new
   t.match(joiner.progress, { phase: "loading", height: 3 * APART });
 });
 
-t.test("E27: a part that one peer has named and nobody has: nothing is loaded, and the others are not blamed", async (t) => {
+t.test("E27: a part that one peer has named and nobody has: nothing is loaded, and no other peer is asked for it", async (t) => {
   const naming = (request: SyncRequest): SyncResponse => {
     if (request.type === "keygen") return { type: "keygen", pieces: [] };
     return request.type === "snapshot" ? offerIn(2, { mark: 3, part: Uint8Array.of(1) }) : honest(request);
   };
   const without = (request: SyncRequest) => (request.type === "snapshot" ? NOTHING : naming(request));
-  const { joiner, hear, pass, blamed } = meet({}, { liar: naming, b: without });
+  const { joiner, hear, pass, asked } = meet({}, { liar: naming, b: without });
   for (const peer of ["liar", "b"]) hear(peer, 2);
   pass(ENDED_MS);
-  t.same([joiner.progress.phase, joiner.holdsBlocks, blamed], ["seeking", false, []]);
+  t.same([joiner.progress.phase, joiner.holdsBlocks], ["seeking", false]);
+  t.same([...new Set(asked.filter((each) => each.endsWith("keygen")))], ["liar keygen"]);
 });
 
 t.test("E30: a peer that has lied is not asked again, and is forgotten when it has gone", async (t) => {

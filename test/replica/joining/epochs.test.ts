@@ -1,6 +1,7 @@
 /** E25, E27: whom a newcomer believes where the validators have changed. */
 
 import t from "tap";
+import { extendBoundariesHash, NO_BOUNDARIES } from "../../../crypto/boundary.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { isAdoptable } from "../../../replica/joining/interface.ts";
 import { createJoiner, type JoinerOptions, UNKEPT_BYTES_MAX } from "../../../replica/joining/joiner.ts";
@@ -34,6 +35,8 @@ import {
   planIn,
   setOf,
 } from "./peers.ts";
+
+const boundariesHash = ENDS.reduce(extendBoundariesHash, NO_BOUNDARIES);
 
 t.test("E25: createJoiner: the ends of epochs come first, and then a snapshot under a certificate of the newest set", async (t) => {
   const { joiner, hear, pass, blamed, asked } = meet({}, { a: honest });
@@ -225,21 +228,26 @@ t.test("E25: createJoiner: ends that our own chain has passed ask for no checkpo
   hear("a", 2);
   t.equal(joiner.progress.phase, "refusing");
   asked.length = 0;
-  pass(ENDED_MS + 11 * DAY_MS, { finalHeight: Height.of(21), validators: validatorSetContext(setOf(2, 3)) });
+  pass(ENDED_MS + 11 * DAY_MS, { finalHeight: Height.of(21), validators: validatorSetContext(setOf(2, 3)), boundariesHash });
   t.same([joiner.progress.phase, asked.slice(0, 2)], ["loading", ["a snapshot", "a keygen"]]);
 });
 
-t.test("E25: createJoiner: retired keys that lead away from the set of the checkpoint do not keep the true snapshot out", async (t) => {
-  const forged = [endOf(0, { mark: 1, next: 5, height: 11 }), endOf(1, { mark: 5, next: 6 })];
-  const forger = (request: SyncRequest): SyncResponse =>
-    request.type === "boundaries" ? { type: "boundaries", proofs: forged.slice(request.fromEpoch) } : offerIn(2, { mark: 6 });
-  const checkpoint = { height: Height.of(25), hash: hashHeader(header), epoch: 2, validatorSetHash: validatorSetContext(setOf(2, 3)).hash };
-  const { joiner, hear, blamed } = meet({ checkpoint }, { a: honest, b: forger });
-  hear("b", 2);
-  t.same(joiner.progress, { phase: "refusing", obstacle: "otherChain" });
-  hear("a", 2);
-  t.same([joiner.progress.phase, blamed], ["loading", ["b"]]);
-});
+for (const [where, next] of [
+  ["to another set", 6],
+  ["by a detour to the true set", 3],
+]) {
+  t.test(`E25: createJoiner: retired keys that lead ${where} are refused, and do not keep the true snapshot out`, async (t) => {
+    const forged = [endOf(0, { mark: 1, next: 5, height: 5 }), endOf(1, { mark: 5, next, height: 7 })];
+    const forger = (request: SyncRequest): SyncResponse =>
+      request.type === "boundaries" ? { type: "boundaries", proofs: forged.slice(request.fromEpoch) } : honest(request);
+    const checkpoint = { height: Height.of(25), hash: hashHeader(header), epoch: 2, boundariesHash };
+    const { joiner, hear, blamed } = meet({ checkpoint }, { a: honest, b: forger });
+    hear("b", 2);
+    t.same(joiner.progress, { phase: "refusing", obstacle: "otherChain" });
+    hear("a", 2);
+    t.same([joiner.progress.phase, blamed], ["loading", ["b"]]);
+  });
+}
 
 t.test("E27: createJoiner: a state that names another set than the boundary proofs do is not loaded", async (t) => {
   const part = partIn(setOf(2, 6));

@@ -1,5 +1,6 @@
 /** A joiner, and peers that answer as a test tells them. Signatures are a byte here: that of the set whose keys begin with it. */
 
+import { NO_BOUNDARIES } from "../../../crypto/boundary.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { createEpochMachine } from "../../../replica/epochs/epoch_machine.ts";
 import type { JoinerEffect, OwnChain } from "../../../replica/joining/interface.ts";
@@ -80,7 +81,8 @@ export function offerIn(
 export const AT_GENESIS: OwnChain = {
   finalHeight: Height.ZERO,
   validators: validatorSetContext(setOf(0, 1)),
-  syncAnswers: 0,
+  boundariesHash: NO_BOUNDARIES,
+  checkpointPages: 0,
   timeMs: ENDED_MS,
 };
 

@@ -168,3 +168,27 @@ t.test("SL5: where all peers are that slow, each gets more time than the one bef
     returning(97, oneOf, () => 190),
   );
 });
+
+t.test("SL5: openings that break off before the last block of an answer, its sender is blamed", async (t) => {
+  const { cluster, away, ...returned } = returning(98, (truth) => truth);
+  const { intercept } = cluster;
+  let liar: ClusterNode | undefined;
+  cluster.intercept = (node, effect) => {
+    if (liar !== undefined || node !== away || effect.type !== "request" || effect.request.type !== "blocks")
+      return intercept(node, effect);
+    const { requestId, request } = effect;
+    const [server] = cluster.nodes;
+    const first = cluster.answerOf(server, request);
+    const last = first.blocks.at(-1);
+    const next = { ...request, fromHeight: request.fromHeight + first.blocks.length, hashes: request.hashes.slice(first.blocks.length) };
+    if (last === undefined || first.openings.at(-1).length >= last.header.sealedCount || next.hashes.length === 0)
+      return intercept(node, effect);
+    liar = server;
+    const second = cluster.answerOf(server, next);
+    const response = { type: "blocks", blocks: [...first.blocks, ...second.blocks], openings: [...first.openings, ...second.openings] };
+    cluster.after(2, () => cluster.inject(away, { type: "response", requestId, from: server.peer, response }));
+    return true;
+  };
+  catchesUp(t, { cluster, away, ...returned });
+  t.same(blamed(away), [cluster.nodes[0].peer]);
+});
