@@ -11,7 +11,7 @@ import type { ValidatorSet } from "../../types/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context, isPassedByClaims } from "../context.ts";
 import { newcomersOf } from "./choose_set.ts";
-import { isOwnSeat } from "./epochs.ts";
+import { type Epochs, isOwnSeat } from "./epochs.ts";
 import { hasLinkedQuorum } from "./linked_quorum.ts";
 import { reportsFor, tendReports } from "./report_flow.ts";
 
@@ -79,7 +79,7 @@ export function tendAnswers(context: Context): void {
   // E42: a store that has stopped signing (R17) signs again only in an epoch that newly names it (E24).
   if (isStaying && context.consensus.status.hasStoppedSigning) return;
   // E43 has to learn who is up even if the next set has no quorum, so a validator that stays is held against the present one.
-  const { validators } = isStaying ? machine.validators.set : set;
+  const validators = isStaying ? machine.validators.set.validators : withoutUnlinkedNewcomers(set, epochs);
   if (!hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
   const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
@@ -93,6 +93,14 @@ export function tendAnswers(context: Context): void {
 }
 
 const NOTHING = new Uint8Array(0);
+
+/** E2: silent candidates must not count against a newcomer. The set takes over only if they all prove readiness, each with a quorum of its own. */
+function withoutUnlinkedNewcomers({ validators }: ValidatorSet, { machine, own, linked }: Epochs): ValidatorSet["validators"] {
+  const newcomers = newcomersOf(validators, machine.validators.set.validators);
+  return validators.filter(
+    ({ ed25519PublicKey: key }, index) => !newcomers.includes(index) || key === own?.ed25519PublicKey || linked.has(key),
+  );
+}
 
 /** Is this node a validator now, and one of the next set with the same keys and store? */
 function staysIn({ place: { self, validators } }: Context, next: ValidatorSet): boolean {

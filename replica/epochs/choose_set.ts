@@ -55,8 +55,16 @@ export function newcomersOf(next: readonly Validator[], present: readonly Valida
 
 /** Undefined: the present set stays. */
 export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
-  const { present } = choice;
   const worth = new Map(choice.members.map(({ id, weight }) => [id, weight]));
+  const chosen = chooseByWorth(choice, worth);
+  if (chosen !== undefined || choice.observed === undefined) return chosen;
+  // E43: new weights apply to every set, and may be what leaves each of them without a quorum.
+  for (const validator of choice.present) worth.set(seatOf(validator).member, validator.weight);
+  return chooseByWorth(choice, worth);
+}
+
+function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): readonly Validator[] | undefined {
+  const { present } = choice;
   let seats = present;
   const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isConvictedOnly !== true || rank === 0));
   function take(...changes: readonly Change[]): boolean {

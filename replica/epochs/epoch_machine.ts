@@ -29,6 +29,8 @@ export interface Cut {
   readonly nextSet: ValidatorSet;
   /** Keys of those who have proven readiness: newcomers, and under epoch rules 2 the others of N as well. */
   readonly answered: readonly string[];
+  /** E43: keys of the present validators that failed in the void selections which led to this one, ascending. Left out: none did. */
+  readonly down?: readonly string[];
   /** E3: R; undefined while answers or shares are missing. */
   readonly readyHeight: Height | undefined;
 }
@@ -190,7 +192,7 @@ export function createEpochMachine(options: {
     enter({ ...state, cut: undefined, absent: kept.sort((left, right) => (left.member < right.member ? -1 : 1)) });
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
-    cutIfDue(block, { ready, silent: down });
+    cutIfDue(block, { ready, silent: new Set([...(cut.down ?? []), ...down]) });
     if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
   }
 
@@ -211,7 +213,8 @@ export function createEpochMachine(options: {
     });
     if (seats === undefined) return;
     const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: seats };
-    enter({ ...state, cut: { timeMs, nextSet, answered: [], readyHeight: undefined } });
+    const down = [...(observed?.silent ?? [])].sort();
+    enter({ ...state, cut: { timeMs, nextSet, answered: [], ...(down.length > 0 && { down }), readyHeight: undefined } });
   }
 
   /** E4: the closing block. */

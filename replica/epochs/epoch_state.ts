@@ -107,26 +107,34 @@ const secondCodec: Codec<EpochState> = defineCodec({
   name: "EpochState",
   version: 2,
   type: ssz.container(
-    { first: ssz.byteList(firstCodec.bytesMax), fromHeight: ssz.uint64, keyHolders: ssz.list(keyHoldersType, 1) },
+    {
+      first: ssz.byteList(firstCodec.bytesMax),
+      fromHeight: ssz.uint64,
+      keyHolders: ssz.list(keyHoldersType, 1),
+      down: ssz.list(ssz.bytes(32), VALIDATORS_MAX),
+    },
     "EpochState2",
   ),
-  bytesMax: firstCodec.bytesMax + 65 * KEY_HOLDERS_MAX + 64,
+  bytesMax: firstCodec.bytesMax + 65 * KEY_HOLDERS_MAX + 32 * VALIDATORS_MAX + 64,
   toSsz({ rules2, ...first }: EpochState) {
     assert(rules2 !== undefined, "this version is for chains that follow epoch rules 2");
     const keyHolders = (rules2.keyHolders === undefined ? [] : [rules2.keyHolders]).map(({ holders, sharingSizeMin }) => ({
       holders: holders.map(({ id, isExposed }) => ({ id: fromHex(id), isExposed: Number(isExposed) })),
       sharingSizeMin,
     }));
-    return { first: firstCodec.encode(first), fromHeight: rules2.fromHeight, keyHolders };
+    return { first: firstCodec.encode(first), fromHeight: rules2.fromHeight, keyHolders, down: (first.cut?.down ?? []).map(hashToBytes) };
   },
-  fromSsz({ first, fromHeight, keyHolders: [known] }) {
+  fromSsz({ first, fromHeight, keyHolders: [known], down }) {
     const decoded = firstCodec.decode(first);
     if (!decoded.ok || known?.holders.some(({ isExposed }) => isExposed > 1) === true) return undefined;
     const keyHolders = known && {
       holders: known.holders.map(({ id, isExposed }) => ({ id: toHex(id), isExposed: isExposed === 1 })),
       sharingSizeMin: known.sharingSizeMin,
     };
-    return { ...decoded.value, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
+    const { cut } = decoded.value;
+    if (cut === undefined && down.length > 0) return undefined;
+    const selected = cut === undefined || down.length === 0 ? cut : { ...cut, down: down.map((key) => hashFromBytes<string>(key)) };
+    return { ...decoded.value, cut: selected, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
   },
 });
 

@@ -6,9 +6,9 @@ import type { EpochStory, Stage } from "./story.ts";
 const NEWCOMER = 4;
 
 /** Cuts the newcomer off from these validators. It still follows the chain through the others. Returns what ends the cut. */
-function cutOff({ cluster }: Stage, others: readonly number[]): () => void {
-  cluster.network.begin(0, { type: "cut", from: others, to: [NEWCOMER] });
-  cluster.network.begin(1, { type: "cut", from: [NEWCOMER], to: others });
+function cutOff({ cluster }: Stage, others: readonly number[], newcomer = NEWCOMER): () => void {
+  cluster.network.begin(0, { type: "cut", from: others, to: [newcomer] });
+  cluster.network.begin(1, { type: "cut", from: [newcomer], to: others });
   cluster.refreshLinks();
   return () => {
     for (const fault of [0, 1]) cluster.network.end(fault);
@@ -46,6 +46,22 @@ export const LINK_STORIES: readonly EpochStory[] = [
     play(stage) {
       cutOff(stage, [3]);
       stage.after(300, () => stage.join(NEWCOMER));
+    },
+  },
+  {
+    name: "newcomer-without-links-beside-a-silent-one",
+    about:
+      "Two of seven validators refuse every link, and a silent candidate is selected together with the newcomer. It gets in all the same.",
+    ...{ seats: 7, nodes: 9, epochs: 1, lost: 1, transferMs: 400, withinMs: 12_000 },
+    parameters: { epochMsMin: 2_500, answerMs: 700, absentMs: 600_000 },
+    play(stage) {
+      const [silent, newcomer] = [7, 8];
+      const heal = cutOff(stage, [5, 6], newcomer);
+      stage.crash(silent);
+      stage.after(300, () => [silent, newcomer].forEach(stage.join));
+      stage.onFact((fact) => {
+        if (fact.type === "epochBegan" && fact.domain.epoch === 1) stage.after(0, heal);
+      });
     },
   },
   {

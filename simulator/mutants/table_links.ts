@@ -26,6 +26,16 @@ export const LINK_MUTANTS: readonly Mutant[] = [
     scenario: "epochs/newcomer-without-one-link",
   },
   {
+    name: "silent-candidates-count-against-links",
+    rule: "E2",
+    class: "epochs",
+    file: "replica/epochs/answer_flow.ts",
+    find: "withoutUnlinkedNewcomers(set, epochs);",
+    replace: "set.validators;",
+    what: "A newcomer needs links with a quorum of a set that silent candidates have made larger, so they keep it out.",
+    scenario: "epochs/newcomer-without-links-beside-a-silent-one",
+  },
+  {
     name: "ready-a-block-after-the-link",
     rule: "E2",
     class: "epochs",

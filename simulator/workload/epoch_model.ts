@@ -28,6 +28,8 @@ interface Cut {
   readonly timeMs: TimestampMs;
   readonly newcomers: readonly ValidatorIndex[];
   readonly answered: Set<string>;
+  /** E43: of all void selections in a row before it. */
+  down: Seats;
   readyHeight: Height | undefined;
 }
 
@@ -72,10 +74,11 @@ export class EpochModel {
 
   get state(): Omit<EpochState, "custody"> {
     const cut = this.#cut;
+    const down = this.present.set.validators.flatMap((seat) => (hasKey(cut?.down ?? [], seat) ? [seat.ed25519PublicKey] : [])).sort();
     const absent = [...this.#passedOver].map(([member, untilMs]) => ({ member, untilMs }));
     return {
       ...{ ...this.#start, set: this.present.set, retryMs: this.#retryMs },
-      cut: cut && { timeMs: cut.timeMs, nextSet: cut.next.set, answered: [...cut.answered].sort(), readyHeight: cut.readyHeight },
+      cut: cut && { timeMs: cut.timeMs, nextSet: cut.next.set, answered: [...cut.answered].sort(), down, readyHeight: cut.readyHeight },
       absent: absent.sort((left, right) => (left.member < right.member ? -1 : 1)),
       ...(this.#key && { rules2: { fromHeight: Height.of(this.#parameters.epochRules2FromHeight ?? 0), keyHolders: this.#key.state } }),
     };
@@ -164,6 +167,7 @@ export class EpochModel {
   #giveUp(silent: Seats, nowMs: TimestampMs, members: readonly Member[]): void {
     const newcomers = this.#newcomers();
     const down = silent.filter((seat) => !newcomers.includes(seat));
+    const downBefore = this.#cut?.down ?? [];
     const lacksProofs = !this.#isProven();
     const isHopeless = !canDoWithout(this.waiting, down);
     const untilMs = isHopeless ? nowMs : TimestampMs.of(nowMs + this.#parameters.absentMs);
@@ -177,7 +181,7 @@ export class EpochModel {
       if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
     }
     if (this.#key === undefined) return;
-    const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down };
+    const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down: [...downBefore, ...down] };
     this.#cut = this.#cutAt(nowMs, members, lesson);
     if (lacksProofs) this.#cut ??= this.#removalAt(nowMs, members);
   }
@@ -188,6 +192,7 @@ export class EpochModel {
     const convicted = members.filter(({ convictedMs }) => convictedMs > 0);
     const cut = this.#cutAt(timeMs, convicted, { proven: [], down });
     const seats = cut?.next.set.validators ?? [];
+    if (cut !== undefined) cut.down = [];
     for (const seat of seats) if (!hasKey(down, seat)) cut?.answered.add(seat.ed25519PublicKey);
     return convicted.some((row) => row.isSeated && isJailed(row) && !hasSeat(seats, row.id)) ? cut : undefined;
   }
@@ -204,7 +209,7 @@ export class EpochModel {
     const next = validatorSetContext({ epoch: Epoch.next(epoch), validators: seats.map((each) => ({ ...each, seat: seatOf(each) })) });
     const newcomers = strangersIn(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
     this.#hasSelected = true;
-    return { next, timeMs, newcomers, answered: new Set(), readyHeight: undefined };
+    return { next, timeMs, newcomers, answered: new Set(), down, readyHeight: undefined };
   }
 
   #wishOf(row: Member, nowMs: number, lesson: Lesson | undefined): Wish | undefined {

@@ -155,3 +155,35 @@ t.test("E41: restore: a state of epoch rules 2 is taken only by a node with the 
   for (const other of [RULES_1, { epochRules2FromHeight: 2 }]) t.notOk(createChain(members, other).machine.restore(machine.encode()));
   t.notOk(twin.restore(machine.encode().slice(0, -1)));
 });
+
+t.test("E43: validators that were silent in one void selection count as down in all that follow it", async (t) => {
+  const leaving = (number: number, atMs: number): Member => memberOf(number, { leavingMs: TimestampMs.of(atMs) });
+  // 10 to 13 are down, and only four may go at a time. Whichever of 12 and 13 is left out of a selection cannot be seen to be silent in it.
+  const members = [
+    ...plain(range(1, 6)),
+    ...[7, 8, 9].map((number) => leaving(number, 100)),
+    ...plain([10, 11]),
+    leaving(12, 200),
+    leaving(13, 201),
+  ];
+  const { machine, step, awaitReady } = createChain(members);
+  for (let second = 0; second < 40; second++) step(range(1, 9));
+  const twin = createChain(members).machine;
+  t.ok(twin.restore(machine.encode()));
+  t.strictSame(twin.state, machine.state, "a snapshot knows them too");
+  t.ok(machine.state.cut?.down?.length > 0);
+  t.ok(awaitReady(range(1, 9))?.[0] <= 125, "each void selection finds another one");
+});
+
+t.test("E43: new weights that would leave the set without a quorum wait, and hold up no other change", async (t) => {
+  const members = range(1, 7).map((number) => memberOf(number, { weight: number === 3 ? 12 : 16 }));
+  const changed = members.with(0, { ...members[0], keys: memberOf(50).keys }).with(4, { ...members[4], weight: 0 });
+  const { machine, step } = createChain(members);
+  for (let second = 0; second < 35; second++) step([2, 3, 4, 5, 50], changed);
+  const { readyHeight, nextSet } = machine.state.cut;
+  t.equal(readyHeight, 32);
+  t.same(
+    nextSet.validators.map(({ blsPublicKey, weight }) => `${blsPublicKey[0]}:${weight}`),
+    ["50:16", "2:16", "3:12", "4:16", "5:16", "6:16", "7:16"],
+  );
+});
