@@ -122,9 +122,10 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
   return (finalHead && blockAt(finalHead.height)?.header.executedHeight) ?? Height.ZERO;
 }
 
-function restoreDerived({ application, sealing, epochs }: RecoveryOptions, { keygen }: ReplicaSnapshot): boolean {
-  if (epochs !== undefined && application.members?.epochDigest !== undefined) return restoreEpochPart(keygen, epochs, application.members);
-  return sealing === undefined || sealing.keygen.restore(keygen);
+function restoreDerived({ application, sealing, epochs }: RecoveryOptions, snapshot: ReplicaSnapshot): boolean {
+  if (epochs !== undefined && application.members?.epochDigest !== undefined)
+    return restoreEpochPart(snapshot, epochs, application.members);
+  return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
 }
 
 /** Roots at and below the snapshot's height come from the operation log, as far back as headers may still name them. */

@@ -77,8 +77,8 @@ export interface EpochMachine {
   apply(block: EpochBlock): { readonly verdicts: readonly boolean[]; readonly seated: readonly AccountId[] | undefined };
   readonly digest: Uint8Array;
   encode(): Uint8Array;
-  /** False, and nothing changed, unless the bytes are a state. */
-  restore(bytes: Uint8Array): boolean;
+  /** False, and nothing changed, unless the bytes are a state that this configuration allows after `height`. */
+  restore(bytes: Uint8Array, height?: Height): boolean;
 }
 
 /** Where the first epoch begins. */
@@ -262,9 +262,9 @@ export function createEpochMachine(options: {
       return digest;
     },
     encode: () => epochStateCodec.encode(state),
-    restore(bytes) {
+    restore(bytes, height = Height.ZERO) {
       const decoded = epochStateCodec.decode(bytes);
-      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, parameters) || custody?.restore(decoded.value.custody) === false)
+      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters) || custody?.restore(decoded.value.custody) === false)
         return false;
       enter(decoded.value);
       return true;

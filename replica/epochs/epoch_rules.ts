@@ -35,6 +35,9 @@ export function rules2At(
   return { fromHeight: Height.of(fromHeight), keyHolders: given.isSealing && hasSelected ? undefined : NO_KEY_HOLDERS };
 }
 
-/** Could a node with this configuration have made a state that holds `rules2`? */
-export const isAsConfigured = (rules2: EpochRules2 | undefined, { epochRules2FromHeight }: Configured): boolean =>
-  rules2 === undefined || rules2.fromHeight === epochRules2FromHeight;
+/** Could a node with this configuration have made a state that holds `rules2`, after the block of this height? */
+export const isAsConfigured = (
+  rules2: EpochRules2 | undefined,
+  height: Height,
+  { epochRules2FromHeight: fromHeight }: Configured,
+): boolean => (rules2 === undefined ? fromHeight === undefined || height < fromHeight : rules2.fromHeight === fromHeight);

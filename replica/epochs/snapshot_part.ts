@@ -5,6 +5,7 @@ import { sha256 } from "../../crypto/hashes.ts";
 import type { EpochDigests, MembersTable } from "../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ReplicaSnapshot } from "../interface.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
 import { epochStateCodec } from "./epoch_state.ts";
 
@@ -37,10 +38,14 @@ export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): Valida
 }
 
 /** After the application's own state was restored; false unless that state names both. */
-export function restoreEpochPart(bytes: Uint8Array, machine: EpochMachine, members: MembersTable): boolean {
+export function restoreEpochPart(
+  { keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">,
+  machine: EpochMachine,
+  members: MembersTable,
+): boolean {
   // A snapshot of before there were members.
   if (members.epochDigest === undefined) return bytes.length === 0;
   const part = splitEpochPart(bytes);
   if (part === undefined || !bytesEqual(sha256(part.state), members.epochDigest)) return false;
-  return members.restore(part.members) && machine.restore(part.state);
+  return members.restore(part.members) && machine.restore(part.state, height);
 }

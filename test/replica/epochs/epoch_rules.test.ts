@@ -187,3 +187,10 @@ t.test("E43: new weights that would leave the set without a quorum wait, and hol
     ["50:16", "2:16", "3:12", "4:16", "5:16", "6:16", "7:16"],
   );
 });
+
+t.test("E41: restore: a state of epoch rules 1 is refused from the configured height on, which then lay in the past", async (t) => {
+  const members = plain([1, 2, 3, 4]);
+  const bytes = createChain(members, RULES_1).machine.encode();
+  const isTakenAt = (height: number) => createChain(members, { epochRules2FromHeight: 20 }).machine.restore(bytes, height);
+  t.same([19, 20].map(isTakenAt), [true, false]);
+});
