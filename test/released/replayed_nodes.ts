@@ -1,0 +1,98 @@
+/** A validator on the store of release 9268fa6b, and a builder that fetches the chain from it. They are no quorum, so the chain stands still. */
+
+import { join } from "node:path";
+import type { Test } from "tap";
+import type { Network } from "../../p2p/interface.ts";
+import { createNetwork } from "../../p2p/network.ts";
+import type { PeerAddresses } from "../../p2p/options.ts";
+import type { SyncRequest } from "../../types/sync.ts";
+import { unpack } from "./archive.ts";
+import type { Listing } from "./comparison.ts";
+import { addToJson, jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
+
+export interface Answer {
+  readonly status: number;
+  readonly type: string | undefined;
+  readonly body: unknown;
+}
+
+const LAST_HEIGHT = 171;
+
+const untilExecuted = (node: LocalNode, height: number): Promise<void> =>
+  until(`block ${height} is executed`, async () => (await jsonOf<{ executedHeight: number }>(node, "status")).executedHeight >= height);
+
+/** The node dials `addresses` only: the chain holds the address of a validator, and that port may be anybody's today. */
+function start(t: Test, file: string, addresses: readonly string[], limit = async (request: SyncRequest) => request): Promise<LocalNode> {
+  const peers = addresses.length === 0 ? [] : [{ validator: 0, addresses }];
+  addToJson(file, { listen: ["/ip4/127.0.0.1/tcp/0"], peers, rpc: { port: 0 } });
+  const ours = (all: readonly PeerAddresses[]) => all.filter((peer) => peer.addresses.some((each) => addresses.includes(each)));
+  return startLocal(t, file, {
+    async openNetwork(options) {
+      const network = await createNetwork({ ...options, peers: ours(options.peers) });
+      const [renumber, request] = [network.renumber.bind(network), network.request.bind(network)];
+      return Object.assign(network, {
+        renumber: (all) => renumber(ours(all)),
+        request: async (peer, asked, how) => request(peer, await limit(asked), how),
+      } satisfies Partial<Network>);
+    },
+  });
+}
+
+/** `directory` holds the key files and indexes already. */
+export async function startValidator(t: Test, directory: string): Promise<LocalNode> {
+  unpack("members_9268fa6b.tar.br", directory);
+  const validator = await start(t, join(directory, "v0", "config.json"), []);
+  await untilExecuted(validator, LAST_HEIGHT);
+  return validator;
+}
+
+/** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last block by itself,
+ *  and then proves the state of the block before the last. */
+export async function startBuilder(t: Test, directory: string, validator: LocalNode): Promise<LocalNode> {
+  const file = join(directory, "b0", "config.json");
+  // Without it, a new node refuses this chain from ten days after its change of the validator set.
+  addToJson(file, { checkpoint: "genesis" });
+  const starting: Promise<LocalNode> = start(t, file, validator.addresses, async (request) => {
+    if (request.type !== "blocks") return request;
+    const before = LAST_HEIGHT - request.fromHeight;
+    if (before <= 0) await untilExecuted(await starting, request.fromHeight - 1);
+    return { ...request, hashes: request.hashes.slice(0, Math.max(1, before)) };
+  });
+  await untilExecuted(await starting, LAST_HEIGHT);
+  return starting;
+}
+
+/** `request` is "GET /path", or "POST /path JSON". Of an event stream, the first `eventCount` events are read. */
+export async function ask({ rpcUrl }: LocalNode, request: string, eventCount: number): Promise<Answer> {
+  const [method = "", path, body] = request.split(" ");
+  const sent = body === undefined ? {} : { body, headers: { "content-type": "application/json" } };
+  const response = await fetch(`${rpcUrl}${path}`, { method, ...sent, signal: AbortSignal.timeout(60_000) });
+  const type = response.headers.get("content-type")?.split(";")[0];
+  const read =
+    type === "text/event-stream" ? eventsOf(response, eventCount) : type === "application/json" ? response.json() : response.text();
+  return { status: response.status, type, body: await read };
+}
+
+async function eventsOf(response: Response, count: number): Promise<object[]> {
+  const events: object[] = [];
+  let rest = "";
+  for await (const text of (response.body as ReadableStream).pipeThrough(new TextDecoderStream())) {
+    const parts = (rest + text).split("\n\n");
+    rest = parts.pop() ?? "";
+    for (const part of parts) {
+      const { data, id, event } = Object.fromEntries([...part.matchAll(/^(\w+): ?(.*)$/gm)].map(([, name, value]) => [name, value]));
+      if (data !== undefined) events.push({ id, event, data: JSON.parse(data) });
+    }
+    if (events.length >= count) break;
+  }
+  return events.slice(0, count);
+}
+
+/** Sealstone's own metrics, each with its type and the labels that its samples have. */
+export async function listMetrics(nodes: readonly LocalNode[]): Promise<Listing> {
+  const text = (await Promise.all(nodes.map(async ({ rpcUrl }) => (await fetch(`${rpcUrl}/metrics`)).text()))).join("\n");
+  const labelsOf = (name: string): string[] =>
+    [...text.matchAll(new RegExp(`^${name}(?:_bucket)?\\{.*\\}`, "gm"))].flatMap(([sample]) => sample.match(/\w+=(?=")/g) ?? []);
+  const types = [...text.matchAll(/^# TYPE (sealstone_\w+) (\w+)$/gm)];
+  return Object.fromEntries(types.map(([, name = "", type = ""]) => [name, [type, ...new Set(labelsOf(name))]]));
+}
