@@ -4,7 +4,7 @@
 
 import { type ChainId, parseHash } from "../types/ids.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";
-import { type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
+import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
@@ -73,12 +73,12 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     return proveAnswer(url, json, { light: createNodeLightClient({ ...options, rpc }, knowledge), chainId });
   }
 
-  async function ask(node: string, given: Sent & { readonly url: URL; readonly isSecondOpinion: boolean }): Promise<Attempt> {
-    const { body, signal, isSecondOpinion } = given;
+  async function ask(node: string, given: Sent & Asking & { readonly url: URL }): Promise<Attempt> {
+    const { body, signal, isSecondOpinion, isOptional } = given;
     const url = new URL(given.url);
     if (isSecondOpinion) url.searchParams.delete("waitMs");
     const waitMs = Math.max(0, Math.min(WAIT_MS_MAX, Number(url.searchParams.get("waitMs")) || 0));
-    const withinMs = isSecondOpinion ? SECOND_OPINION_DEADLINES * deadlineMs : deadlineMs + waitMs;
+    const withinMs = isOptional ? SECOND_OPINION_DEADLINES * deadlineMs : deadlineMs + waitMs;
     const answer = await send(fetchLike, { url: `${node}${url.pathname}${url.search}`, body, signal, deadlineMs: withinMs });
     if (!answer.ok) return { type: "failed", reason: "message" in answer.failure ? answer.failure.message : answer.failure.type };
     const told = attemptOf(answer.value);
@@ -94,9 +94,13 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
 
   /** The same bytes can be executed only once, so any node may get them again. Of more than a third of the nodes, one that accepts them is honest. */
   async function firstGood(url: URL, sent: Sent): Promise<Response> {
+    const oneHonest = Math.max(1, Math.ceil(nodes.length / 3));
+    const wanted = Math.min(nodes.length, Math.max(2, oneHonest));
     const found = await search({
-      ask: (node, { isSecondOpinion }) => ask(node, { ...sent, url, isSecondOpinion }).catch(failedBy),
-      successesEnough: sent.body === undefined ? nodes.length : Math.max(2, Math.floor((nodes.length - 1) / 3) + 1),
+      ask: (node, how) => ask(node, { ...sent, ...how, url }).catch(failedBy),
+      successesEnough: sent.body === undefined ? nodes.length : wanted,
+      successesMin: sent.body === undefined ? 1 : oneHonest,
+      successesMinIfLimited: sent.body === undefined ? 1 : wanted,
       signal: sent.signal,
     });
     return Array.isArray(found) ? answerOf(502, noProvenAnswer(found)) : passOn(found);
@@ -138,15 +142,26 @@ function isRead({ pathname }: URL): boolean {
 
 const failedBy = (error: unknown): Attempt => ({ type: "failed", reason: error instanceof Error ? error.message : String(error) });
 
+/** For a 4xx without JSON, such as the 431 for a long address. */
+const bareRefusal = (httpStatus: number): JsonObject => ({
+  error: {
+    code: `http${httpStatus}`,
+    message: `the nodes, or proxies in front of them, answered HTTP ${httpStatus}`,
+    canRetry: false,
+    advice: "check the request; if it is right, tell whoever runs the gateway to check its `nodes`",
+  },
+});
+
 /** What a response is worth before any proof. `proven` is the gateway's word alone. */
 function attemptOf(answer: HttpAnswer): Attempt {
   const { httpStatus } = answer;
   const given = objectOf(answer.json);
-  const { proven: _, ...json } = given ?? (httpStatus === 429 ? RATE_LIMITED : {});
+  const { proven: _, ...json } = given ?? (httpStatus === 429 ? RATE_LIMITED : bareRefusal(httpStatus));
   const error = objectOf(json.error);
   if (httpStatus === 429 || (httpStatus === 503 && given !== undefined))
     return { type: "busy", response: { httpStatus, json, retryAfterMs: integerOf(error?.retryAfterMs) ?? answer.retryAfterMs } };
-  if (given === undefined || httpStatus >= 500) return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
+  if (httpStatus >= 500 || (given === undefined && httpStatus < 400))
+    return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
   const response = { httpStatus, json };
   if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
   return { type: "unproven", response, rank: rankOf(json), claim: `${textOf(json.status)} ${textOf(json.hash)}` };

@@ -24,17 +24,28 @@ export interface NodeFailure {
   readonly reason: string;
 }
 
+export interface Asking {
+  /** There is an unproven success already, so the node is not asked to wait. */
+  readonly isSecondOpinion: boolean;
+  /** There are enough of them to pass one on, so the caller should not be kept waiting. */
+  readonly isOptional: boolean;
+}
+
 export interface Search {
-  /** `isSecondOpinion`: there is an unproven success already, so the caller should not be kept waiting. Never rejects. */
-  readonly ask: (node: string, how: { readonly isSecondOpinion: boolean }) => Promise<Attempt>;
-  /** So many unproven successes end the search. */
+  /** Never rejects. */
+  readonly ask: (node: string, how: Asking) => Promise<Attempt>;
+  /** So many unproven successes of the highest rank end the search. */
   readonly successesEnough: number;
+  /** Fewer unproven successes are not passed on. */
+  readonly successesMin: number;
+  /** The same where a node limits the gateway, which any caller can bring about. */
+  readonly successesMinIfLimited: number;
   readonly signal: AbortSignal | undefined;
 }
 
 interface Source {
   readonly node: string;
-  /** 0: it is in good standing. Otherwise it is asked last, and for no second opinion until then. */
+  /** 0: it is in good standing. Otherwise it is asked last. A pause never skips a node, since a caller may have provoked it. */
   pausedUntilMs: number;
   /** Its 429 with `Retry-After`: it is not asked at all until then. */
   limit: { readonly untilMs: number; readonly response: NodeResponse } | undefined;
@@ -52,8 +63,6 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
   let sources = nodes.map((node): Source => ({ node, pausedUntilMs: 0, limit: undefined }));
 
   function note({ source, attempt }: Tried): void {
-    // It takes its turn after the others, so a caller who asks again hears another node first.
-    if (attempt.type !== "proven") sources = [...sources.filter((each) => each !== source), source];
     const askedMs = attempt.type === "failed" ? attempt.retryAfterMs : attempt.response.retryAfterMs;
     const untilMs = nowMs() + Math.min(askedMs ?? PAUSE_MS, RETRY_AFTER_MS_MAX);
     if (attempt.type === "failed" || (attempt.type === "busy" && !isAboutRequest(attempt.response))) source.pausedUntilMs = untilMs;
@@ -67,30 +76,36 @@ export function createNodeSearch(nodes: readonly string[], nowMs: () => number):
     for (const { source, attempt } of tried) if (attempt.type === "refused") source.pausedUntilMs = nowMs() + PAUSE_MS;
   }
 
-  return async ({ ask, successesEnough, signal }) => {
+  return async ({ ask, successesEnough, successesMin, successesMinIfLimited, signal }) => {
     const tried: Tried[] = [];
-    let successes = 0;
+    const ranks: number[] = [];
+    let needed = successesMin;
+    let isFirst = true;
     for (const source of sources.toSorted((left, right) => left.pausedUntilMs - right.pausedUntilMs)) {
-      if (successes >= successesEnough) break;
-      if (successes > 0 && source.pausedUntilMs > nowMs()) continue;
+      if (ranks.filter((rank) => rank === Math.max(...ranks)).length >= successesEnough) break;
       const { limit } = source;
       if (limit !== undefined && limit.untilMs > nowMs()) {
         tried.push({ source, attempt: { type: "busy", response: { ...limit.response, retryAfterMs: limit.untilMs - nowMs() } } });
+        needed = successesMinIfLimited;
         continue;
       }
-      const attempt = await ask(source.node, { isSecondOpinion: successes > 0 });
+      const attempt = await ask(source.node, { isSecondOpinion: ranks.length > 0, isOptional: ranks.length >= needed });
       if (signal?.aborted === true) break;
       note({ source, attempt });
+      // It takes its turn after the others, so a caller who asks again hears another node first.
+      if (isFirst && attempt.type !== "proven") sources = [...sources.filter((each) => each !== source), source];
+      isFirst = false;
       if (attempt.type === "proven" || attempt.type === "partial") {
         pauseRefusers(tried);
         return attempt.response;
       }
       tried.push({ source, attempt });
-      if (attempt.type === "unproven") successes++;
+      if (attempt.type === "unproven") ranks.push(attempt.rank);
+      if (attempt.type === "busy" && attempt.response.httpStatus === 429) needed = successesMinIfLimited;
     }
-    return (
-      choose(tried.map(({ attempt }) => attempt)) ?? tried.map(({ source, attempt }) => ({ node: source.node, reason: reasonOf(attempt) }))
-    );
+    const attempts = tried.map(({ attempt }) => attempt);
+    const failures = tried.map(({ source, attempt }) => ({ node: source.node, reason: reasonOf(attempt) }));
+    return choose(attempts, needed) ?? failures.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node));
   };
 }
 
@@ -100,9 +115,9 @@ function isAboutRequest({ httpStatus, json }: NodeResponse): boolean {
   return httpStatus === 503 && code !== undefined && code !== "busy" && code !== "standstill";
 }
 
-/** A refusal makes the caller give up, so it needs half of the nodes, and more of them than say that they are busy. */
-function choose(attempts: readonly Attempt[]): NodeResponse | undefined {
-  const [success] = mostCommon(attempts, "unproven");
+/** A success says no more than `successesMin` nodes do. A refusal makes the caller give up, so it needs half of the nodes, and more of them than say that they are busy. */
+function choose(attempts: readonly Attempt[], successesMin: number): NodeResponse | undefined {
+  const success = mostCommon(attempts, "unproven", successesMin)[0];
   if (success !== undefined) return success;
   const busy = attempts.flatMap((attempt) => (attempt.type === "busy" ? [attempt.response] : []));
   const refusals = attempts.filter(({ type }) => type === "refused").length;
@@ -111,11 +126,15 @@ function choose(attempts: readonly Attempt[]): NodeResponse | undefined {
   return busy.toSorted((left, right) => (left.retryAfterMs ?? 0) - (right.retryAfterMs ?? 0))[0];
 }
 
-/** By rank, then by how many nodes say the same, then in the order of asking. */
-function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused"): readonly NodeResponse[] {
+/** By rank, then by how many nodes say the same, then in the order of asking. A rank that fewer than `countMin` nodes reach is left out. */
+function mostCommon(attempts: readonly Attempt[], type: "unproven" | "refused", countMin = 1): readonly NodeResponse[] {
   const said = attempts.flatMap((attempt) => (attempt.type === type ? [attempt] : []));
   const countOf = (claim: string): number => said.filter((each) => each.claim === claim).length;
-  return said.sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim)).map(({ response }) => response);
+  const backed = said.filter(({ rank }) => said.filter((each) => each.rank >= rank).length >= countMin);
+  return backed.sort((left, right) => right.rank - left.rank || countOf(right.claim) - countOf(left.claim)).map(({ response }) => response);
 }
 
-const reasonOf = (attempt: Attempt): string => (attempt.type === "failed" ? attempt.reason : `HTTP ${attempt.response.httpStatus}`);
+function reasonOf(attempt: Attempt): string {
+  if (attempt.type === "failed") return attempt.reason;
+  return attempt.type === "unproven" ? "unconfirmed" : `HTTP ${attempt.response.httpStatus}`;
+}

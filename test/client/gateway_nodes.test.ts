@@ -197,7 +197,7 @@ t.test("CL5: a node that limits the gateway is left alone for its Retry-After, a
   t.equal((await ask("genesis")).nodesAsked, "0");
 });
 
-t.test("CL5: the caller hears the shortest Retry-After, and a busy node is spared for its own", async (t) => {
+t.test("CL5: the caller hears the shortest Retry-After, and a busy node is asked last", async (t) => {
   const refusing = (code: string, seconds: string) => limiting(503, seconds, JSON.stringify({ error: { code } }));
   t.hasStrict(await gatewayOf([refusing("busy", "9"), refusing("busy", "2")]).ask("transactions", POST), { http: 503, retryAfter: "2" });
   const greedy = { say: () => Response.json({ error: { code: "busy", retryAfterMs: 10 ** 9 } }, { status: 503 }) };
@@ -207,8 +207,52 @@ t.test("CL5: the caller hears the shortest Retry-After, and a busy node is spare
     clock.nowMs += ms;
     return (await ask("transactions", POST)).nodesAsked;
   };
-  t.strictSame([await askedAfter(0), await askedAfter(19_000), await askedAfter(1_000)], ["01", "1", "10"]);
+  t.strictSame([await askedAfter(0), await askedAfter(19_000), await askedAfter(1_000)], ["01", "10", "10"]);
   const caused = gatewayOf([refusing("nonceTooFar", "20"), {}]);
-  await caused.ask("transactions", POST);
+  for (const order of ["01", "10"]) t.equal((await caused.ask("transactions", POST)).nodesAsked, order);
   t.equal((await caused.ask("transactions", POST)).nodesAsked, "01", "what one caller's transaction causes pauses no node");
+});
+
+t.test("CL11: whatever a caller provokes of the honest nodes, one node alone does not accept a submission", async (t) => {
+  for (const [status, expected, http] of [
+    [431, { http: 431, error: { code: "http431" } }, 200],
+    [500, { http: 502 }, 200],
+    [429, { http: 429 }, 429],
+  ] as const) {
+    const honest: shown.ShownChain = {
+      say: (path) => (path === "status" ? new Response(null, { status, headers: { "retry-after": "9" } }) : undefined),
+    };
+    const liar: shown.ShownChain = { say: (path) => (path === "status" ? refusal(404, "notFound") : { status: "accepted" }) };
+    for (const nodes of [
+      [honest, honest, honest, liar],
+      [honest, honest, liar],
+    ]) {
+      const { ask } = gatewayOf(nodes);
+      t.match(await ask("status"), expected);
+      const sent = await ask("transactions", POST);
+      t.equal(sent.http < 300 ? 200 : sent.http, http, `after ${status}`);
+      if (http === 200) t.match(sent.nodesAsked, /[01]/, "an honest node has it");
+    }
+  }
+  const accepting = saying({ status: "accepted" });
+  t.match(await gatewayOf([accepting, DOWN, DOWN, DOWN]).ask("transactions", POST), reasons("unconfirmed", "down", "down", "down"));
+  const expired = always(422, "expired");
+  t.match(await gatewayOf([accepting, expired, expired, expired]).ask("transactions", POST), { http: 422 });
+  t.match(await gatewayOf([accepting, DOWN]).ask("transactions", POST), { status: "accepted" }, "one of two nodes may be down");
+});
+
+t.test("CL11: one node of four does not decide how much of a batch was accepted", async (t) => {
+  const batch = (status: string) => saying({ results: [{ status }] });
+  for (const [lie, truth] of [
+    ["accepted", "refused"],
+    ["refused", "accepted"],
+  ] as const) {
+    const { ask } = gatewayOf([batch(lie), batch(truth), batch(truth), batch(truth)]);
+    t.match(await ask("transactions/batch", POST), { results: [{ status: truth }] });
+  }
+});
+
+t.test("CL11: the nodes take turns at waiting for a transaction", async (t) => {
+  const { ask } = gatewayOf(Array.from({ length: 3 }, () => saying({ status: "unknown" })));
+  for (const order of ["012", "120", "201"]) t.equal((await ask(`${TRANSACTION}?waitMs=500`)).nodesAsked, order);
 });
