@@ -6,10 +6,9 @@ import { assert } from "../../types/assert.ts";
 import { blockCodec } from "../../types/block.ts";
 import type { BoundaryProof } from "../../types/boundary.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import { type Epoch, Height } from "../../types/ids.ts";
+import { Height } from "../../types/ids.ts";
 import { JOINING_BLOCKS, RANGE_BLOCKS_MAX } from "../../types/limits.ts";
 import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Certificate } from "../../types/vote.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { judgePage } from "../blocks/header_flow.ts";
@@ -151,14 +150,6 @@ export function createLoading(
     for (const name of request.type === "keygen" ? [request.name] : names) asked.delete(name);
   }
 
-  /** A certificate that is stored with a block is of its epoch. */
-  function certificateIn(epoch: Epoch): Certificate {
-    if (certificate.ballot.epoch === epoch) return certificate;
-    const end = ends.find(({ closing }) => closing.epoch === epoch);
-    assert(end !== undefined, "the epochs before that of the certificate were followed");
-    return end.certificate;
-  }
-
   return {
     nextPages() {
       const names = takeParts() as (typeof plan.names)[number][];
@@ -195,20 +186,29 @@ export function createLoading(
       return known.highest.hash === last || lowest <= lastHeight + 1;
     },
     get history() {
-      if (!isClimbed() || missing.size > 0) return undefined;
-      const loaded = [...blocks.values()];
-      const head = loaded.at(-1)?.header;
-      if (head === undefined) return undefined;
-      return {
-        snapshot,
-        blocks: loaded.map(({ blockHash }) => blockHash),
-        certificate: certificateIn(head.epoch),
-        boundaries: ends.filter(({ closing }) => closing.height <= snapshot.height),
-      };
+      return isClimbed() && missing.size === 0 ? historyOf({ snapshot, certificate }, [...blocks.values()], ends) : undefined;
     },
     get counts() {
       const blockCount = snapshot.height - firstHeight + 1;
       return { partsLoaded: parts.size + 1 + blocks.size - missing.size, parts: parts.size + 1 + blockCount };
     },
+  };
+}
+
+function historyOf(
+  { snapshot, certificate }: Pick<Offer, "snapshot" | "certificate">,
+  blocks: readonly HashedHeader[],
+  ends: readonly BoundaryProof[],
+): Loading["history"] {
+  const epoch = blocks.at(-1)?.header.epoch;
+  if (epoch === undefined) return undefined;
+  // A certificate that is stored with a block is of its epoch.
+  const stored = certificate.ballot.epoch === epoch ? certificate : ends.find(({ closing }) => closing.epoch === epoch)?.certificate;
+  assert(stored !== undefined, "the epochs before that of the certificate were followed");
+  return {
+    snapshot,
+    blocks: blocks.map(({ blockHash }) => blockHash),
+    certificate: stored,
+    boundaries: ends.filter(({ closing }) => closing.height <= snapshot.height),
   };
 }

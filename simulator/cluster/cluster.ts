@@ -132,24 +132,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   };
 
   const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
-  const config = replicaConfigOf(scenario);
-  /** What each node was last started with. */
-  const configs: ReplicaConfig[] = [];
-  function configure(index: number): ReplicaConfig {
-    const own = { ...config, checkpoint: checkpointFor(world, nodes, index) };
-    configs[index] = host.hooks.configure?.(own) ?? own;
-    return configs[index];
-  }
-  const nodes: readonly SimulatedValidator[] = peers.map((_, index) => {
-    const onBuildable = (opportunity: Opportunity): void => options.onBuildable?.(index, opportunity);
-    return createSimulatedValidator({
-      index,
-      host,
-      config: () => configure(index),
-      byzantineValidator: (machine) => byzantineNodes.machineOf(index, machine),
-      ...(index < count ? {} : { onBuildable }),
-    });
-  });
+  const { nodes, configs } = createNodes(host, byzantineNodes, options);
 
   const isRunning = (index: number): boolean => nodes[index]?.state === "up" || nodes[index]?.state === "paused";
 
@@ -225,6 +208,31 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     refreshLinks,
   };
   return cluster;
+}
+
+/** Validators, then builders. */
+function createNodes(host: Host, byzantineNodes: ReturnType<typeof createByzantineNodes>, options: ClusterOptions) {
+  const { world } = host;
+  const { scenario } = world;
+  const config = replicaConfigOf(scenario);
+  /** What each node was last started with. */
+  const configs: ReplicaConfig[] = [];
+  function configure(index: number): ReplicaConfig {
+    const own = { ...config, checkpoint: checkpointFor(world, nodes, index) };
+    configs[index] = host.hooks.configure?.(own) ?? own;
+    return configs[index];
+  }
+  const nodes: readonly SimulatedValidator[] = Array.from({ length: nodeCountOf(scenario) }, (_, index) => {
+    const onBuildable = (opportunity: Opportunity): void => options.onBuildable?.(index, opportunity);
+    return createSimulatedValidator({
+      index,
+      host,
+      config: () => configure(index),
+      byzantineValidator: (machine) => byzantineNodes.machineOf(index, machine),
+      ...(index < scenario.weights.length ? {} : { onBuildable }),
+    });
+  });
+  return { nodes, configs };
 }
 
 function restartWith(cluster: SimulatedCluster, index: number, change: () => void): void {

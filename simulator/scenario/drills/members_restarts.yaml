@@ -13,6 +13,10 @@ members:
     - { type: expel, validator: 3, atMs: 9500 }
 workload: { perSecond: 10 }
 faults:
-  - { when: { on: save, validator: 4, content: boundary, edge: after, nth: 1 }, action: { type: crash, validator: 4, unsynced: kept }, forMs: 1000 }
+  - {
+      when: { on: save, validator: 4, content: boundary, edge: after, nth: 1 },
+      action: { type: crash, validator: 4, unsynced: kept },
+      forMs: 1000,
+    }
 phases: { faultsMs: 15000, settleMsMax: 90000 }
 expect: pass

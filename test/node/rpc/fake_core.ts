@@ -72,7 +72,7 @@ const UNSEEN = {
   linkedKeys: [],
   usage: { meters: createMeters(() => 0), disk: async () => undefined, snapshotHeights: () => [], tableSizes: undefined },
 };
-const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined };
+const NOTHING_AWAITED = { awaitedVotes: undefined, awaitedTimeMs: undefined, checkpointPages: 0 };
 
 /** A node with one final block, whose parts a test replaces. */
 export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
@@ -141,7 +141,6 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       heardFrom: [],
       ...NOTHING_AWAITED,
       waitingFor: "idle",
-      checkpointPages: 0,
     },
     builtBlocks: undefined,
     builder: undefined,
