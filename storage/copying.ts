@@ -22,7 +22,7 @@ const LOGS = ["evidence", "blocks", "finality", "operations"] as const;
 const ATTEMPTS_MAX = 5;
 const BUSY_MS = 5_000;
 /** A new ext4 volume has this directory, and only root may read it. */
-const LOST_AND_FOUND = "lost+found";
+export const LOST_AND_FOUND = "lost+found";
 
 /** `to` must be empty or not exist. On an error, nothing of the copy is left. */
 export async function copyStore(from: string, to: string, { acceptsDamage = false } = {}): Promise<void> {

@@ -42,6 +42,7 @@ export interface Files {
   readRange(path: string, range: FileRange): Uint8Array;
   /** The same, off the main thread where the platform allows. Of the file that has this name when it is called. */
   readRangeLater(path: string, range: FileRange): Promise<Uint8Array>;
+  /** A file that replaces another takes over its owner, where the process may give it away. */
   rename(from: string, to: string): void;
   remove(path: string): void;
   /** As `remove`: the name is gone when this returns. The room is given back off the main thread, since that may wait for the device. */
@@ -166,9 +167,17 @@ export function replaceNow(files: Files, options: { readonly directory: string; 
   try {
     file.append([options.bytes]);
     file.sync();
-  } finally {
     file.close();
+    files.rename(temporary, path);
+  } catch (error) {
+    try {
+      file.close();
+      // The disk may be full, and whoever waits for room would wait for this file too.
+      files.remove(temporary);
+    } catch {
+      // The first error says more, and the next opening removes the file.
+    }
+    throw error;
   }
-  files.rename(temporary, path);
   files.syncDirectory(options.directory);
 }

@@ -84,8 +84,9 @@ export class Journal {
     return new Journal(options, { live, ...written, segment: 1, sequence: 0 });
   }
 
-  /** Reads the newest journal file. `acknowledged` is the counter: a journal that ends before it was damaged or rolled back. */
-  static open(options: JournalOptions, acknowledged: number): JournalOpening {
+  /** Reads the newest journal file. `acknowledged` is the counter: a journal that ends before it was damaged or rolled back.
+   *  `admit` gets the number of saves before anything is written, and may throw. */
+  static open(options: JournalOptions, acknowledged: number, admit: (sequence: number) => void): JournalOpening {
     const { files, directory } = options;
     const present = segmentsAmong(files.list(directory), "journal");
     const segment = present.at(-1);
@@ -94,6 +95,7 @@ export class Journal {
     const found = readIntoMemory(files, `${directory}/${name}`);
     const scan = scanSegment(found, { storeId: options.storeId, segment });
     const repairs = judgeTail(found, { ...scan, acknowledged });
+    admit(scan.sequence);
     // V10: after a failed sync the last frames are in the page cache alone, and another sync of the same file would skip them.
     replaceNow(files, { directory, name, bytes: found.read(0, scan.end) });
     for (const old of present.slice(0, -1)) files.remove(`${directory}/${segmentName("journal", old)}`);

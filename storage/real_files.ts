@@ -17,7 +17,7 @@ export function createRealFiles({ isReadOnly = false }: { readonly isReadOnly?: 
     readAll: (path) => (fs.existsSync(path) ? plainBytesOf(fs.readFileSync(path)) : undefined),
     readRange,
     readRangeLater,
-    rename: (from, to) => fs.renameSync(from, to),
+    rename: renameKeepingOwner,
     remove: (path) => fs.unlinkSync(path),
     discard,
     syncDirectory,
@@ -153,6 +153,17 @@ function openIfThere(path: string): number | undefined {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
     throw error;
   }
+}
+
+/** Root may open the store of a service's user, who must be able to open it afterwards. */
+function renameKeepingOwner(from: string, to: string): void {
+  const old = fs.lstatSync(to, { throwIfNoEntry: false });
+  try {
+    if (old !== undefined && old.uid !== fs.lstatSync(from).uid) fs.lchownSync(from, old.uid, old.gid);
+  } catch (error) {
+    if (!(error instanceof Error && "code" in error && error.code === "EPERM")) throw error;
+  }
+  fs.renameSync(from, to);
 }
 
 function syncDirectory(path: string): void {

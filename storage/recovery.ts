@@ -156,12 +156,13 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
     acknowledged = readCounters(options, identity);
   });
   if (segmentsAmong(files.list(directory), "journal").length === 0) throw lostError(`The journal of ${directory} is missing.`);
-  const opening = Journal.open(journalOptions(options, storeId), options.acceptOldCopy ? 0 : acknowledged.highest);
-  const { journal, positions, earlier, finality: unlogged, blocks: journaled, repairs } = opening;
   const isMissing = acknowledged.missing[0];
-  if (isMissing !== undefined && journal.sequence > 0 && !options.acceptMissingCounter && !options.acceptOldCopy) {
-    throw counterMissingError(isMissing, journal.sequence);
-  }
+  // A backup has no counter, and must stay as its list of files describes it.
+  const opening = Journal.open(journalOptions(options, storeId), options.acceptOldCopy ? 0 : acknowledged.highest, (sequence) => {
+    if (isMissing !== undefined && sequence > 0 && !options.acceptMissingCounter && !options.acceptOldCopy)
+      throw counterMissingError(isMissing, sequence);
+  });
+  const { journal, positions, earlier, finality: unlogged, blocks: journaled, repairs } = opening;
   const isProven = isMissing === undefined || journal.sequence === 0 || options.acceptMissingCounter;
   const isNewest = isCounted && isProven && journal.sequence >= acknowledged.highest;
   const isCopy = !isNewest || (options.acceptOldCopy && isMissing !== undefined && !options.acceptMissingCounter);

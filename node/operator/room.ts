@@ -1,25 +1,28 @@
 /** A validator whose disk is full keeps its place: it serves nothing and signs nothing, says why to whoever asks, and resolves when there is room again. */
 
-import { open, rm, stat } from "node:fs/promises";
+import { open, readdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Hono } from "hono";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { BOUNDARY_FILE } from "../../storage/boundary_log.ts";
 import { describeDisk, fullDiskOf } from "../../storage/full_disk.ts";
+import { segmentName, segmentsAmong } from "../../storage/segment_header.ts";
 import { failureResponse } from "../rpc/errors.ts";
 import { startRpcServer } from "../rpc/server.ts";
 import type { NodeConfig } from "./config.ts";
 import type { Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 
-/** As much as the store's journal may need when it is rewritten. */
-export const ROOM_BYTES = 4 * 1024 * 1024;
+const MIB = 2 ** 20;
+const ROOM_MIB_MIN = 4;
 const LOOK_INTERVAL_MS = 1_000;
 const REMIND_INTERVAL_MS = 60_000;
 
 export async function waitForRoom(options: {
   /** The file that found no room, or the data directory where the system named none. */
   readonly path: string;
+  readonly dataDirectory: string;
   readonly rpc: NodeConfig["rpc"];
   readonly log: Logger;
   /** Ends the wait. */
@@ -28,8 +31,9 @@ export async function waitForRoom(options: {
   const { path, rpc, log, signal } = options;
   // A data directory is often a mount point, and its parent is on another disk.
   const directory = (await stat(path).catch(() => undefined))?.isDirectory() === true ? path : dirname(path);
+  const roomMib = await roomMibFor(options.dataDirectory);
   const sentence = (): string =>
-    `${describeDisk(path)}, or a quota on it, is full: nothing is signed or served; free ${ROOM_BYTES / 2 ** 20} MiB, and this node goes on by itself`;
+    `${describeDisk(path)}, or a quota on it, is full: nothing is signed or served; free ${roomMib} MiB, and this node goes on by itself`;
   const app = new Hono();
   app.all("*", () =>
     failureResponse({ status: 503, code: "diskFull", message: sentence(), canRetry: true, advice: "ask another validator meanwhile" }),
@@ -39,7 +43,7 @@ export async function waitForRoom(options: {
     return undefined;
   });
   try {
-    for (let waitedMs = 0; !signal.aborted && (await tryRoom(directory)) !== undefined; waitedMs += LOOK_INTERVAL_MS) {
+    for (let waitedMs = 0; !signal.aborted && (await tryRoom(directory, roomMib)) !== undefined; waitedMs += LOOK_INTERVAL_MS) {
       if (waitedMs % REMIND_INTERVAL_MS === 0) log.error(sentence());
       await sleep(LOOK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
@@ -50,19 +54,29 @@ export async function waitForRoom(options: {
 
 /** A start on a full disk would end with its first write. Throws CommandFailure "environment", which whoever starts the node sees at once. */
 export async function requireRoom(directory: string): Promise<void> {
-  const failure = await tryRoom(directory);
+  const roomMib = await roomMibFor(directory);
+  const failure = await tryRoom(directory, roomMib);
   if (fullDiskOf(failure)?.isWorthWaiting !== true) return;
-  const what = `${describeDisk(directory)}, or a quota on it, is full: the data directory ${directory} needs ${ROOM_BYTES / 2 ** 20} MiB to start`;
+  const what = `${describeDisk(directory)}, or a quota on it, is full: the data directory ${directory} needs ${roomMib} MiB to start`;
   throw new CommandFailure("environment", `${what}; free them and start again: nothing else is to be done`, { cause: failure });
 }
 
+/** V10: an opening writes the journal and the ends of epochs anew. One MiB more is for its first saves. */
+async function roomMibFor(dataDirectory: string): Promise<number> {
+  const journals = segmentsAmong(await readdir(dataDirectory).catch(() => []), "journal").slice(-1);
+  let bytes = 0;
+  for (const name of [...journals.map((segment) => segmentName("journal", segment)), BOUNDARY_FILE])
+    bytes += (await stat(`${dataDirectory}/${name}`).catch(() => undefined))?.size ?? 0;
+  return Math.max(ROOM_MIB_MIN, Math.ceil(bytes / MIB) + 1);
+}
+
 /** Tried, not computed: quotas and reserved blocks count as well. Returns what went wrong. */
-async function tryRoom(directory: string): Promise<unknown> {
+async function tryRoom(directory: string, roomMib: number): Promise<unknown> {
   const path = `${directory}/room.tmp`;
   try {
     const file = await open(path, "w", 0o600);
     try {
-      await file.writeFile(new Uint8Array(ROOM_BYTES));
+      await file.writeFile(new Uint8Array(roomMib * MIB));
       await file.datasync();
     } finally {
       await file.close();

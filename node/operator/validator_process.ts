@@ -103,7 +103,7 @@ async function startWhenRoom(
   const ending = new AbortController();
   void given.until.then(() => ending.abort());
   for (let path = end.waitsForRoomOf; path !== undefined && !ending.signal.aborted; ) {
-    await waitForRoom({ path, rpc: { ...config.rpc, port }, log, signal: ending.signal });
+    await waitForRoom({ path, dataDirectory: config.dataDirectory, rpc: { ...config.rpc, port }, log, signal: ending.signal });
     if (ending.signal.aborted) return undefined;
     log.info("there is room on the disk again: starting from the store");
     try {

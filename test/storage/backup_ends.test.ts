@@ -86,3 +86,12 @@ t.test("copyStore, restoreStore: lost+found of a new volume counts as empty, and
   await t.rejects(copyStore(at("data"), at("two")), { code: "writeFailed" });
   t.strictSame(fs.readdirSync(at("two")), ["lost+found"]);
 });
+
+t.test("E32: a refused start in a backup with a torn journal leaves it fit to restore", async (t) => {
+  const { at } = await backedUp(t);
+  fs.appendFileSync(journalOf(at("data")), new Uint8Array(20).fill(7));
+  await copyStore(at("data"), at("torn"));
+  await t.rejects(openFileStore({ directory: at("torn"), identity: IDENTITY }), { code: "counterMissing" });
+  await restoreStore(at("torn"), at("restored"));
+  t.equal(inspectStore(at("restored"), { checksAll: true }).finalHeight, HEIGHTS);
+});
