@@ -7,6 +7,7 @@ import { dirname, join, resolve } from "node:path";
 import { CommandFailure } from "../command/failure.ts";
 import { readJson } from "../node/operator/json_text.ts";
 import { decodeText } from "../node/operator/text_file.ts";
+import { LOST_AND_FOUND } from "../storage/copying.ts";
 import type { FileLock } from "../storage/files.ts";
 import { createRealFiles } from "../storage/real_files.ts";
 import { baseAssetOf } from "./markets/parameters.ts";
@@ -68,7 +69,7 @@ export function prepareDirectory(wanted: string | undefined): RunDirectory {
   }
   const path = resolve(wanted);
   const created = attempt(path, () => mkdirSync(path, { recursive: true, mode: 0o700 }));
-  const found = attempt(path, () => readdirSync(path).filter((name) => name !== LOCK));
+  const found = attempt(path, () => readdirSync(path).filter((name) => name !== LOCK && name !== LOST_AND_FOUND));
   const kept = keptNetworkIn(path);
   if (kept !== undefined) {
     for (const name of found.filter(isNodeFolder)) requireStopped(path, name);

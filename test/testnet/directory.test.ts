@@ -91,3 +91,11 @@ t.test("prepareDirectory: one that is not empty, usage error; one that is a file
     t.ok(existsSync(join(parent, "genesis.json")));
   });
 });
+
+t.test("prepareDirectory: the lost+found of a new volume counts as empty, and stays", async (t) => {
+  withParent((volume) => {
+    mkdirSync(join(volume, "lost+found"));
+    prepareDirectory(volume).remove();
+    t.ok(existsSync(join(volume, "lost+found")));
+  });
+});

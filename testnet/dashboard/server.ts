@@ -11,6 +11,7 @@ import type { Duplex } from "node:stream";
 import { failureOf, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/answers.ts";
 import { RPC_LIMITS } from "../../node/limits.ts";
+import { RpcRequest } from "../../node/rpc/server.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { createAllStatuses } from "./all_statuses.ts";
@@ -94,8 +95,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
 /** `sockets`: all that are open. The server itself forgets those that were upgraded. */
 function createListener(serving: Serving): { readonly server: Server; readonly sockets: ReadonlySet<Socket> } {
   // Other offers, such as the h2c of curl and Java, are ordinary requests.
-  const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === "websocket";
-  const server = createServer({ shouldUpgradeCallback }, (request, response) => {
+  const server = createServer({ IncomingMessage: RpcRequest }, (request, response) => {
     answer(request, response, serving).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
       else answerJson(response, 502, failureJson("unreachable", messageOf(error)));

@@ -10,6 +10,7 @@ import { createOutput } from "../../command/output.ts";
 import { KEY_FILE_COST_DEFAULT } from "../../crypto/key_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import { writeNetworkFiles } from "../network_files.ts";
 import { parametersFor } from "../parameters.ts";
 import { composeFiles } from "./compose.ts";
@@ -53,7 +54,7 @@ function prepare(path: string): string {
   const directory = resolve(path);
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    if (readdirSync(directory).length === 0) return directory;
+    if (readdirSync(directory).every((name) => name === LOST_AND_FOUND)) return directory;
   } catch (cause) {
     throw new CommandFailure(systemCodeOf(cause) === "EEXIST" ? "usage" : "environment", `${directory}: ${messageOf(cause)}`, { cause });
   }

@@ -1,6 +1,6 @@
 /** What `export` writes: judged by each engine's own checker where this machine has it, and by the validator's own for configurations. */
 
-import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
@@ -31,6 +31,12 @@ async function exported(engine: string, ...options: readonly string[]): Promise<
 
 const check = (name: string, args: readonly string[], cwd: string): Promise<ProcessResult> =>
   runProcess({ command: findProgram(name) ?? name, args, cwd, env: {}, deadlineMs: 60_000 });
+
+t.test("TN13: export: the lost+found of a new volume counts as empty", async (t) => {
+  const volume = join(directory, "volume");
+  await mkdir(join(volume, "lost+found"), { recursive: true });
+  t.match(await script("scripts/testnet.ts", "export", "k8s", volume, "--validators", "1"), { exitCode: 0 });
+});
 
 t.test("TN13: export systemd: a folder for each machine, units that systemd accepts, keys for their owner alone", async (t) => {
   const path = await exported("systemd", "--hosts", "203.0.113.1,b.example", "--validators", "3", "--source", PROJECT_ROOT);
