@@ -58,6 +58,8 @@ export interface FollowEventsOptions {
 const DEADLINE_MS = 10_000;
 const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 5_000;
+/** A proxy may answer 404 or a page while its node restarts. With the pauses between them, these take about six seconds. */
+const STATUS_RETRIES_MAX = 6;
 const ENCODING_BYTES_MAX = 4_096;
 const OPERATIONS_MAX = 4_096;
 
@@ -72,6 +74,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
     "authorization" in events.headers ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
   const place = createPlace(options.from);
   let pauseMs = PAUSE_MS_MIN;
+  let statusRetries = 0;
   let isSocketGood = Socket !== undefined;
 
   /** One connection, to its end. Returns why it did not begin, where that is known. */
@@ -94,10 +97,14 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
     return connection.refusal();
   }
 
+  /** `place.next` is unknown for as long as it is `/v1/status` that fails. */
+  const isLasting = (failure: RpcFailure): boolean =>
+    place.next !== undefined || (failure.type === "refused" && failure.httpStatus === 401) || ++statusRetries > STATUS_RETRIES_MAX;
+
   while (signal?.aborted !== true) {
     const failure = yield* connect(events);
     if (failure?.type === "aborted") return;
-    if (failure !== undefined && !canRetry(failure)) return yield { type: "refused", failure };
+    if (failure !== undefined && !canRetry(failure) && isLasting(failure)) return yield { type: "refused", failure };
     await pause(Math.max(pauseMs, failure === undefined ? 0 : retryAfterMsOf(failure)), signal);
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
   }

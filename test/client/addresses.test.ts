@@ -74,15 +74,18 @@ t.test("CL12: a redirect is refused and not followed, also the opaque one of a b
 });
 
 t.test("CL4: followEvents: what asking again cannot mend ends it with a refusal, with and without `from`", async (t) => {
-  for (const [baseUrl, failure] of [
+  const cases = [
     [`${server.url}/guarded`, { type: "refused", httpStatus: 401 }],
     [`${server.url}/nothing`, { type: "refused", httpStatus: 404 }],
     [`${server.url}/moved`, { type: "malformed", message: /redirects/ }],
     [`${server.url}/page`, { type: "malformed" }],
     [host, { code: "badAddress", message: /such as http/ }],
     [`alice:secret@${host}`, { code: "badAddress" }],
-  ] as const)
-    for (const from of [undefined, Height.of(1)]) t.match(await firstEvent({ baseUrl, from }), { type: "refused", failure }, baseUrl);
+  ] as const;
+  for (const from of [undefined, Height.of(1)])
+    await Promise.all(
+      cases.map(async ([baseUrl, failure]) => t.match(await firstEvent({ baseUrl, from }), { type: "refused", failure }, baseUrl)),
+    );
   t.match(await firstEvent({ baseUrl: GUARDED, from: -1 as Height }), {
     type: "refused",
     failure: { code: "badRequest", message: /from/ },

@@ -74,3 +74,12 @@ t.test("followEvents: a node without these blocks says so, and it ends", async (
   );
   t.same(told, ["refused"]);
 });
+
+t.test("followEvents: without `from`, it outlasts a proxy that answers for a restarting node", async (t) => {
+  const answers = [new Response("no route", { status: 404 }), new Response("<html>"), Response.json({ executedHeight: 2 })];
+  const { app, grow } = growing();
+  grow(3);
+  const { url: baseUrl } = await serve(t, app);
+  const proxied: FollowEventsOptions["fetch"] = async (url, init) => answers.shift() ?? fetch(url, init);
+  t.same(await take(1, { baseUrl, fetch: proxied, types: ["block"] }, () => undefined), ["block 3"]);
+});
