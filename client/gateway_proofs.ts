@@ -6,7 +6,7 @@ import type { AccountId, ChainId, TransactionHash } from "../types/ids.ts";
 import { accountStatusOf, type ExecutedStatus, nodeStatusOf, sealingOf, transactionStatusOf } from "./answers.ts";
 import { genesisAnswerOf } from "./genesis.ts";
 import type { JsonObject } from "./json.ts";
-import type { LightClient, NodeLightClient, ProvenOutcome } from "./light_client.ts";
+import { awaitHead, type LightClient, type NodeLightClient, type ProvenOutcome } from "./light_client.ts";
 
 /** What is added as `proven`, or why the answer is not passed on. */
 export type Verdict = JsonObject | string;
@@ -51,7 +51,7 @@ async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict
   const answer = sealingOf(json);
   if (answer?.type !== "live") return answer === undefined ? "malformed" : {};
   // CL1: on every chain, since one may get members without a genesis that says so. A node that hides a fresh key cannot show a recent header.
-  const head = await light.head();
+  const head = await awaitHead(() => light.head());
   const verdict = head.ok ? await light.sealingKey(answer.proof) : head;
   return verdict.ok ? { keyId: verdict.value.keyId } : verdict.reason;
 }

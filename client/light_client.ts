@@ -77,7 +77,8 @@ export interface LightClient {
   receipt(hash: TransactionHash): Promise<Proven<ProvenOutcome>>;
   /** What a final transaction says: sender, nonce, operations. Undefined: it is no open one, or the node does not show it. */
   content(hash: TransactionHash): Promise<Proven<TransactionPayload | undefined>>;
-  /** CL1: the key to seal to, from what `rpc.sealing` shows. Where the validators can change, a header of the last five minutes must not name another. */
+  /** CL1: the key to seal to, from what `rpc.sealing` shows. The node's newest header must not name another; where trust expires (CL9), it must be
+   *  of the last five minutes. */
   sealingKey(proof: KeyProof): Promise<ProvenKey>;
   /** The validators that certify an encoded header, in whichever epoch: for `verifyFill`, `verifyReceipt` and the like. They count for this header alone. */
   trustOf(
@@ -161,11 +162,15 @@ async function proveKey(
   const isRecent = (): boolean => knowledge.newest !== undefined && nowMs() - knowledge.newest.timeMs <= KEY_AGE_MS_MAX;
   const followed = await chain.trustOf(proof);
   if (!followed.ok) return followed;
-  if (knowledge.sets?.canExpire() === true && !isRecent()) {
-    const head = await awaitHead(chain);
-    if ("ok" in head) return head;
-    noteProven(knowledge, head);
-    if (!isRecent()) return refuse("stale");
+  if (!isRecent()) {
+    // On every chain, since one may get members by a switch. A caller's own `rpc` may be unable to show certificates.
+    const head = await awaitHead(() => chain.headHeader()).catch(() => refuse("notCertified"));
+    if (!("ok" in head)) noteProven(knowledge, head);
+    // Where trust does not expire, neither a wrong clock nor a missing header stops trading.
+    if (knowledge.sets?.canExpire() === true) {
+      if ("ok" in head) return head;
+      if (!isRecent()) return refuse("stale");
+    }
   }
   // That header may have shown that the epoch of the proof has ended.
   const known = await chain.trustOf(proof);
@@ -178,10 +183,12 @@ async function proveKey(
   return { ok: true, value: proven.key, header: proven.header };
 }
 
-async function awaitHead(chain: Chain): Promise<BlockHeader | Refusal> {
+/** Asks again while the certificate of the newest block is not shown yet. */
+export async function awaitHead<Head extends BlockHeader | Proven<Height>>(ask: () => Promise<Head>): Promise<Head> {
   for (let count = 1; ; count++) {
-    const head = await chain.headHeader();
-    if (!("ok" in head) || head.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
+    const head = await ask();
+    const told: BlockHeader | Proven<Height> = head;
+    if (!("reason" in told) || told.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
     await new Promise((resolve) => setTimeout(resolve, HEAD_RETRIES.pauseMs));
   }
 }

@@ -122,6 +122,14 @@ t.test("CL1: a sealing key is proven only beside a recent header that names no o
   t.match(await keyBy(IN_NEXT_EPOCH), reasons("replacedValidators"));
 });
 
+t.test("CL1: for a sealing key, a newest block whose certificate is not shown yet is asked for again", async (t) => {
+  const later = toHex(certificateCodec.encode(certify(genesis, childOf(FIRST), { signers: [0, 1, 2] })));
+  const early = [{ encodedHeader: toHex(blockHeaderCodec.encode(FIRST)), certificate: { hex: later } }];
+  const { ask } = gatewayOf([showingKey({ say: (path) => (path === "certificates/12" ? early.shift() : undefined) })]);
+  t.match(await ask("sealing"), { proven: { keyId: FIRST.keyId } });
+  t.equal(early.length, 0);
+});
+
 t.test("CL11: a node that refuses everything is passed over, and asked last afterwards", async (t) => {
   for (const status of [400, 403, 404, 422]) {
     const { ask } = gatewayOf([always(status, "no"), {}, {}, {}]);

@@ -153,6 +153,28 @@ t.test("CL1: createTrader: where validators can change, it seals only to the key
   }
 });
 
+t.test("CL1: createTrader: a newer header with another key is noticed on every chain and with every checkpoint", async (t) => {
+  const replaced = { keyId: "77".repeat(32) as KeyId };
+  for (const [genesis, checkpoint, change, reason] of [
+    [WITH_MEMBERS, "genesis", replaced, "replacedKey"],
+    [FIXED, undefined, replaced, "replacedKey"],
+    [FIXED, UNDATED, replaced, "replacedKey"],
+  ] as const) {
+    const { now, options } = start(genesis, checkpoint);
+    Object.assign(now, { day: 5, change });
+    t.match(await createTrader({ ...options, account: payer }).send([placeOrder(ORDER)]), { type: "notSent", reason });
+  }
+});
+
+t.test("CL1: createTrader: without a sign of members, an `rpc` that shows no certificates will do", async (t) => {
+  for (const certificate of [undefined, () => Promise.reject(new Error("not used")), async () => ({ ok: false, failure: SENT })]) {
+    const { now, options } = start(FIXED);
+    now.day = 5;
+    const rpc = { ...options.rpc, certificate } as unknown as Rpc;
+    t.match(await createTrader({ ...options, rpc, account: payer }).send([placeOrder(ORDER)]), SENT);
+  }
+});
+
 t.test("CL1: sealingKey: a newest block whose certificate is not shown yet is asked for again", async (t) => {
   const { options, newest } = start(WITH_MEMBERS);
   const later = certify(WITH_MEMBERS, header({ height: Height.of(101) }), { signers: SIGNERS });
