@@ -36,6 +36,7 @@ export async function closeUnaskedDebugger(): Promise<boolean> {
 }
 
 interface ForeignFunctions {
+  readonly permissions: { querySync(permission: { readonly name: "ffi" }): { readonly state: string } };
   dlopen(library: string, symbols: object): { readonly symbols: { signal(signal: number, handler: number): unknown } };
 }
 
@@ -45,6 +46,8 @@ const SIG_IGN = 1;
  *  listener, so this has to come after that listener. */
 function ignoreInKernel(signal: number): void {
   const { Deno } = globalThis as unknown as { readonly Deno: ForeignFunctions };
+  // A node needs this permission for its signatures. Other commands may run without it.
+  if (Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
   const library = process.platform === "darwin" ? "libSystem.B.dylib" : "libc.so.6";
   Deno.dlopen(library, { signal: { parameters: ["i32", "usize"], result: "usize" } }).symbols.signal(signal, SIG_IGN);
 }

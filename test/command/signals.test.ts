@@ -23,3 +23,15 @@ t.test(
     t.equal(run([], ""), "closed false, open false");
   },
 );
+
+const deno = findRuntime("deno")?.executable;
+
+t.test(
+  "Z5: disableDebuggerSignal: a command on Deno runs without the permission for libraries",
+  { skip: deno === undefined && "no Deno" },
+  async (t) => {
+    const script = `(await import("${SIGNALS}")).disableDebuggerSignal(); console.log("runs");`;
+    const flags = ["run", "--no-prompt", "--allow-read", "--allow-env", "--allow-sys", "-"];
+    t.equal(execFileSync(deno, flags, { input: script, encoding: "utf8", stdio: "pipe" }), "runs\n");
+  },
+);
