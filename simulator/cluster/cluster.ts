@@ -167,12 +167,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   network.onRelease((act) => scheduler.after(0, act));
   startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
-  const joining = startAllJoining({
-    host,
-    nodes,
-    restart: (index, change) => restartWith(cluster, index, change),
-    checkpointOf: (index) => configs[index]?.checkpoint,
-  });
+  const joining = startAllJoining({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
   const cluster: SimulatedCluster = {
     world,
     scheduler,

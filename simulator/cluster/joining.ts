@@ -2,6 +2,7 @@
  *  sends its own requests, and restarts the validator on the store that has begun anew. */
 
 import { isBodyUnderRoot } from "../../replica/blocks/block_flow.ts";
+import type { ReplicaConfig } from "../../replica/context.ts";
 import {
   isAdoptable,
   type Joiner,
@@ -10,7 +11,7 @@ import {
   type LoadedHistory,
   type OwnChain,
 } from "../../replica/joining/interface.ts";
-import { createJoiner, type JoinerOptions } from "../../replica/joining/joiner.ts";
+import { createJoiner } from "../../replica/joining/joiner.ts";
 import { followStoredSets } from "../../replica/joining/stored_sets.ts";
 import { blockCodec } from "../../types/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -38,8 +39,8 @@ export function startAllJoining(parts: {
   readonly host: Host;
   readonly nodes: readonly SimulatedValidator[];
   readonly restart: (index: number, change: () => void) => void;
-  /** What the node was started with. */
-  readonly checkpointOf: (index: number) => JoinerOptions["checkpoint"];
+  /** What each node was last started with. */
+  readonly configs: readonly ReplicaConfig[];
 }): readonly SimulatedJoining[] {
   const { host, nodes } = parts;
   const { weights, protocol } = host.world.scenario;
@@ -84,7 +85,7 @@ function startSimulatedJoining(
       leadMin: joiningLead,
       requestDeadlineMs: DEADLINE_MS,
       firstRequestId: FIRST_REQUEST_ID,
-      checkpoint: options.checkpointOf(validator.index),
+      checkpoint: options.configs[validator.index]?.checkpoint,
       own: own(),
     });
     return joiner;
