@@ -15,6 +15,7 @@ import { isEndRight } from "../epochs/epoch_end.ts";
 import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
 import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
 import { type Body, blockOf } from "./bodies.ts";
+import { ROOTS_KEPT } from "./execution.ts";
 import { findListed, isBranchKnown } from "./held.ts";
 
 export function checkBody(context: Context, effect: Extract<ConsensusEffect, { type: "checkBody" }>): void {
@@ -95,6 +96,7 @@ function settle(context: Context, body: Body): void {
   }
   if (isAnyTooEarly(context.application, body.transactions, body.proposal.header.height)) body.state = "invalid";
   const verdict = body.state === "invalid" ? "invalid" : judgeRoot(context, body);
+  if (verdict === "skipped") return;
   if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
     context.blocks.awaitingEarlier.add(body);
     return;
@@ -133,13 +135,16 @@ export function storeBody(context: Context, body: Body): void {
   context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body) });
 }
 
-/** unknown: the root is of a height that we have not executed. An unchanged claim is judged against the parent's. */
-function judgeRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" {
+/** unknown: the root is of a height that we have not executed yet. skipped: of one that we never will, since we began with a snapshot above it (E31); others
+ *  vote. An unchanged claim is judged against the parent's. */
+function judgeRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
   const { header } = body.proposal;
   const ours = context.blocks.execution.rootAt(header.executedHeight);
   if (ours !== undefined) return ours === header.executedRoot ? "valid" : "invalid";
   if (header.executedHeight > context.blocks.execution.final.height) return "unknown";
   const parent = context.blocks.bodies.get(header.parentHash)?.proposal.header ?? context.blocks.finalHeader;
   const isUnchanged = parent?.executedHeight === header.executedHeight && parent.executedRoot === header.executedRoot;
-  return isUnchanged ? "valid" : "invalid";
+  if (isUnchanged) return "valid";
+  // Had we executed so recent a height, we would still know its root.
+  return context.blocks.execution.final.height - header.executedHeight < ROOTS_KEPT ? "skipped" : "invalid";
 }

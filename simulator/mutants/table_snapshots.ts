@@ -51,6 +51,17 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "skipped-root-is-wrong",
+    rule: "E31",
+    class: "catchUp",
+    file: "replica/blocks/body_flow.ts",
+    find: '< ROOTS_KEPT ? "skipped" : "invalid";',
+    replace: '< 0 ? "skipped" : "invalid";',
+    what: "A node that began with a snapshot calls a block invalid that names a root below it, and stops as diverged when it is certified.",
+    needs: "A proposal just above the snapshot that arrives after the snapshot was adopted.",
+    scenario: "root_below_snapshot",
+  },
+  {
     name: "blocks-wait-for-claims",
     rule: "E30",
     class: "catchUp",
