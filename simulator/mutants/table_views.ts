@@ -75,7 +75,7 @@ export const PROPOSAL_MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "A block may name a lower executed height than its parent.",
     needs: "A leader that names an older state root than its parent's.",
-    scenario: "strategy_wrong_header",
+    scenario: "execution_below_parent",
   },
   {
     name: "execution-lag-off-by-one",
