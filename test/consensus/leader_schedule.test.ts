@@ -1,6 +1,5 @@
 /** Leaders and pauses: rotation, the k-th lost view, quorum among the active, and the same answer from a bounded window. */
 
-import fc from "fast-check";
 import t from "tap";
 import {
   foldPauses,
@@ -13,6 +12,7 @@ import {
 import { Height, View } from "../../types/ids.ts";
 import { isQuorum } from "../../types/validator_set.ts";
 import { createFixture } from "../support/consensus_fixture.ts";
+import { fc } from "../support/seeded.ts";
 
 const { validators } = createFixture([1, 1, 1, 1]);
 

@@ -1,12 +1,12 @@
 /** R9: merging, gaining and pruning of safety records. */
 
-import fc from "fast-check";
 import t from "tap";
 import { createRecords } from "../../consensus/records.ts";
 import { AssertionError } from "../../types/assert.ts";
 import { type BlockHash, Epoch, Height, View } from "../../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/safety_record.ts";
 import { createFixture, timeoutOf } from "../support/consensus_fixture.ts";
+import { fc } from "../support/seeded.ts";
 
 const A = "aa".repeat(32) as BlockHash;
 const B = "bb".repeat(32) as BlockHash;

@@ -1,6 +1,5 @@
 /** R5 and the pacemaker: when a view is given up, when nothing happens at all, what is repeated while stuck. */
 
-import fc from "fast-check";
 import t from "tap";
 import { backedOffDeltaMs, deltaMsOf, measureDelay, NO_ESTIMATE } from "../../consensus/delay_estimate.ts";
 import { createPacemaker, RESEND_BACK_OFF_MAX } from "../../consensus/pacemaker.ts";
@@ -10,6 +9,7 @@ import type { BlockHeader } from "../../types/block.ts";
 import { Height, TimestampMs, type TransactionHash, View } from "../../types/ids.ts";
 import { ballotOf, CONFIG, directly, GENESIS_TIME, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
+import { fc } from "../support/seeded.ts";
 
 const COUNT = { count: 4 };
 const first = headerOver(undefined, 1, COUNT);

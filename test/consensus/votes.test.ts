@@ -1,6 +1,5 @@
 /** R3, R10, R11, R12: votes on their way to a certificate, the bounds around them, and what two signatures prove. */
 
-import fc from "fast-check";
 import t from "tap";
 import { isCertificateValid } from "../../consensus/certificate_check.ts";
 import { createVoteCollector } from "../../consensus/vote_collector.ts";
@@ -12,6 +11,7 @@ import { Signers } from "../../types/validator_set.ts";
 import { type Ballot, type SignedVote, timeoutBallot } from "../../types/vote.ts";
 import { ballotOf, createFixture, directly, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, signed } from "../support/core_driver.ts";
+import { fc } from "../support/seeded.ts";
 
 const COUNT = { count: 4 };
 const first = headerOver(undefined, 1, COUNT);

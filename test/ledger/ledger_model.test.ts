@@ -1,7 +1,6 @@
 /** Random blocks, valid and invalid in every way, through the ledger and through its independent model: results, balances and
  *  roots must agree after every block, money is conserved, and a restored ledger goes on like the original. */
 
-import fc from "fast-check";
 import t from "tap";
 import { verifyAccountProof } from "../../ledger/account_proof.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
@@ -11,6 +10,7 @@ import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transaction.ts";
 import { holds } from "../support/property.ts";
+import { fc } from "../support/seeded.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerWorld, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_world.ts";
 
 const people = [ALICE, BOB, CAROL, ISSUER, account("dave"), account("erin")];

@@ -1,11 +1,11 @@
 /** Frames out of arbitrary chunks, against the simplest second version: join everything, then cut. */
 
-import fc from "fast-check";
 import t from "tap";
 import { createFrameParser } from "../../p2p/frame_parser.ts";
 import { CONTROL_PING, CONTROL_PONG, controlFrame, FRAME_HEADER_BYTES, frameBytesMax, lengthPrefixed, tokenBytes } from "../../p2p/wire.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { encodeMessage } from "../../types/message.ts";
+import { fc } from "../support/seeded.ts";
 import { voteMessage } from "./support.ts";
 
 const KNOWN_TYPES = [1, 2, 3, 4, 128, 129, 130];

@@ -1,7 +1,6 @@
 /** The queue before a direct stream: bounds, drop rule, order, and one write per turn. */
 
 import type { Stream } from "@libp2p/interface";
-import fc from "fast-check";
 import t from "tap";
 import { createDirectLink } from "../../p2p/direct_link.ts";
 import { createFrameParser } from "../../p2p/frame_parser.ts";
@@ -9,6 +8,7 @@ import { createFrameQueue, type FrameKind } from "../../p2p/frame_queue.ts";
 import { createTurnEnd } from "../../p2p/turn_end.ts";
 import { lengthPrefixed } from "../../p2p/wire.ts";
 import { encodeMessage } from "../../types/message.ts";
+import { fc } from "../support/seeded.ts";
 import { TEST_LIMITS, until, voteMessage } from "./support.ts";
 
 const KINDS: readonly FrameKind[] = [

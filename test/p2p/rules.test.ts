@@ -1,6 +1,5 @@
 /** Pure rules of the network: scores, gaps between links, batches of transactions, rates, answers, wire forms. */
 
-import fc from "fast-check";
 import t from "tap";
 import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../p2p/handshake.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
@@ -15,6 +14,7 @@ import { type AccountId, Epoch, Height, ValidatorIndex, type ValidatorSetHash, V
 import type { PeerKey } from "../../types/sender.ts";
 import { Signers } from "../../types/validator_set.ts";
 import { timeoutBallot } from "../../types/vote.ts";
+import { fc } from "../support/seeded.ts";
 import { CHAIN, OTHER_CHAIN, statusAt, TEST_LIMITS, until } from "./support.ts";
 
 const peer = (name: string): PeerKey => name as PeerKey;

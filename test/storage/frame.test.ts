@@ -1,6 +1,5 @@
 /** Framing: a frame proves itself against any single change; a scan proves order; a torn tail is told from damage. */
 
-import fc from "fast-check";
 import t from "tap";
 import { checksumIn, containsFrame, decodeFrame, FRAME_PAYLOAD_BYTES_MAX, FRAME_TYPES, frameHeader } from "../../storage/frame.ts";
 import { decodeFinality, decodeJournalFrame, encodeFinality, encodeJournalFrame, FINALITY_BYTES } from "../../storage/journal_codec.ts";
@@ -12,6 +11,7 @@ import { BLOCK_OPENINGS_MAX } from "../../types/limits.ts";
 import { FAILED_SHARES_MAX } from "../../types/opening_message.ts";
 import type { Opening } from "../../types/sealing.ts";
 import type { StopChange } from "../../types/signing_stop.ts";
+import { fc } from "../support/seeded.ts";
 import * as fixtures from "./fixtures.ts";
 
 function frameOf(payload: Uint8Array, previous = new Uint8Array(16)): Uint8Array {

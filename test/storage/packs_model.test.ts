@@ -1,7 +1,6 @@
 /** E28: snapshots in packs against a model that knows names alone: random changes, loaded parts, damage, and crashes. What is on the disk is judged on a
  *  copy of it, so that judging finds no damage for the store. */
 
-import fc from "fast-check";
 import t from "tap";
 import { type CrashMode, FaultyDisk, randomOf } from "../../simulator/cluster/faulty_files.ts";
 import { type Files, hookFiles } from "../../storage/files.ts";
@@ -9,6 +8,7 @@ import { STORE_LIMITS } from "../../storage/limits.ts";
 import { PACK_ENTRY_BYTES, PACK_HEAD_BYTES } from "../../storage/pack_file.ts";
 import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
 import { assert } from "../../types/assert.ts";
+import { fc } from "../support/seeded.ts";
 import { bytesOf, snapshotOf } from "./fixtures.ts";
 import { damageByte, packedParts } from "./pack_contents.ts";
 

@@ -1,13 +1,13 @@
 /** The file store against its in-memory twin: random sequences of saves, snapshots, crashes and clean restarts; after each
  *  step both answer every question alike. */
 
-import fc from "fast-check";
 import t from "tap";
 import type { Durable } from "../../replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
+import { fc } from "../support/seeded.ts";
 import * as fixtures from "./fixtures.ts";
 import { blockHashOf, blockOf, describeRecovered, describeStore, EMPTY, IDENTITY, snapshotOf } from "./fixtures.ts";
 

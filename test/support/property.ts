@@ -1,7 +1,7 @@
 /** Runs a fast-check property as one assertion whose message carries the seed, or the counterexample when it fails. */
 
-import fc from "fast-check";
 import type { Test } from "tap";
+import { fc } from "./seeded.ts";
 
 /** A counterexample of some hundred bytes says little beyond its beginning; the seed stands in front. */
 const REPORT_CHARACTERS_MAX = 4_000;

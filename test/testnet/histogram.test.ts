@@ -1,6 +1,5 @@
 /** Merging latency histograms, checked against sorting the values themselves. */
 
-import fc from "fast-check";
 import t from "tap";
 import {
   addHistograms,
@@ -11,6 +10,7 @@ import {
   percentile,
   subtractHistograms,
 } from "../../testnet/histogram.ts";
+import { fc } from "../support/seeded.ts";
 
 const BOUNDS_MS = [1, 2, 4, 8, 16, 32];
 

@@ -1,11 +1,11 @@
 /** The short way to write and read pages, against the codec that defines their encoding. */
 
-import fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { partsIn } from "../../types/parts_answer.ts";
 import { decodeResponseInPlace, encodeResponseInPlace, syncResponseCodec } from "../../types/sync.ts";
 import { holds } from "../support/property.ts";
+import { fc } from "../support/seeded.ts";
 
 const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 5 });
 

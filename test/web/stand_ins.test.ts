@@ -1,11 +1,11 @@
 /** What the dashboard has built in, in the place of packages, does the same as they do. */
 
 import * as packaged from "@chainsafe/as-sha256";
-import fc from "fast-check";
 import { LRUCache } from "lru-cache";
 import t from "tap";
 import { LRUCache as StandIn } from "../../web/proof/lru_cache.ts";
 import * as standIn from "../../web/proof/sha256.ts";
+import { fc } from "../support/seeded.ts";
 
 const key = fc.nat(9);
 const acts = fc.array(fc.record({ act: fc.constantFrom("get", "set", "set", "peek", "has", "delete"), key }), { maxLength: 60 });

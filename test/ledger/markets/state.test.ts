@@ -116,7 +116,7 @@ function randomPlan(prng: Prng): Plan {
 }
 
 t.test("X6 X7: restored at any block, with other seeds and simulations in between, a ledger gives the same roots and events", async (t) => {
-  const seed = Math.floor(Math.random() * 2 ** 32);
+  const seed = 1;
   const prng = createPrng(seed);
   const genesis = marketGenesis();
   const world = new MarketWorld({ genesis: { ...genesis, parameters: { ...genesis.parameters, builderBondMin: 1_000n } } }).open();

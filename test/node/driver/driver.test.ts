@@ -1,6 +1,5 @@
 /** The driver against a scripted machine and a store whose writes finish when the test says so: the order of everything is a trace. */
 
-import fc from "fast-check";
 import t from "tap";
 import { CommandFailure, exitCodeOf } from "../../../command/failure.ts";
 import { createDriver, type DriverEffect } from "../../../node/driver/driver.ts";
@@ -11,6 +10,7 @@ import { Epoch, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts"
 import { emptySafetyRecord } from "../../../types/safety_record.ts";
 import { timeoutBallot } from "../../../types/vote.ts";
 import { momentAt } from "../../support/consensus_fixture.ts";
+import { fc } from "../../support/seeded.ts";
 
 const NO_DURABLE: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
 const recordOf = (view: number): Durable => ({ ...NO_DURABLE, records: [emptySafetyRecord(Epoch.ZERO, View.of(view))] });

@@ -1,12 +1,12 @@
 /** The timeline: what of a history is drawn where, and that it stays bounded by the rule that it states. */
 
-import fc from "fast-check";
 import t from "tap";
 import { createSampler } from "../../../simulator/report/sampler.ts";
 import { buildTimeline, TIMELINE_LIMITS, type Timeline } from "../../../simulator/report/timeline.ts";
 import type { Fault } from "../../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
+import { fc } from "../../support/seeded.ts";
 import { clusterHistory, scenarioOf } from "./history.ts";
 import { SAMPLE_FACTS } from "./sample_facts.ts";
 
