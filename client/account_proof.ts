@@ -5,10 +5,10 @@
 import "./codecs.ts";
 
 import { sha256 } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
+import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { bytesEqual, compareBytes, concatBytes, fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { certificateCodec } from "../types/vote.ts";
+import { certificateCodec } from "../types/votes/vote.ts";
 import { type Leaf, type Proof, proofCodec, TREE_DEPTH } from "./account_proof_codec.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";

@@ -4,7 +4,7 @@
 import type { Refusal } from "../types/application.ts";
 import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../types/limits.ts";
-import { type KeyId, SEALING_SIZES, type SealingKey } from "../types/sealing.ts";
+import { type KeyId, SEALING_SIZES, type SealingKey } from "../types/sealing/sealing.ts";
 import { amountOf, bytesOf, hashOf, integerOf, type JsonObject, listOf, objectOf, signedAmountOf, textOf } from "./json.ts";
 
 export type SubmitOutcome =

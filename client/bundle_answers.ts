@@ -1,7 +1,7 @@
 /** What a builder's node answers about bundles and about the builder, read by hand. Amounts are in the smallest unit of the fee asset.
  *  All of it is the word of that builder; that a bundle ran can be asked of any other node, by the hashes of its transactions. */
 
-import type { BuilderEndpoint } from "../types/builder.ts";
+import type { BuilderEndpoint } from "../types/blocks/builder.ts";
 import type { AccountId, BlockHash, BundleId, Height, TransactionHash } from "../types/ids.ts";
 import { amountOf, hashOf, integerOf, type JsonObject, listOf, objectOf, signedAmountOf, textOf } from "./json.ts";
 

@@ -6,13 +6,18 @@ import "./codecs.ts";
 
 import { bundleIdOf } from "../crypto/bundle_id.ts";
 import { groupHashOf } from "../crypto/group.ts";
-import { bundleMessageBytes } from "../types/bid.ts";
+import { bundleMessageBytes } from "../types/blocks/bid.ts";
 import { toHex } from "../types/bytes.ts";
-import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../types/envelope.ts";
 import type { AccountId, BundleId, GroupHash, Height } from "../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
-import { type Operation, signedTransactionCodec, type TransactionPayload, transactionPayloadCodec } from "../types/transaction.ts";
+import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
+import {
+  type Operation,
+  signedTransactionCodec,
+  type TransactionPayload,
+  transactionPayloadCodec,
+} from "../types/transactions/transaction.ts";
 import { rulesHeardOf } from "./chain_rules.ts";
 import { type PreparedTransaction, signedForGroup, type TransactionTerms } from "./open.ts";
 import { flawOfOperations, isUnsigned, transfer } from "./operations.ts";

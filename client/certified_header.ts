@@ -6,12 +6,12 @@ import "./codecs.ts";
 
 import { createNobleSuite } from "../crypto/bls_noble.ts";
 import { hashHeader } from "../crypto/hashes.ts";
-import type { BlockHeader } from "../types/block.ts";
+import type { BlockHeader } from "../types/blocks/block.ts";
 import { type ChainId, View } from "../types/ids.ts";
-import { ballotSigningBytes } from "../types/signing.ts";
 import type { BlsSuite } from "../types/suites.ts";
-import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/validator_set.ts";
-import type { Certificate } from "../types/vote.ts";
+import { ballotSigningBytes } from "../types/votes/signing.ts";
+import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 
 /** A block's hash, for whoever shows a proven header. */
 export { hashHeader };

@@ -1,7 +1,7 @@
 /** CL10: what is verified about a chain, whichever node showed it. The light clients of several nodes share one, so that no node can take back what
  *  another has proven. */
 
-import type { BlockHeader } from "../types/block.ts";
+import type { BlockHeader } from "../types/blocks/block.ts";
 import type { ValidatorSets } from "./validator_sets.ts";
 
 export interface ChainKnowledge {

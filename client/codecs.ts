@@ -2,9 +2,9 @@
 
 import { takeBack } from "./lent_buffer.ts";
 
-import "../types/bid.ts";
+import "../types/blocks/bid.ts";
 import "../types/genesis.ts";
-import "../types/market_proof.ts";
+import "../types/markets/market_proof.ts";
 import "../types/message.ts";
 import "./account_proof_codec.ts";
 

@@ -2,7 +2,7 @@
  *  `createLightClient({ rpc, chainId, bls: await loadFastBls() })`. It judges alike: what does not parse, is infinity or lies outside the subgroup is false. */
 
 import bls from "bls-eth-wasm";
-import { createBoundedMap } from "../types/bounded_map.ts";
+import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { ChainTrust } from "./certified_header.ts";
 
 type PublicKey = InstanceType<typeof bls.PublicKey>;

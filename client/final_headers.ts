@@ -4,9 +4,9 @@
 import "./codecs.ts";
 
 import { hashHeader } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec, isClosing } from "../types/block.ts";
+import { type BlockHeader, blockHeaderCodec, isClosing } from "../types/blocks/block.ts";
 import { type BlockHash, Height } from "../types/ids.ts";
-import { type Certificate, certificateCodec } from "../types/vote.ts";
+import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedBlock } from "./answers.ts";
 import { flawOfCertificate } from "./certified_header.ts";
 import type { RpcFailure } from "./http.ts";

@@ -5,9 +5,9 @@
 import "./codecs.ts";
 
 import type { Refusal } from "../types/application.ts";
-import { sealedEnvelopeCodec } from "../types/envelope.ts";
 import type { BundleId, Height, TransactionHash } from "../types/ids.ts";
-import { signedTransactionCodec } from "../types/transaction.ts";
+import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
+import { signedTransactionCodec } from "../types/transactions/transaction.ts";
 import type { ExecutedStatus, TransactionStatus } from "./answers.ts";
 import type { BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 import type { PreparedBundle } from "./bundles.ts";

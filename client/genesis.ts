@@ -16,10 +16,10 @@ import {
 } from "../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
-import type { FeeLevel, MarketParameters } from "../types/markets.ts";
-import type { MembersParameters } from "../types/members.ts";
+import type { FeeLevel, MarketParameters } from "../types/markets/markets.ts";
+import type { MembersParameters } from "../types/members/members.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
-import type { Validator, ValidatorSetContext } from "../types/validator_set.ts";
+import type { Validator, ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { amountOf, bytesOf, hashOf, integerOf, type JsonObject, listOf, objectOf, textOf } from "./json.ts";
 
 /** A chain to deal with: what is signed names its id, what is certified is signed by its validators. */

@@ -3,7 +3,7 @@
 import type { AccountId, Height, TimestampMs, TransactionHash } from "../types/ids.ts";
 import "./codecs.ts";
 
-import { OPERATION_KINDS, type OperationKind } from "../types/transaction.ts";
+import { OPERATION_KINDS, type OperationKind } from "../types/transactions/transaction.ts";
 import { amountOf, hashOf, integerOf, listOf, objectOf, textOf } from "./json.ts";
 
 export interface HistoryPage {

@@ -1,7 +1,7 @@
 /** The SDK as one module: `import { createRpc, signOpen } from "sealstone"`. */
 
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
-export type { Operation } from "../types/transaction.ts";
+export type { Operation } from "../types/transactions/transaction.ts";
 export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
 export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
 export type { BuilderAnswer, BundleStatus, NotIncludedReason } from "./bundle_answers.ts";

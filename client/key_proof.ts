@@ -5,9 +5,9 @@
 import "./codecs.ts";
 
 import { keyIdOf } from "../crypto/sealing/key_id.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
-import { SEALING_SIZES, type SealingKey } from "../types/sealing.ts";
-import { certificateCodec } from "../types/vote.ts";
+import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
+import { SEALING_SIZES, type SealingKey } from "../types/sealing/sealing.ts";
+import { certificateCodec } from "../types/votes/vote.ts";
 import type { KeyProof } from "./answers.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 

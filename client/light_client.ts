@@ -4,11 +4,11 @@
 import "./codecs.ts";
 
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/block.ts";
+import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/blocks/block.ts";
 import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
-import type { SealingKey } from "../types/sealing.ts";
-import { signedTransactionCodec, type TransactionPayload } from "../types/transaction.ts";
-import { certificateCodec } from "../types/vote.ts";
+import type { SealingKey } from "../types/sealing/sealing.ts";
+import { signedTransactionCodec, type TransactionPayload } from "../types/transactions/transaction.ts";
+import { certificateCodec } from "../types/votes/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock, KeyProof } from "./answers.ts";
 import type { CertificateFlaw, ChainTrust } from "./certified_header.ts";

@@ -2,7 +2,7 @@
  *  ticks, sizes in lots, money in grains. */
 
 import type { AccountId, Height, TimestampMs } from "../types/ids.ts";
-import { GONE_REASONS, type GoneReason } from "../types/market_event.ts";
+import { GONE_REASONS, type GoneReason } from "../types/markets/market_event.ts";
 import {
   type Book,
   type BookLevel,
@@ -12,7 +12,7 @@ import {
   type MarketState,
   type OpenOrder,
   type Side,
-} from "../types/markets.ts";
+} from "../types/markets/markets.ts";
 import { type CertifiedAccount, certifiedOf } from "./answers.ts";
 import { hashOf, integerOf, type JsonObject, listOf, objectOf, textOf } from "./json.ts";
 

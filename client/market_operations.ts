@@ -4,9 +4,9 @@
 import "./codecs.ts";
 
 import type { AccountId, Height } from "../types/ids.ts";
-import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/market_operation.ts";
-import { type AgentRights, ALL_MARKETS, ORDER_ID_MAX, type Side } from "../types/markets.ts";
-import type { Operation } from "../types/transaction.ts";
+import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/markets/market_operation.ts";
+import { type AgentRights, ALL_MARKETS, ORDER_ID_MAX, type Side } from "../types/markets/markets.ts";
+import type { Operation } from "../types/transactions/transaction.ts";
 import { linked } from "./operations.ts";
 
 interface OfSubaccount {

@@ -4,12 +4,12 @@
 import "./codecs.ts";
 
 import { sha256 } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
+import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { bytesEqual, concatBytes, fromHex } from "../types/bytes.ts";
 import type { Codec } from "../types/codec.ts";
 import type { TransactionHash } from "../types/ids.ts";
-import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/market_event.ts";
-import { ORDER_OPTIONS } from "../types/market_operation.ts";
+import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../types/markets/market_operation.ts";
 import {
   MARKET_FIELDS,
   type MarketEventProof,
@@ -21,9 +21,9 @@ import {
   STATE_FIELDS,
   type SubaccountProof,
   subaccountProofCodec,
-} from "../types/market_proof.ts";
-import type { OpenOrder, SubaccountId } from "../types/markets.ts";
-import { certificateCodec } from "../types/vote.ts";
+} from "../types/markets/market_proof.ts";
+import type { OpenOrder, SubaccountId } from "../types/markets/markets.ts";
+import { certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";

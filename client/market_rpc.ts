@@ -1,7 +1,7 @@
 /** The questions about markets that a node answers. */
 
 import type { AccountId, TransactionHash } from "../types/ids.ts";
-import type { SubaccountId } from "../types/markets.ts";
+import type { SubaccountId } from "../types/markets/markets.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import type { Answer } from "./http.ts";
 import {

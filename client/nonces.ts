@@ -4,7 +4,7 @@
  *  Nothing is lost when a nonce is never used: a sender may leave gaps (L3). So what was handed out and not signed is free again after a while, and
  *  what lies far from where the chain stands, as of another chain, does not count. */
 
-import { type BoundedMap, createBoundedMap } from "../types/bounded_map.ts";
+import { type BoundedMap, createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { AccountId } from "../types/ids.ts";
 
 export interface NonceWindow {

@@ -6,7 +6,7 @@ import { hashTransaction } from "../crypto/hashes.ts";
 import { fromHex } from "../types/bytes.ts";
 import { type AccountId, type ChainId, type GroupHash, Height, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
-import { buildTransaction, type Operation } from "../types/transaction.ts";
+import { buildTransaction, type Operation } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
 import { flawOfOperations, isUnsigned, type OperationFlaw } from "./operations.ts";

@@ -4,7 +4,7 @@
 import "./codecs.ts";
 
 import { type AccountId, parseHash } from "../types/ids.ts";
-import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transaction.ts";
+import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 
 export type OperationFlaw = "noOperations" | "tooManyOperations" | "operationOutOfRange";
 

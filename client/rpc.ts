@@ -2,7 +2,7 @@
 
 import "./codecs.ts";
 
-import { BOUNDARIES_MAX, boundaryCodec } from "../types/boundary.ts";
+import { BOUNDARIES_MAX, boundaryCodec } from "../types/blocks/boundary.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import { transactionBatchCodec } from "../types/message.ts";

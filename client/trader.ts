@@ -4,10 +4,10 @@
 import "./codecs.ts";
 
 import { type ChainId, Height } from "../types/ids.ts";
-import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/market_operation.ts";
-import type { Side } from "../types/markets.ts";
-import type { SealingKey } from "../types/sealing.ts";
-import type { Operation } from "../types/transaction.ts";
+import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import type { Side } from "../types/markets/markets.ts";
+import type { SealingKey } from "../types/sealing/sealing.ts";
+import type { Operation } from "../types/transactions/transaction.ts";
 import type { ChainTrust } from "./certified_header.ts";
 import { type FollowResult, submitAndFollow } from "./follow.ts";
 import type { GenesisAnswer } from "./genesis.ts";

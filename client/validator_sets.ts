@@ -7,10 +7,10 @@
 
 import { nextSetOf, provenHeaderOf } from "../crypto/boundary.ts";
 import { hashHeader } from "../crypto/hashes.ts";
-import { type BlockHeader, isTail } from "../types/block.ts";
-import { BOUNDARY_AGE_MS_MAX, boundaryCodec } from "../types/boundary.ts";
+import { type BlockHeader, isTail } from "../types/blocks/block.ts";
+import { BOUNDARY_AGE_MS_MAX, boundaryCodec } from "../types/blocks/boundary.ts";
 import { Epoch } from "../types/ids.ts";
-import type { Certificate } from "../types/vote.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
 import type { Answer, RpcFailure } from "./http.ts";
 

@@ -3,7 +3,7 @@
  *  Never judges a block; who inserts keeps R10's bounds. */
 
 import { assert } from "../types/assert.ts";
-import type { BlockHeader, EpochEnd, Proposal } from "../types/block.ts";
+import type { BlockHeader, EpochEnd, Proposal } from "../types/blocks/block.ts";
 import type { BlockHash, Height, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";

@@ -3,13 +3,13 @@
  *  R3 a quorum by weight; R10 within the set; R13 of this epoch, which the signed bytes contain. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
-import type { Block, BlockHeader, Justification } from "../types/block.ts";
+import type { Block, BlockHeader, Justification } from "../types/blocks/block.ts";
 import { View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, SIGNERS_BYTES } from "../types/limits.ts";
-import { ballotSigningBytes, type SigningDomain } from "../types/signing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/validator_set.ts";
-import type { Certificate } from "../types/vote.ts";
+import { ballotSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
+import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
 
 export interface CertificateContext {

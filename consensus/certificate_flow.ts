@@ -4,7 +4,7 @@
 
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
-import type { Ballot, Certificate } from "../types/vote.ts";
+import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
 import { emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";

@@ -3,8 +3,8 @@
  *  R10: a certificate gets here only after verification, so a forger cannot fill it; finality prunes it. */
 
 import { type ValidatorIndex, View } from "../types/ids.ts";
-import { Signers } from "../types/validator_set.ts";
-import type { Certificate, VoteKind } from "../types/vote.ts";
+import { Signers } from "../types/votes/validator_set.ts";
+import type { Certificate, VoteKind } from "../types/votes/vote.ts";
 import type { Writable } from "../types/writable.ts";
 
 export interface Certificates {

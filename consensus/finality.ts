@@ -2,10 +2,10 @@
  *  else, when the CC was handed out. Catch-up may move the root too; then the replica has finalized already. */
 
 import { hashHeader } from "../crypto/hashes.ts";
-import { type BlockHeader, isClosing } from "../types/block.ts";
+import { type BlockHeader, isClosing } from "../types/blocks/block.ts";
 import { type BlockHash, View } from "../types/ids.ts";
-import { Signers } from "../types/validator_set.ts";
-import type { Certificate } from "../types/vote.ts";
+import { Signers } from "../types/votes/validator_set.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { factsOf, type ParentFacts, type TreeBlock } from "./block_tree.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "./leader_schedule.ts";
 import { emit, enterView, type Machine, wantBlock } from "./machine.ts";

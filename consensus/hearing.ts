@@ -4,11 +4,11 @@
  *  after a failure of all, all wait for each other. */
 
 import { fromHex } from "../types/bytes.ts";
-import { HELD_SIGNATURES_MAX, type HeldSignatures } from "../types/held_signatures.ts";
 import type { Epoch, ValidatorIndex } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
-import { proposalSigningBytes } from "../types/signing.ts";
-import { isQuorum } from "../types/validator_set.ts";
+import { HELD_SIGNATURES_MAX, type HeldSignatures } from "../types/votes/held_signatures.ts";
+import { proposalSigningBytes } from "../types/votes/signing.ts";
+import { isQuorum } from "../types/votes/validator_set.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import type { ConsensusOptions } from "./interface.ts";
 import { emit, finalViewOf, type Machine, penalize, weightOf } from "./machine.ts";

@@ -1,18 +1,18 @@
 /** What goes into the consensus core and what comes out. The core is pure: `step(input, moment)` returns effects in order;
- *  `replica/` performs or forwards them. Bodies of blocks are the replica's business: the core sees headers and asks. */
+ *  `engine/replica/` performs or forwards them. Bodies of blocks are the replica's business: the core sees headers and asks. */
 
-import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/block.ts";
-import type { Evidence } from "../types/evidence.ts";
-import type { HeldSignatures } from "../types/held_signatures.ts";
+import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
 import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
 import type { PenaltyReason, Sender } from "../types/sender.ts";
-import type { SigningDomain } from "../types/signing.ts";
-import type { SigningStop, StopChange } from "../types/signing_stop.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import type { ValidatorSetContext } from "../types/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/vote.ts";
+import type { Evidence } from "../types/votes/evidence.ts";
+import type { HeldSignatures } from "../types/votes/held_signatures.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import type { SigningDomain } from "../types/votes/signing.ts";
+import type { SigningStop, StopChange } from "../types/votes/signing_stop.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
+import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/vote.ts";
 import type { EpochStart } from "./epoch_start.ts";
 
 /** view: R5's timers of the current view (proposal and view deadline share it). propose: leader's heartbeat or pacing.

@@ -7,7 +7,7 @@
 import { assert } from "../types/assert.ts";
 import { Height, ValidatorIndex, View } from "../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../types/limits.ts";
-import { isQuorum, type ValidatorSetContext } from "../types/validator_set.ts";
+import { isQuorum, type ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { type EpochStart, GENESIS_START, NEWCOMER_ROUNDS } from "./epoch_start.ts";
 
 /** Blocks that the pauses of a view are computed from. */

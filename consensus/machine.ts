@@ -2,14 +2,14 @@
  *  know the best parent and its leader. Flows take inputs in; `signing.ts` decides what to sign at the end of each step.
  *  R6 any certificate at or above our view moves us; R9 the admitting certificate is recorded on entry. */
 
-import type { BoundedMap } from "../types/bounded_map.ts";
-import type { Evidence, SignedHeader } from "../types/evidence.ts";
+import type { BoundedMap } from "../types/collections/bounded_map.ts";
 import type { BlockHash, Epoch, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
-import type { SigningStop } from "../types/signing_stop.ts";
-import type { Certificate } from "../types/vote.ts";
+import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
+import type { SigningStop } from "../types/votes/signing_stop.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import type { BlockTree, ParentFacts } from "./block_tree.ts";
 import type { Certificates } from "./certificates.ts";
 import type { EpochStart } from "./epoch_start.ts";

@@ -6,9 +6,9 @@
 
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
-import type { SigningStop } from "../types/signing_stop.ts";
-import { isQuorum, Signers } from "../types/validator_set.ts";
-import type { Ballot, Certificate } from "../types/vote.ts";
+import type { SigningStop } from "../types/votes/signing_stop.ts";
+import { isQuorum, Signers } from "../types/votes/validator_set.ts";
+import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import { emit, finalViewOf, type Machine, weightOf } from "./machine.ts";
 import type { Records } from "./records.ts";
 

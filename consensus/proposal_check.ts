@@ -3,13 +3,13 @@
  *  R14: time grows by 1 ms at least; how far it may run ahead of our clock is asked only when we vote.
  *  R15: the rules of the protocol are never taken back; whether a block may raise them is asked only when we vote. */
 
-import { NO_BID } from "../types/bid.ts";
-import { type BlockHeader, isTail } from "../types/block.ts";
-import { nameableAbove } from "../types/common_heights.ts";
+import { NO_BID } from "../types/blocks/bid.ts";
+import { type BlockHeader, isTail } from "../types/blocks/block.ts";
 import type { Epoch, TimestampMs, ValidatorIndex } from "../types/ids.ts";
 import { Height, View, ZERO_HASH } from "../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TIME_DRIFT_MS_MAX, BLOCK_TRANSACTIONS_MAX, EXECUTION_LAG_MAX } from "../types/limits.ts";
 import { FIRST_RULES, type ProtocolRules, SWITCHED_RULES } from "../types/protocol_rules.ts";
+import { nameableAbove } from "../types/sync/common_heights.ts";
 import type { ParentFacts } from "./block_tree.ts";
 import type { ConsensusConfig } from "./interface.ts";
 

@@ -5,10 +5,10 @@
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader, listsRootOf } from "../crypto/hashes.ts";
-import type { BlockHeader, Proposal } from "../types/block.ts";
+import type { BlockHeader, Proposal } from "../types/blocks/block.ts";
 import { type BlockHash, Height } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
-import type { Certificate } from "../types/vote.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { BLOCKS_MAX, ORPHANS_MAX, type ParentFacts, type TreeBlock } from "./block_tree.ts";
 import { isJustificationShaped } from "./certificate_check.ts";
 import { absorbCertificate } from "./certificate_flow.ts";

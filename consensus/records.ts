@@ -4,8 +4,8 @@
 
 import { assert } from "../types/assert.ts";
 import { type BlockHash, type Epoch, type View, ZERO_HASH } from "../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../types/safety_record.ts";
-import type { Ballot } from "../types/vote.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../types/votes/safety_record.ts";
+import type { Ballot } from "../types/votes/vote.ts";
 
 export interface Records {
   /** The record of a view above the last final one; empty when nothing happened there. */

@@ -4,11 +4,11 @@
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
-import { createBoundedMap } from "../types/bounded_map.ts";
+import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import { type BlockHash, Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
-import type { Certificate } from "../types/vote.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { createBlockTree, type ParentFacts } from "./block_tree.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";

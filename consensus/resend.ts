@@ -2,8 +2,8 @@
  *  certificates that others may lack, and ask again for what is still missing. Nothing is signed here that was not recorded. */
 
 import { type View, ZERO_HASH } from "../types/ids.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
-import { type Certificate, timeoutBallot } from "../types/vote.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import { type Certificate, timeoutBallot } from "../types/votes/vote.ts";
 import { seekAncestry } from "./finality.ts";
 import { canSign, emit, finalViewOf, isFar, type Machine, wantBlock } from "./machine.ts";
 

@@ -4,7 +4,7 @@
  *  R9 nothing at or below the last final view, where records may be gone already. */
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
 
 export type SigningRefusal =
   | "viewIsFinal"

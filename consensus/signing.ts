@@ -3,10 +3,10 @@
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
-import type { BlockHeader, Justification, ProposalContents } from "../types/block.ts";
+import type { BlockHeader, Justification, ProposalContents } from "../types/blocks/block.ts";
 import { Height, TimestampMs, View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, RANGE_CERTIFICATES_MAX } from "../types/limits.ts";
-import { type Ballot, timeoutBallot } from "../types/vote.ts";
+import { type Ballot, timeoutBallot } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";

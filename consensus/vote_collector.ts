@@ -6,9 +6,9 @@
 import { assert } from "../types/assert.ts";
 import type { ValidatorIndex, View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
-import { ballotSigningBytes } from "../types/signing.ts";
-import { isQuorum, Signers } from "../types/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/vote.ts";
+import { ballotSigningBytes } from "../types/votes/signing.ts";
+import { isQuorum, Signers } from "../types/votes/validator_set.ts";
+import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/vote.ts";
 import type { Writable } from "../types/writable.ts";
 import type { CertificateContext } from "./certificate_check.ts";
 

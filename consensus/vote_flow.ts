@@ -7,7 +7,7 @@ import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
-import type { Ballot, SignedVote } from "../types/vote.ts";
+import type { Ballot, SignedVote } from "../types/votes/vote.ts";
 import { acceptCertificate } from "./certificate_flow.ts";
 import { accuse, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";

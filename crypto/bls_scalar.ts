@@ -2,7 +2,7 @@
  *  Source: draft-irtf-cfrg-bls-signature-05, minimal-pubkey-size, proof of possession. */
 
 import { concatBytes } from "../types/bytes.ts";
-import { TAGS } from "../types/signing.ts";
+import { TAGS } from "../types/votes/signing.ts";
 
 export const BLS_SECRET_KEY_BYTES = 32;
 export const BLS_PUBLIC_KEY_BYTES = 48;

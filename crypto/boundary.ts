@@ -1,10 +1,10 @@
 /** What a proof that an epoch has ended says, if its parts belong together (E7). Its certificate is checked by whoever knows the set of that epoch. */
 
-import { type BlockHeader, isClosing, isTail } from "../types/block.ts";
-import type { BoundariesHash, BoundaryProof } from "../types/boundary.ts";
+import { type BlockHeader, isClosing, isTail } from "../types/blocks/block.ts";
+import type { BoundariesHash, BoundaryProof } from "../types/blocks/boundary.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import { ZERO_HASH } from "../types/ids.ts";
-import type { ValidatorSetContext } from "../types/validator_set.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { hashHeader, sha256, validatorSetContext } from "./hashes.ts";
 
 /** The header that the certificate is of. */

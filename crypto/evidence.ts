@@ -2,12 +2,12 @@
  *  validator, whatever crashes, never signs such a pair (R1, R2, R4, R5 with R9). */
 
 import { fromHex } from "../types/bytes.ts";
-import type { Evidence, SignedHeader } from "../types/evidence.ts";
 import type { ValidatorIndex } from "../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../types/signing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import type { ValidatorSetContext } from "../types/validator_set.ts";
-import type { SignedVote } from "../types/vote.ts";
+import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
+import type { SignedVote } from "../types/votes/vote.ts";
 import { hashHeader } from "./hashes.ts";
 
 export interface EvidenceContext {

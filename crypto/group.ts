@@ -6,7 +6,7 @@
 import type { SignatureCheck } from "../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import type { GroupHash } from "../types/ids.ts";
-import { groupTransactionSigningBytes, payloadOfSigningBytes, TAGS } from "../types/signing.ts";
+import { groupTransactionSigningBytes, payloadOfSigningBytes, TAGS } from "../types/votes/signing.ts";
 import { sha256 } from "./hashes.ts";
 
 /** SHA-256(tag ‖ SHA-256 of each payload), of encoded payloads with their version byte; 1 to BUNDLE_TRANSACTIONS_MAX of them. */

@@ -1,10 +1,10 @@
 /** Every hash of the protocol: SHA-256 by WebAssembly (`@chainsafe/as-sha256`), so that nodes, light clients and browsers
- *  share one import graph without native code. Y1: a node hands in its runtime's own for what is long. Hashes of headers, genesis and validator sets are tagged (types/signing.ts). */
+ *  share one import graph without native code. Y1: a node hands in its runtime's own for what is long. Hashes of headers, genesis and validator sets are tagged (types/votes/signing.ts). */
 
 import { digest, hashInto } from "@chainsafe/as-sha256";
 import { assert } from "../types/assert.ts";
-import { type Bid, bidCodec, NO_BID } from "../types/bid.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/block.ts";
+import { type Bid, bidCodec, NO_BID } from "../types/blocks/bid.ts";
+import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { HASH_BYTES, hashesToBytes } from "../types/codec.ts";
 import { type Genesis, genesisCodec } from "../types/genesis.ts";
@@ -17,10 +17,10 @@ import {
   type TransactionHash,
   ZERO_HASH,
 } from "../types/ids.ts";
-import { type InclusionList, inclusionListsCodec } from "../types/inclusion_list.ts";
 import { BLOCK_TRANSACTIONS_MAX } from "../types/limits.ts";
-import { TAGS } from "../types/signing.ts";
-import { totalWeightOf, type ValidatorSet, type ValidatorSetContext, validatorSetCodec } from "../types/validator_set.ts";
+import { type InclusionList, inclusionListsCodec } from "../types/sealing/inclusion_list.ts";
+import { TAGS } from "../types/votes/signing.ts";
+import { totalWeightOf, type ValidatorSet, type ValidatorSetContext, validatorSetCodec } from "../types/votes/validator_set.ts";
 
 const PAIR_BYTES = 64;
 const ZERO_LISTS_ROOT = ZERO_HASH as string as ListsRoot;

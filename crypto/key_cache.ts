@@ -1,7 +1,7 @@
 /** A bounded cache of parsed public keys: parsing checks the subgroup, which costs as much as a tenth of a verification. */
 
-import { createBoundedMap } from "../types/bounded_map.ts";
 import { toHex } from "../types/bytes.ts";
+import { createBoundedMap } from "../types/collections/bounded_map.ts";
 
 /** Answers with the parsed key, or undefined when `parse` refuses the bytes. Refusals are not kept: a peer chooses those bytes. */
 export type KeyCache<Key> = (bytes: Uint8Array) => Key | undefined;

@@ -2,19 +2,19 @@
  *  checks everything before it changes anything, in the order of the codes (L5). */
 
 import { assert } from "../types/assert.ts";
-import type { BuiltBlock } from "../types/builder.ts";
+import type { BuiltBlock } from "../types/blocks/builder.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../types/limits.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
-import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../types/transaction.ts";
-import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "./amounts.ts";
+import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../types/transactions/transaction.ts";
+import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "./bank/amounts.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
-import { ACCOUNT, BUILDER, ID_WORDS, idWords } from "./record_layout.ts";
-import { recordOffset } from "./record_table.ts";
-import { OPERATION_CODES as CODES } from "./result_codes.ts";
-import { OPERATION, PAYLOAD } from "./transaction_bytes.ts";
-import type { TransactionReader } from "./transaction_reader.ts";
+import { ACCOUNT, BUILDER, ID_WORDS, idWords } from "./tables/record_layout.ts";
+import { recordOffset } from "./tables/record_table.ts";
+import { OPERATION_CODES as CODES } from "./transactions/result_codes.ts";
+import { OPERATION, PAYLOAD } from "./transactions/transaction_bytes.ts";
+import type { TransactionReader } from "./transactions/transaction_reader.ts";
 
 interface Owing {
   readonly built: BuiltBlock;

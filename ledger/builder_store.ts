@@ -3,16 +3,16 @@
 
 import type { BuilderChange } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
-import type { Builder } from "../types/builder.ts";
+import type { Builder } from "../types/blocks/builder.ts";
 import { type AccountId, Height, ZERO_HASH } from "../types/ids.ts";
 import { BUILDER_BOX_HEIGHTS, BUILDER_FAILURES_HEIGHTS, BUILDER_FAILURES_MAX } from "../types/limits.ts";
-import { addAmount, copyWords, readAmount, readInteger, subtractAmount, writeInteger } from "./amounts.ts";
-import type { HashBatch } from "./hash_batch.ts";
+import { addAmount, copyWords, readAmount, readInteger, subtractAmount, writeInteger } from "./bank/amounts.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
-import { RecordIndex } from "./record_index.ts";
-import { BUILDER, ID_WORDS, idText, RECORD_WORDS } from "./record_layout.ts";
-import { RecordTable, recordOffset } from "./record_table.ts";
-import type { Undoable, UndoLog } from "./undo_log.ts";
+import type { HashBatch } from "./tables/hash_batch.ts";
+import { RecordIndex } from "./tables/record_index.ts";
+import { BUILDER, ID_WORDS, idText, RECORD_WORDS } from "./tables/record_layout.ts";
+import { RecordTable, recordOffset } from "./tables/record_table.ts";
+import type { Undoable, UndoLog } from "./tables/undo_log.ts";
 
 const ACTION_APPENDED = 1;
 const ACTION_INDEXED = 2;

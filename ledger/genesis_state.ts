@@ -3,13 +3,13 @@
 import { assert } from "../types/assert.ts";
 import type { ChainParameters, Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
-import { MARKETS_ACCOUNT, type MarketParameters } from "../types/markets.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transaction.ts";
-import { AMOUNT_WORDS, writeAmount } from "./amounts.ts";
+import { MARKETS_ACCOUNT, type MarketParameters } from "../types/markets/markets.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transactions/transaction.ts";
+import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "./limits.ts";
 import { findMarketsFlaw, type MarketsFlaw } from "./markets/genesis_markets.ts";
-import { ACCOUNT, idWords } from "./record_layout.ts";
+import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
 export type GenesisFlaw =
   | "wrongApplication"

@@ -4,16 +4,16 @@
 import type { StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
-import { MEMBER_BOND_ACCOUNT } from "../types/transaction.ts";
-import { AMOUNT_WORDS, readInteger, writeAmount, writeInteger } from "./amounts.ts";
+import { MEMBER_BOND_ACCOUNT } from "../types/transactions/transaction.ts";
+import { AMOUNT_WORDS, readInteger, writeAmount, writeInteger } from "./bank/amounts.ts";
 import { accountKey, applyGenesis, ensureAccount, openFeeAssetAccounts } from "./genesis_state.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { SUBACCOUNT } from "./markets/market_layout.ts";
 import type { MarketsState } from "./markets/markets_state.ts";
 import { MemberStore } from "./member_store.ts";
-import { BUILDER, idWords, META } from "./record_layout.ts";
-import { recordOffset } from "./record_table.ts";
 import { restoreState } from "./snapshot.ts";
+import { BUILDER, idWords, META } from "./tables/record_layout.ts";
+import { recordOffset } from "./tables/record_table.ts";
 
 /** What the old chain left. */
 export interface Inheritance extends Pick<StateSnapshot, "manifest" | "chunks"> {

@@ -3,22 +3,22 @@
  *  builders: List[ByteVector[128], 2^16], markets, history }. */
 
 import { assert } from "../types/assert.ts";
-import type { MarketParameters } from "../types/markets.ts";
-import { AccountStore, type AccountTerms } from "./account_store.ts";
-import { addAmount, isAmountZero, subtractAmount } from "./amounts.ts";
-import { AssetStore } from "./asset_store.ts";
+import type { MarketParameters } from "../types/markets/markets.ts";
+import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
+import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
+import { AssetStore } from "./bank/asset_store.ts";
+import { PendingStore } from "./bank/pending_store.ts";
 import { BuilderStore } from "./builder_store.ts";
-import { HashBatch } from "./hash_batch.ts";
 import type { LedgerLimits } from "./limits.ts";
 import { MarketsState } from "./markets/markets_state.ts";
-import { MetaRecord } from "./meta_record.ts";
-import { NonceStore } from "./nonce_store.ts";
-import { type PairHasher, ZERO_ROOTS } from "./pair_hasher.ts";
-import { PendingStore } from "./pending_store.ts";
-import { ACCOUNT, ACCOUNT_FLAG_ISSUER, RECORD_WORDS } from "./record_layout.ts";
-import { BEFORE_WORDS, type RecordTable, recordOffset } from "./record_table.ts";
-import { type FieldRoots, recordRoot, rootOfFields } from "./state_root.ts";
-import { UndoLog } from "./undo_log.ts";
+import { type FieldRoots, recordRoot, rootOfFields } from "./proofs/state_root.ts";
+import { HashBatch } from "./tables/hash_batch.ts";
+import { MetaRecord } from "./tables/meta_record.ts";
+import { type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
+import { ACCOUNT, ACCOUNT_FLAG_ISSUER, RECORD_WORDS } from "./tables/record_layout.ts";
+import { BEFORE_WORDS, type RecordTable, recordOffset } from "./tables/record_table.ts";
+import { UndoLog } from "./tables/undo_log.ts";
+import { NonceStore } from "./transactions/nonce_store.ts";
 
 export interface StateOptions {
   readonly chainId: string;

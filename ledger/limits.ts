@@ -2,7 +2,7 @@
 
 import { assert } from "../types/assert.ts";
 import { MARKET_LIMITS, type MarketLimits } from "./markets/market_limits.ts";
-import { TREE_DEPTH_MAX } from "./pair_hasher.ts";
+import { TREE_DEPTH_MAX } from "./tables/pair_hasher.ts";
 
 export interface LedgerLimits {
   readonly accountsMax: number;

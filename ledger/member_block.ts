@@ -3,8 +3,8 @@
 import type { ExecutableBlock, SeatNews } from "../types/application.ts";
 import type { Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
-import { isBarred, type Member, sharesKey } from "../types/members.ts";
-import { seatOf } from "../types/validator_set.ts";
+import { isBarred, type Member, sharesKey } from "../types/members/members.ts";
+import { seatOf } from "../types/votes/validator_set.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { MemberBonds } from "./member_bonds.ts";
 import { MemberConduct, PRESENT, seatsIn } from "./member_conduct.ts";

@@ -3,14 +3,14 @@
 import { assert } from "../types/assert.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
-import type { Member, MembersParameters } from "../types/members.ts";
-import { SEALING_SUITES } from "../types/sealing.ts";
-import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../types/transaction.ts";
-import { AMOUNT_WORDS, writeAmount } from "./amounts.ts";
+import type { Member, MembersParameters } from "../types/members/members.ts";
+import { SEALING_SUITES } from "../types/sealing/sealing.ts";
+import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../types/transactions/transaction.ts";
+import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import type { MemberStore } from "./member_store.ts";
-import { OPERATION_CODES as CODES } from "./result_codes.ts";
+import { OPERATION_CODES as CODES } from "./transactions/result_codes.ts";
 
 const BOND_WEIGHT_MAX = 16n;
 

@@ -4,8 +4,8 @@ import { hashTransaction } from "../crypto/hashes.ts";
 import type { ParseResult, Refusal } from "../types/application.ts";
 import { fromHex, plainBytes } from "../types/bytes.ts";
 import { type ChainId, Height } from "../types/ids.ts";
-import { reportCodec, reportSigningBytes } from "../types/member_report.ts";
-import { memberRequestSigningBytes, signedMemberRequestCodec } from "../types/member_request.ts";
+import { reportCodec, reportSigningBytes } from "../types/members/member_report.ts";
+import { memberRequestSigningBytes, signedMemberRequestCodec } from "../types/members/member_request.ts";
 
 export function parseMemberRequest(given: Uint8Array): ParseResult {
   const bytes = plainBytes(given).slice();

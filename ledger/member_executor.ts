@@ -6,14 +6,22 @@ import { assert } from "../types/assert.ts";
 import { fromHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type AccountId, type ChainId, TimestampMs } from "../types/ids.ts";
-import { type KeyChange, keyProofBytes, type MemberRequest } from "../types/member_request.ts";
-import { ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, type MembersParameters, sharesKey, type Voice } from "../types/members.ts";
+import { type KeyChange, keyProofBytes, type MemberRequest } from "../types/members/member_request.ts";
+import {
+  ANY_STORE,
+  FIRST_STANDING,
+  MEMBERS_MAX,
+  type Member,
+  type MembersParameters,
+  sharesKey,
+  type Voice,
+} from "../types/members/members.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import { isQuorum, type Validator } from "../types/validator_set.ts";
+import { isQuorum, type Validator } from "../types/votes/validator_set.ts";
 import type { MemberBonds } from "./member_bonds.ts";
 import { type MemberConduct, PRESENT } from "./member_conduct.ts";
 import type { MemberStore } from "./member_store.ts";
-import { OPERATION_CODES as CODES } from "./result_codes.ts";
+import { OPERATION_CODES as CODES } from "./transactions/result_codes.ts";
 
 /** How the keys of members are checked. */
 export interface MemberSuites {

@@ -5,10 +5,10 @@ import { sha256 } from "../crypto/hashes.ts";
 import type { MembersTable } from "../types/application.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { CONVICTIONS_MAX, type Conviction, LIABLE_SETS_MAX, type LiableSet, memberTableCodec } from "../types/member_table.ts";
-import { type Member, type SigningKeys, sharesKey } from "../types/members.ts";
-import type { MetaRecord } from "./meta_record.ts";
-import { META } from "./record_layout.ts";
+import { CONVICTIONS_MAX, type Conviction, LIABLE_SETS_MAX, type LiableSet, memberTableCodec } from "../types/members/member_table.ts";
+import { type Member, type SigningKeys, sharesKey } from "../types/members/members.ts";
+import type { MetaRecord } from "./tables/meta_record.ts";
+import { META } from "./tables/record_layout.ts";
 
 const HASH_WORDS = 8;
 

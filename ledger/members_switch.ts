@@ -4,7 +4,7 @@
 import { chainIdOf, sha256 } from "../crypto/hashes.ts";
 import { asciiBytes } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
-import type { MembersParameters } from "../types/members.ts";
+import type { MembersParameters } from "../types/members/members.ts";
 
 export interface MembersSwitch {
   /** The first height with members. */

@@ -19,10 +19,10 @@ import type {
 } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
-import { bytesOfChunk } from "../types/chunk.ts";
-import { createRecentHashes } from "../types/hash_list.ts";
+import { createRecentHashes } from "../types/collections/hash_list.ts";
 import { type ChainId, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
+import { bytesOfChunk } from "../types/sync/chunk.ts";
 
 /** NA3: how many ordered hashes are remembered at least; at most twice as many are. */
 export const NULL_RECENT_HASHES_MAX = 65_536;

@@ -6,19 +6,19 @@ import { sha256 } from "../crypto/hashes.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../types/bytes.ts";
-import { bytesOfChunk } from "../types/chunk.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
-import { readInteger } from "./amounts.ts";
+import { bytesOfChunk } from "../types/sync/chunk.ts";
+import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
 import { MARKET_DEPTHS } from "./markets/market_limits.ts";
 import { rootOfMarkets } from "./markets/markets_state.ts";
-import { HistoryList } from "./markets/merkle_list.ts";
-import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./pair_hasher.ts";
-import { META, RECORD_BYTES } from "./record_layout.ts";
-import { PAGE_DEPTH, PAGE_RECORDS, type RecordTable } from "./record_table.ts";
-import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields } from "./state_root.ts";
+import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields } from "./proofs/state_root.ts";
+import { HistoryList } from "./tables/merkle_list.ts";
+import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
+import { META, RECORD_BYTES } from "./tables/record_layout.ts";
+import { PAGE_DEPTH, PAGE_RECORDS, type RecordTable } from "./tables/record_table.ts";
 
 /** One table: its records, the reserved one included, and the roots of its pages of 512 records. */
 interface TableListing {

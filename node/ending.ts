@@ -1,8 +1,8 @@
 /** How a node ends, as asked or by itself: its parts are taken down in the reverse order of their start, all within one deadline, whatever one
  *  of them does. */
 
-import { EXIT_CODES, exitCodeOf, messageOf } from "../command/failure.ts";
-import { fullDiskOf } from "../storage/full_disk.ts";
+import { fullDiskOf } from "../storage/files/full_disk.ts";
+import { EXIT_CODES, exitCodeOf, messageOf } from "./command/failure.ts";
 import type { Signer } from "./driver/signer.ts";
 import { STOP_DEADLINE_MS } from "./limits.ts";
 import type { Logger } from "./operator/logger.ts";

@@ -1,17 +1,17 @@
 /** Every bound and pace of one node in one place; `node/DESIGN.md` says what happens at each queue's bound. */
 
+import type { ReplicaConfig } from "../engine/replica/context.ts";
+import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
-import type { ReplicaConfig } from "../replica/context.ts";
-import type { SealingConfig } from "../replica/sealing/sealing.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { Height } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../types/limits.ts";
+import type { NodeConfig } from "./config/config.ts";
 import type { InputQueueLimits } from "./driver/input_queue.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
 import type { DoorLimits } from "./ingress/door.ts";
 import type { TransactionIngressLimits } from "./ingress/transaction_ingress.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
-import type { NodeConfig } from "./operator/config.ts";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

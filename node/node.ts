@@ -4,16 +4,17 @@
  *  Each part gets what it needs when it is made. Two pairs need each other, and a queue that is made first stands between them: the parts that
  *  submit inputs and the driver that steps them (`driver/input_queue.ts`), the network and the parts that take what it brings (`network/arrivals.ts`). */
 
-import { CommandFailure } from "../command/failure.ts";
+import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
+import { isAdoptable, type LoadedHistory, type OwnChain } from "../engine/replica/state_sync/interface.ts";
+import { followStoredSets } from "../engine/replica/state_sync/stored_sets.ts";
 import type { Network } from "../p2p/interface.ts";
-import type { Replica, ReplicaInput } from "../replica/interface.ts";
-import { isAdoptable, type LoadedHistory, type OwnChain } from "../replica/joining/interface.ts";
-import { followStoredSets } from "../replica/joining/stored_sets.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
 import { RANGE_BYTES_MAX } from "../types/limits.ts";
 import { createBuiltBlocks } from "./builder/built_blocks.ts";
 import { type BuilderParts, createBuilderParts } from "./builder/setup.ts";
+import { CommandFailure } from "./command/failure.ts";
+import type { NodeConfig } from "./config/config.ts";
 import { addDashboard } from "./dashboard/routes.ts";
 import { createBusyShare } from "./driver/busy_share.ts";
 import { createClock, systemClockSource } from "./driver/clock.ts";
@@ -29,7 +30,6 @@ import type { Door } from "./ingress/door.ts";
 import { createNodeBatchIngress, createNodeDoor, createNodeIngress, startSignatureWorkers } from "./ingress/setup.ts";
 import type { TransactionIngress } from "./ingress/transaction_ingress.ts";
 import { createTransactionTracker } from "./ingress/transaction_tracker.ts";
-import { type Joining, startJoining } from "./joining/joining.ts";
 import {
   HEIGHT_DISTANCES,
   type HeightDistances,
@@ -55,14 +55,14 @@ import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
 import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts";
 import { activityState, standingOf } from "./operator/activity_state.ts";
-import type { NodeConfig } from "./operator/config.ts";
 import type { Logger } from "./operator/logger.ts";
 import { socketBudget } from "./operator/open_files.ts";
 import { createRpcApp } from "./rpc/app.ts";
-import { createRecentSummaries } from "./rpc/block_summaries.ts";
+import { type RpcServer, startRpcServer } from "./rpc/http/server.ts";
 import { createNodeCore } from "./rpc/node_core.ts";
-import { createSealedProgress } from "./rpc/sealed_progress.ts";
-import { type RpcServer, startRpcServer } from "./rpc/server.ts";
+import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
+import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
+import { type Joining, startJoining } from "./state_sync/joining.ts";
 
 export interface RunningNode {
   readonly rpcUrl: string;

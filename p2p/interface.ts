@@ -1,10 +1,10 @@
 /** The network as `node/` sees it: frames to validators and builders, gossip to all, requests with deadlines. Moves bytes, decides nothing. */
 
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
-import type { ToldMarketsPlan } from "../types/markets_plan.ts";
+import type { ToldMarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync/sync.ts";
 import type { PeerAddresses } from "./options.ts";
 
 export interface PeerInfo {

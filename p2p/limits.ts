@@ -2,8 +2,8 @@
  *  Nothing here has a default elsewhere: `createNetwork` takes the table as an option, tests pass smaller ones. */
 
 import { assert } from "../types/assert.ts";
-import { BATCH_BODY_BYTES_MAX, batchCodec } from "../types/batch.ts";
 import { FRAME_BYTES_MAX, RESPONSE_BYTES_MAX, VALIDATORS_MAX } from "../types/limits.ts";
+import { BATCH_BODY_BYTES_MAX, batchCodec } from "../types/transactions/batch.ts";
 
 export interface NetworkLimits {
   /** Connections in all, and those of them that have not proven themselves yet or belong to no validator. */

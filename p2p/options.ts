@@ -1,11 +1,11 @@
 /** What `createNetwork` needs. */
 
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
-import type { MarketsPlan } from "../types/markets_plan.ts";
+import type { MarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
-import type { ValidatorSetContext } from "../types/validator_set.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { NetworkHandlers } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
 

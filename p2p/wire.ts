@@ -4,12 +4,10 @@
  *  on. Types below 128 are those of `types/message.ts`; from 128 on they are control frames, which never reach a handler. */
 
 import { unreachable } from "../types/assert.ts";
-import { batchCodec, encodeBatch } from "../types/batch.ts";
-import { offeredBidCodec } from "../types/bid.ts";
-import { proposalCodec } from "../types/block.ts";
-import { boundaryCodec } from "../types/boundary.ts";
+import { offeredBidCodec } from "../types/blocks/bid.ts";
+import { proposalCodec } from "../types/blocks/block.ts";
+import { boundaryCodec } from "../types/blocks/boundary.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../types/codec.ts";
-import { heldSignaturesCodec } from "../types/held_signatures.ts";
 import {
   type AccountId,
   type BlockHash,
@@ -23,14 +21,16 @@ import {
 } from "../types/ids.ts";
 import { FRAME_BYTES_MAX, SIGNERS_BYTES, VALIDATORS_MAX } from "../types/limits.ts";
 import type { Message } from "../types/message.ts";
-import type { PeerStatus } from "../types/sync.ts";
-import { certificateCodec, signedVoteCodec } from "../types/vote.ts";
+import type { PeerStatus } from "../types/sync/sync.ts";
+import { batchCodec, encodeBatch } from "../types/transactions/batch.ts";
+import { heldSignaturesCodec } from "../types/votes/held_signatures.ts";
+import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
 
 export const HANDSHAKE_PROTOCOL = "/sealstone/handshake/1";
 export const CONSENSUS_PROTOCOL = "/sealstone/consensus/1";
 /** Between validators: the same with signatures told to their owner (R16) and notices. Releases that lack it take the first. */
 export const TELLING_PROTOCOL = "/sealstone/consensus/2";
-/** Between validators that speak TELLING_PROTOCOL: transactions of the sender's clients (types/batch.ts), each batch behind its length. */
+/** Between validators that speak TELLING_PROTOCOL: transactions of the sender's clients (types/transactions/batch.ts), each batch behind its length. */
 export const BATCH_PROTOCOL = "/sealstone/batches/1";
 /** Of all streams that make a direct link. */
 export const LINK_PROTOCOLS: readonly string[] = [TELLING_PROTOCOL, CONSENSUS_PROTOCOL, BATCH_PROTOCOL];

@@ -1,7 +1,7 @@
 /** `npm run builder -- …`: one builder, its key, or its registration. See `--help`. */
 
-import { runProgram } from "../command/prebuild.ts";
-import { ignoreStraySignals } from "../command/signals.ts";
+import { runProgram } from "../node/command/prebuild.ts";
+import { ignoreStraySignals } from "../node/command/signals.ts";
 
 ignoreStraySignals();
 await runProgram("scripts/programs/builder.ts", () => import("./programs/builder.ts"));

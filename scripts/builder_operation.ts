@@ -8,7 +8,6 @@ import type { Account } from "../client/keys.ts";
 import { signOpen } from "../client/open.ts";
 import { builderRegister, builderUnbond, builderWithdraw } from "../client/operations.ts";
 import type { Rpc } from "../client/rpc.ts";
-import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
 import {
   describeCode,
@@ -16,12 +15,13 @@ import {
   type OperationCodeName,
   TRANSACTION_CODE_DESCRIPTIONS,
   type TransactionCodeName,
-} from "../ledger/result_codes.ts";
+} from "../ledger/transactions/result_codes.ts";
 import { withdrawableAt } from "../node/builder/standing.ts";
-import type { BuilderEndpoint } from "../types/builder.ts";
+import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
+import type { BuilderEndpoint } from "../types/blocks/builder.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type AccountId, Height } from "../types/ids.ts";
-import type { Operation } from "../types/transaction.ts";
+import type { Operation } from "../types/transactions/transaction.ts";
 
 export type BuilderCommand =
   /** `recipient` undefined: the builder's own account. */

@@ -1,9 +1,9 @@
 /** Command line of drills on real and simulated clusters: `npm run chaos`, see testnet/CHAOS.md. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../command/failure.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
-import { OWN_RUNTIME } from "../command/runtimes.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
+import { OWN_RUNTIME } from "../node/command/runtimes.ts";
 import { listScenarios, runChaos } from "../testnet/chaos/command.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
 

@@ -1,10 +1,10 @@
 /** Runs random operations through the ledger's markets and through their model: `npm run markets`, see simulator/markets/README.md. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../command/options.ts";
-import { createOutput } from "../command/output.ts";
-import { runCommand } from "../command/run.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
+import { createOutput } from "../node/command/output.ts";
+import { runCommand } from "../node/command/run.ts";
 import { compareMarkets } from "../simulator/markets/comparison.ts";
 
 const OPERATIONS = 1_000_000;

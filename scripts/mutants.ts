@@ -1,9 +1,9 @@
 /** Command line of the hunt for planted bugs: `npm run mutants`, see simulator/mutants/README.md. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../command/failure.ts";
-import { createOutput } from "../command/output.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
+import { createOutput } from "../node/command/output.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { createHunter, type HuntResult } from "../simulator/mutants/hunting.ts";
 import { MUTANTS_USAGE, type MutantOptions, parseMutantOptions } from "../simulator/mutants/options.ts";
 import { describeMutant, describeResult, describeSummary, eventOf, summaryOf } from "../simulator/mutants/report.ts";

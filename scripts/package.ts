@@ -2,9 +2,9 @@
  *  of it. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../command/failure.ts";
-import { asksForHelp, helpOf, integerOf, readOptions } from "../command/options.ts";
-import { runCommand } from "../command/run.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
+import { asksForHelp, helpOf, integerOf, readOptions } from "../node/command/options.ts";
+import { runCommand } from "../node/command/run.ts";
 import { loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
 import { checkPackage } from "./package/check.ts";

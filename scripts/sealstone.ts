@@ -3,7 +3,7 @@
  *  own names, with their own options. */
 
 import process from "node:process";
-import { runCommand } from "../command/run.ts";
+import { runCommand } from "../node/command/run.ts";
 import { LARGE_COMMANDS } from "./sealstone/large_commands.ts";
 
 const [name = "", ...rest] = process.argv.slice(2);

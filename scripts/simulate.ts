@@ -3,8 +3,8 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, messageOf } from "../command/failure.ts";
-import { runCommand } from "../command/run.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
+import { runCommand } from "../node/command/run.ts";
 import { PLAYBILL } from "../simulator/epochs/playbill.ts";
 import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";

@@ -1,10 +1,10 @@
 /** The gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` runs its quick part, `npm run test:long` all the rest.
  *  Nothing is tried twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
-import { EXIT_CODES } from "../command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../command/options.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
-import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../command/runtimes.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
+import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../node/command/runtimes.ts";
 import { type Check, type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
 import { endAllProcesses, runBounded } from "./gate/processes.ts";
 import { filesOf, type Gate } from "./gate/split.ts";

@@ -1,7 +1,7 @@
 /** House rules that neither the compiler nor the linter sees: import direction, purity, file and function size, names, headers,
  *  rule numbers, links. `npm run tidy [FOLDER]` prints one line per finding, `path:line rule message`, and fails on any. */
 
-import { runCommand } from "../command/run.ts";
+import { runCommand } from "../node/command/run.ts";
 import { checkDocuments } from "./tidy/documents.ts";
 import { checkFiles } from "./tidy/files.ts";
 import { checkImports } from "./tidy/imports.ts";

@@ -2,10 +2,10 @@
 
 import { readFile } from "node:fs/promises";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, messageOf } from "../command/failure.ts";
-import { createOutput, type Output } from "../command/output.ts";
-import { runCommand } from "../command/run.ts";
-import { decodeText } from "../node/operator/text_file.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
+import { createOutput, type Output } from "../node/command/output.ts";
+import { runCommand } from "../node/command/run.ts";
+import { decodeText } from "../node/config/text_file.ts";
 import { formatOf, mistakesText, readValue } from "../simulator/scenario/read.ts";
 import { createTwinsFixture } from "../simulator/twins/fixture.ts";
 import { parseTwinsOptions, TWINS_USAGE, type TwinsOptions } from "../simulator/twins/options.ts";

@@ -1,7 +1,7 @@
 /** `npm run validator -- …`: one validator, its keys, or a genesis. See `--help`. */
 
-import { runProgram } from "../command/prebuild.ts";
-import { ignoreStraySignals } from "../command/signals.ts";
+import { runProgram } from "../node/command/prebuild.ts";
+import { ignoreStraySignals } from "../node/command/signals.ts";
 
 ignoreStraySignals();
 await runProgram("scripts/programs/validator.ts", () => import("./programs/validator.ts"));

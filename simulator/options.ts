@@ -1,7 +1,7 @@
 /** Command line of the simulator. Every mistake is named with what is allowed. */
 
-import { CommandFailure } from "../command/failure.ts";
-import { helpOf, readOptions } from "../command/options.ts";
+import { CommandFailure } from "../node/command/failure.ts";
+import { helpOf, readOptions } from "../node/command/options.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 
 export interface SimulateOptions {

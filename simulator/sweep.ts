@@ -1,8 +1,8 @@
 /** Runs many scenarios one after the other and adds up what they show. Counts and hashes depend on the scenarios alone; only the wall time
  *  and what follows from it do not. */
 
-import { EXIT_CODES } from "../command/failure.ts";
 import { sha256 } from "../crypto/hashes.ts";
+import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
 import type { Violation } from "./checks/checker.ts";
 import type { SignatureTier } from "./cluster/world.ts";

@@ -3,8 +3,8 @@
 
 import { crc32 } from "node:zlib";
 import { StoreError } from "./errors.ts";
-import type { Files, OpenFile } from "./files.ts";
-import type { ListedFile, StoredIdentity } from "./identity_file.ts";
+import type { Files, OpenFile } from "./files/files.ts";
+import type { ListedFile, StoredIdentity } from "./files/identity_file.ts";
 
 /** `name` is relative to the directory. */
 export function describeFile(files: Files, { directory, name }: { readonly directory: string; readonly name: string }): ListedFile {

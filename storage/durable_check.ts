@@ -2,13 +2,13 @@
  *  stored; operations follow each other and belong to final blocks; a safety record never loses a field (R9); shares of a
  *  block never change. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../replica/interface.ts";
-import type { Block } from "../types/block.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
+import type { Block } from "../types/blocks/block.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import { type BlockHash, Height, type StateRoot, ZERO_HASH } from "../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX } from "../types/limits.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
-import type { StopChange } from "../types/signing_stop.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import type { StopChange } from "../types/votes/signing_stop.ts";
 import { invalidCall } from "./errors.ts";
 import { BLOCK_SHARES_BYTES_MAX, SHARE_BLOCKS_MAX } from "./limits.ts";
 import type { StoreParts } from "./recovery.ts";

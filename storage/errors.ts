@@ -1,8 +1,8 @@
 /** The one error that storage throws. `code` is for programs; the message is for the operator and says what happened,
  *  whose move it is, and what to do next. */
 
-import type { OperationEntry } from "../replica/interface.ts";
-import { describeDisk, fullDiskOf } from "./full_disk.ts";
+import type { OperationEntry } from "../engine/replica/interface.ts";
+import { describeDisk, fullDiskOf } from "./files/full_disk.ts";
 
 /** locked: another process has the store open. foreign: it belongs to another chain or key. lost: a validator signed
  *  with this key, and its journal is gone. rolledBack: the journal is older than what was acknowledged. counterMissing:

@@ -4,30 +4,30 @@
  *  Order of a save: blocks (synced when they are large) and evidence (synced), operations with openings (synced), journal frame (synced, unless it
  *  holds finality alone: V4), finality and other operations (derivable, synced lazily), counter. Fail-stop: after one failed write nothing is written until a restart has judged what is on disk. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../replica/interface.ts";
-import type { Block } from "../types/block.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
+import type { Block } from "../types/blocks/block.ts";
 import { toHex } from "../types/bytes.ts";
-import type { Evidence } from "../types/evidence.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
-import { beginAnew } from "./adoption.ts";
-import { withPlaces } from "./block_places.ts";
+import type { Evidence } from "../types/votes/evidence.ts";
 import { type CheckedDurable, checkDurable, checkReplaced, checkSnapshot, contextOf, type DurableContext } from "./durable_check.ts";
 import { invalidCall, StoreError, stoppedError, writeError } from "./errors.ts";
-import { expiredEvidence } from "./evidence_log.ts";
 import { type FileStoreOptions, recoveryOf } from "./file_store_options.ts";
-import type { FileLock } from "./files.ts";
-import { openIndex } from "./index_filling.ts";
+import type { FileLock } from "./files/files.ts";
+import { openIndex } from "./indexes/index_filling.ts";
+import type { StoreIndex } from "./indexes/store_index.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
-import type { LogPositions } from "./journal_codec.ts";
 import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
-import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./live_state.ts";
-import type { StoredOperation } from "./operation_log.ts";
+import { withPlaces } from "./logs/block_locations.ts";
+import { expiredEvidence } from "./logs/evidence_log.ts";
+import type { LogPositions } from "./logs/journal_codec.ts";
+import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./logs/live_state.ts";
+import type { StoredOperation } from "./logs/operation_log.ts";
+import type { FrameLocation, LogStart } from "./logs/segmented_log.ts";
 import { historyBytes, nextBeginning, removePruned } from "./pruning.ts";
 import { recoveredFrom } from "./recovered.ts";
 import { lockStore, openParts, type StoreParts } from "./recovery.ts";
-import type { FrameLocation, LogStart } from "./segmented_log.ts";
-import { Snapshots } from "./snapshots.ts";
-import type { StoreIndex } from "./store_index.ts";
+import { beginAnew } from "./snapshots/adoption.ts";
+import { Snapshots } from "./snapshots/snapshots.ts";
 
 /** Opens or creates a store. Rejects with StoreError when it must not be used; `code` says why, the message what to do. */
 export async function openFileStore(options: FileStoreOptions): Promise<Store> {

@@ -1,9 +1,9 @@
 /** How a store on disk is opened. */
 
-import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./files.ts";
+import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./files/files.ts";
+import { createRealFiles } from "./files/real_files.ts";
 import type { StoreIdentity } from "./interface.ts";
 import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
-import { createRealFiles } from "./real_files.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
 export interface FileStoreOptions {

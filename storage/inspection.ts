@@ -2,18 +2,18 @@
 
 import { toHex } from "../types/bytes.ts";
 import type { ChainId, Height, StoreId } from "../types/ids.ts";
-import type { SigningStop } from "../types/signing_stop.ts";
+import type { SigningStop } from "../types/votes/signing_stop.ts";
 import { checkContents } from "./backup_contents.ts";
 import { corruptError, StoreError } from "./errors.ts";
-import { type Files, trackFiles } from "./files.ts";
-import { holdLogs } from "./held_files.ts";
-import { readIdentity } from "./identity_file.ts";
+import { type Files, trackFiles } from "./files/files.ts";
+import { holdLogs } from "./files/held_files.ts";
+import { readIdentity } from "./files/identity_file.ts";
+import { createMemoryChanges } from "./files/memory_changes.ts";
+import { createRealFiles } from "./files/real_files.ts";
 import { STORE_LIMITS } from "./limits.ts";
-import { createMemoryChanges } from "./memory_changes.ts";
-import { createRealFiles } from "./real_files.ts";
+import { LOG_KINDS, type LogName, segmentName, segmentsAmong } from "./logs/segment_header.ts";
 import { openParts, type StoreParts } from "./recovery.ts";
-import { LOG_KINDS, type LogName, segmentName, segmentsAmong } from "./segment_header.ts";
-import { Snapshots, snapshotHeightsAmong } from "./snapshots.ts";
+import { Snapshots, snapshotHeightsAmong } from "./snapshots/snapshots.ts";
 
 export interface StoreSummary {
   readonly chainId: ChainId;

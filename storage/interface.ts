@@ -1,14 +1,14 @@
 /** What a node's durable store does; every store has an in-memory twin behind the same interface. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
-import type { Block } from "../types/block.ts";
-import type { BoundaryProof } from "../types/boundary.ts";
-import type { Evidence } from "../types/evidence.ts";
+import type { Block } from "../types/blocks/block.ts";
+import type { BoundaryProof } from "../types/blocks/boundary.ts";
 import type { BlockHash, ChainId, Epoch, Height, StateRoot, StoreId, TransactionHash } from "../types/ids.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
-import type { SigningStop } from "../types/signing_stop.ts";
-import type { Certificate } from "../types/vote.ts";
+import type { Evidence } from "../types/votes/evidence.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import type { SigningStop } from "../types/votes/signing_stop.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 
 /** Who may open the store. A store of another chain or another key is foreign and is refused. */
 export interface StoreIdentity {

@@ -1,8 +1,8 @@
 /** Sizes that bound the store's files and memory. Tests pass small ones to reach every rotation. */
 
 import { COMMON_HEIGHTS_APART, JOINING_BLOCKS } from "../types/limits.ts";
-import { storedSharesCodec } from "../types/opening_message.ts";
-import type { HistoryRangesOptions } from "./history_ranges.ts";
+import { storedSharesCodec } from "../types/sealing/opening_message.ts";
+import type { HistoryRangesOptions } from "./indexes/history_ranges.ts";
 
 /** Blocks whose shares are live. Beyond it those saved first are forgotten: a validator can make its shares again from the block and
  *  its secret, so that a long outage costs it work after a restart, and never the store. */

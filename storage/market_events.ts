@@ -9,13 +9,13 @@ import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { assert } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import { type AccountId, type ChainId, Height, TimestampMs } from "../types/ids.ts";
-import type { SubaccountId } from "../types/markets.ts";
-import { isSqliteUnavailable, sqliteSettings } from "./sqlite.ts";
+import type { SubaccountId } from "../types/markets/markets.ts";
+import { isSqliteUnavailable, sqliteSettings } from "./indexes/sqlite.ts";
 
 export interface MarketBlock {
   readonly height: Height;
   readonly timeMs: TimestampMs;
-  /** 64 bytes each (types/market_event.ts). */
+  /** 64 bytes each (types/markets/market_event.ts). */
   readonly events: Uint8Array;
   readonly eventsRoot: Uint8Array;
   readonly receiptsRoot: Uint8Array;

@@ -3,25 +3,25 @@
  *
  *  A crash is `reopen()`: the old store is dead, the new one finds what was saved, and nothing else. */
 
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../engine/replica/interface.ts";
 import type { ChunkName } from "../types/application.ts";
-import { type Block, blockCodec } from "../types/block.ts";
-import type { BoundaryProof } from "../types/boundary.ts";
-import { bytesOfChunk } from "../types/chunk.ts";
-import type { Evidence } from "../types/evidence.ts";
+import { type Block, blockCodec } from "../types/blocks/block.ts";
+import type { BoundaryProof } from "../types/blocks/boundary.ts";
 import { type BlockHash, type Epoch, Height, type StoreId, type TransactionHash } from "../types/ids.ts";
-import type { SafetyRecord } from "../types/safety_record.ts";
-import type { SigningStop } from "../types/signing_stop.ts";
+import { bytesOfChunk } from "../types/sync/chunk.ts";
+import type { Evidence } from "../types/votes/evidence.ts";
+import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import type { SigningStop } from "../types/votes/signing_stop.ts";
 import { checkDurable, checkReplaced, checkSnapshot, type DurableContext } from "./durable_check.ts";
 import { divergedError, invalidCall, StoreError } from "./errors.ts";
-import { EvidenceSet, expiredEvidence } from "./evidence_log.ts";
-import { checkIdentity } from "./identity_file.ts";
+import { checkIdentity } from "./files/identity_file.ts";
+import { receiptPlaces } from "./indexes/receipt_positions.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
 import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
-import { isPrunable, type Origin, stopAfter } from "./live_state.ts";
-import { operationsEqual } from "./operation_codec.ts";
-import { receiptPlaces } from "./receipt_places.ts";
-import { nameOfBytes } from "./snapshots.ts";
+import { EvidenceSet, expiredEvidence } from "./logs/evidence_log.ts";
+import { isPrunable, type Origin, stopAfter } from "./logs/live_state.ts";
+import { operationsEqual } from "./logs/operation_codec.ts";
+import { nameOfBytes } from "./snapshots/snapshots.ts";
 
 export interface MemoryStore extends Store {
   /** `save` without a promise, for drivers with virtual time. */

@@ -4,10 +4,10 @@
 import { setImmediate } from "node:timers/promises";
 import { Height } from "../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../types/limits.ts";
-import type { FinalityLog } from "./finality_log.ts";
-import type { Beginning } from "./live_state.ts";
+import type { StoreIndex } from "./indexes/store_index.ts";
+import type { FinalityLog } from "./logs/finality_log.ts";
+import type { Beginning } from "./logs/live_state.ts";
 import type { StoreParts } from "./recovery.ts";
-import type { StoreIndex } from "./store_index.ts";
 
 /** A block is stored when it is voted for, and others below it may come later: as many as may wait to be executed, and some more. */
 const LATE_BLOCKS_MAX = 4 * EXECUTION_LAG_MAX;

@@ -1,6 +1,6 @@
 /** What a restart is told of an opened store, in the order that the machine asks for. */
 
-import type { ReplicaSnapshot } from "../replica/interface.ts";
+import type { ReplicaSnapshot } from "../engine/replica/interface.ts";
 import type { BlockHash, Height } from "../types/ids.ts";
 import type { Recovered } from "./interface.ts";
 import type { StoreParts } from "./recovery.ts";

@@ -1,7 +1,7 @@
 /** What a run does with its builders: start them, feed them, count their bids, kill them half-way. The builders themselves are in `builders.ts`, which is
  *  loaded only for runs that have some. */
 
-import type { Output } from "../command/output.ts";
+import type { Output } from "../node/command/output.ts";
 import type { BundleTraffic } from "./builders.ts";
 import type { BuiltCounts } from "./built_counter.ts";
 import type { Cluster } from "./cluster.ts";

@@ -4,9 +4,9 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { CommandFailure } from "../command/failure.ts";
-import type { RuntimeChoice } from "../command/runtimes.ts";
-import { commandLineOf, PROJECT_ROOT, type RuntimeName, runtimeOf } from "../command/runtimes.ts";
+import { CommandFailure } from "../node/command/failure.ts";
+import type { RuntimeChoice } from "../node/command/runtimes.ts";
+import { commandLineOf, PROJECT_ROOT, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";

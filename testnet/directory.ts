@@ -4,12 +4,12 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CommandFailure } from "../command/failure.ts";
-import { readJson } from "../node/operator/json_text.ts";
-import { decodeText } from "../node/operator/text_file.ts";
+import { CommandFailure } from "../node/command/failure.ts";
+import { readJson } from "../node/config/json_text.ts";
+import { decodeText } from "../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../storage/copying.ts";
-import type { FileLock } from "../storage/files.ts";
-import { createRealFiles } from "../storage/real_files.ts";
+import type { FileLock } from "../storage/files/files.ts";
+import { createRealFiles } from "../storage/files/real_files.ts";
 import { baseAssetOf } from "./markets/parameters.ts";
 
 export interface RunDirectory {

@@ -2,10 +2,10 @@
 
 import { join } from "node:path";
 import * as z from "zod";
-import type { Output } from "../command/output.ts";
-import { readGenesis } from "../node/operator/genesis_file.ts";
-import { readJsonFile } from "../node/operator/json_file.ts";
-import { readKeyFile } from "../node/operator/key_store.ts";
+import type { Output } from "../node/command/output.ts";
+import { readGenesis } from "../node/config/genesis_file.ts";
+import { readJsonFile } from "../node/config/json_file.ts";
+import { readKeyFile } from "../node/config/key_store.ts";
 import { fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { Cluster } from "./cluster.ts";

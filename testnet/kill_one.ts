@@ -1,7 +1,7 @@
 /** TN5 The kill drill: one validator is killed a third into the run and started again at two thirds. Meanwhile the others must go on,
  *  and afterwards it must catch up with them by itself. */
 
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { Cluster } from "./cluster.ts";
 import { describeWaiting, type Monitor } from "./monitor.ts";
 

@@ -8,8 +8,8 @@
 import { dirname } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure, reportFailure } from "../command/failure.ts";
-import { ignoreStraySignals } from "../command/signals.ts";
+import { CommandFailure, reportFailure } from "../node/command/failure.ts";
+import { ignoreStraySignals } from "../node/command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 

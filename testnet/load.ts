@@ -11,7 +11,7 @@
  *  | batches remembered        | RECENT_MS, RECENT_BYTES_MAX| the oldest is forgotten                       |
  */
 
-import { messageOf } from "../command/failure.ts";
+import { messageOf } from "../node/command/failure.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { batchCountMax, type TransactionSource } from "./transactions.ts";
 

@@ -1,7 +1,7 @@
 /** Looks at all validators: status often, final blocks now and then. Knows who is up, how high the cluster is, and whether
  *  all that was seen agrees. Nothing here changes a validator. */
 
-import { messageOf } from "../command/failure.ts";
+import { messageOf } from "../node/command/failure.ts";
 import { type BuiltCounts, createBuiltCounter } from "./built_counter.ts";
 import { createHistogramAccumulator, EMPTY_HISTOGRAM, type Histogram, percentile, subtractHistograms } from "./histogram.ts";
 import { type AgreementCheck, createAgreementCheck } from "./observed_agreement.ts";

@@ -1,7 +1,7 @@
 /** TN1 Do all validators agree? At every height that two of them have, block hash and state root must be equal. TN2 Does the
  *  cluster move? While a quorum is up, final blocks appear, since even an idle chain makes one each heartbeat. */
 
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { BlockSummary } from "./rpc_shapes.ts";
 
 /** Two validators say different things about one height. */

@@ -1,8 +1,8 @@
 /** Command line of the testnet. Every mistake is named with what is allowed; nothing is guessed. */
 
-import { CommandFailure } from "../command/failure.ts";
-import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../command/options.ts";
-import type { RuntimeChoice } from "../command/runtimes.ts";
+import { CommandFailure } from "../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
+import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "./markets/options.ts";
 

@@ -1,9 +1,9 @@
 /** Constants of every testnet: what its chain and its accounts start from. */
 
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { LATEST_RULES } from "../types/protocol_rules.ts";
-import { SEALING_SUITES } from "../types/sealing.ts";
+import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import type { ApplicationName } from "./options.ts";
 
 /** Guards nothing; it is printed with --keep so that a validator can be run by hand. */

@@ -3,7 +3,7 @@
 
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 
 const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;

@@ -9,8 +9,8 @@ import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure, EXIT_CODES, type FailureCode } from "../command/failure.ts";
-import type { CommandLine, RuntimeName } from "../command/runtimes.ts";
+import { CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
+import type { CommandLine, RuntimeName } from "../node/command/runtimes.ts";
 import { readableLine } from "./control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
 

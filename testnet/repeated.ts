@@ -1,6 +1,6 @@
 /** More is final than was submitted: either somebody else submitted too, or a transaction stands in two final blocks, which must never be. */
 
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchHashes } from "./rpc_shapes.ts";
 

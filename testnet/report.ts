@@ -2,7 +2,7 @@
 
 import { join, relative } from "node:path";
 import process from "node:process";
-import type { Output } from "../command/output.ts";
+import type { Output } from "../node/command/output.ts";
 import type { Cluster } from "./cluster.ts";
 import type { RunDirectory } from "./directory.ts";
 import type { NetworkFiles } from "./network_files.ts";

@@ -1,8 +1,8 @@
 /** One run of the testnet from the first file to the last: start, wait for the first final block, load, watch, drill, compare,
  *  stop, clean up, summary. TN7 However it ends, no process and (without --keep) no file stays behind. */
 
-import { CommandFailure, failureOf } from "../command/failure.ts";
-import type { Output } from "../command/output.ts";
+import { CommandFailure, failureOf } from "../node/command/failure.ts";
+import type { Output } from "../node/command/output.ts";
 import { type BuildersContext, type BuildersRun, beginBuilders, killBuildersHalfway, withBids } from "./builders_run.ts";
 import { type Cluster, createCluster } from "./cluster.ts";
 import { type Dashboard, openDashboard } from "./dashboard/server.ts";

@@ -2,12 +2,12 @@
 
 import { verifyKeyProof } from "../client/key_proof.ts";
 import { createRpc } from "../client/rpc.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import { loadSealingSuite } from "../node/machine/sealing_suite.ts";
 import { Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../types/limits.ts";
-import type { SealingKey } from "../types/sealing.ts";
+import type { SealingKey } from "../types/sealing/sealing.ts";
 import { createTrustOf } from "./chain_trust.ts";
 import { createLoad, type Load, type LoadTarget } from "./load.ts";
 import type { NetworkFiles } from "./network_files.ts";

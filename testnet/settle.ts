@@ -1,7 +1,7 @@
 /** The end of a run's load: waits until all that was submitted is final (TN3, TN6). What nobody answered is submitted again meanwhile. A
  *  busy machine may take long, so a transaction counts as lost only when the cluster has nothing left to do, or stands still. */
 
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { Load } from "./load.ts";
 import { type ClusterSample, describeWaiting, type Monitor } from "./monitor.ts";
 

@@ -1,6 +1,6 @@
 /** The last line of a run with --json: what happened, in one object. Fields are added over time and never change meaning. */
 
-import { type CommandFailure, EXIT_CODES, type FailureCode } from "../command/failure.ts";
+import { type CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
 import type { BundleCounters } from "./builders.ts";
 import { type Histogram, percentile } from "./histogram.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";

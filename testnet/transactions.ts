@@ -6,14 +6,14 @@ import { assert } from "../types/assert.ts";
 import { fromHex } from "../types/bytes.ts";
 import { type ChainId, Height } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, FRAME_BYTES_MAX } from "../types/limits.ts";
-import { TAGS, transactionSigningBytes } from "../types/signing.ts";
 import {
   OPERATION_BYTES,
   OPERATION_KINDS,
   signedTransactionCodec,
   type TransactionPayload,
   transactionPayloadCodec,
-} from "../types/transaction.ts";
+} from "../types/transactions/transaction.ts";
+import { TAGS, transactionSigningBytes } from "../types/votes/signing.ts";
 import type { FundedAccount } from "./network_files.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX, TESTNET_PARAMETERS } from "./parameters.ts";
 

@@ -1,7 +1,7 @@
 /** Watches a running cluster: the live line, agreement, progress. Ends the run when validators disagree or nothing moves. */
 
-import { CommandFailure, failureOf } from "../command/failure.ts";
-import type { Output } from "../command/output.ts";
+import { CommandFailure, failureOf } from "../node/command/failure.ts";
+import type { Output } from "../node/command/output.ts";
 import type { Cluster } from "./cluster.ts";
 import type { LoadCounters } from "./load.ts";
 import { type ClusterSample, describeWaiting, type Monitor } from "./monitor.ts";

@@ -1,20 +1,20 @@
 /** The boundary between ordering and execution. Consensus fixes the order; an Application gives it meaning.
  *  Two implementations: the ledger, and the null application that orders opaque bytes. Everything here is deterministic. */
 
-import type { BlockHeader } from "./block.ts";
+import type { BlockHeader } from "./blocks/block.ts";
+import type { Builder, BuiltBlock } from "./blocks/builder.ts";
 import type { Brand } from "./brand.ts";
-import type { Builder, BuiltBlock } from "./builder.ts";
-import type { Chunk } from "./chunk.ts";
-import type { SealedEnvelope } from "./envelope.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
-import type { SignedKeygenMessage } from "./keygen.ts";
-import type { Report } from "./member_report.ts";
-import type { MemberRequest, SignedSeatAnswer } from "./member_request.ts";
-import type { Conviction } from "./member_table.ts";
-import type { Member } from "./members.ts";
+import type { Report } from "./members/member_report.ts";
+import type { MemberRequest, SignedSeatAnswer } from "./members/member_request.ts";
+import type { Conviction } from "./members/member_table.ts";
+import type { Member } from "./members/members.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
-import type { KeyId, OpenResult } from "./sealing.ts";
-import type { ValidatorSetContext } from "./validator_set.ts";
+import type { SealedEnvelope } from "./sealing/envelope.ts";
+import type { SignedKeygenMessage } from "./sealing/keygen.ts";
+import type { KeyId, OpenResult } from "./sealing/sealing.ts";
+import type { Chunk } from "./sync/chunk.ts";
+import type { ValidatorSetContext } from "./votes/validator_set.ts";
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
 export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, seatAnswer: 6, report: 7, handover: 9 } as const;

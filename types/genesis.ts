@@ -8,10 +8,10 @@ import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "./ids.ts";
 import { VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
-import type { FeeLevel, MarketParameters } from "./markets.ts";
-import type { MembersParameters } from "./members.ts";
+import type { FeeLevel, MarketParameters } from "./markets/markets.ts";
+import type { MembersParameters } from "./members/members.ts";
 import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
-import { type Validator, validatorType } from "./validator_set.ts";
+import { type Validator, validatorType } from "./votes/validator_set.ts";
 
 export const GENESIS_ASSETS_MAX = 1_024;
 export const GENESIS_BALANCES_MAX = 65_536;

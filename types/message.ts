@@ -1,15 +1,15 @@
 /** Frames: what validators push to each other on direct streams and publish on gossip topics.
  *  A frame is `type (1 byte) ‖ encoding of that type` (the encoding starts with its version). */
 
-import { type OfferedBid, offeredBidCodec } from "./bid.ts";
-import { type Proposal, proposalCodec } from "./block.ts";
-import { type BoundaryProof, boundaryCodec } from "./boundary.ts";
+import { type OfferedBid, offeredBidCodec } from "./blocks/bid.ts";
+import { type Proposal, proposalCodec } from "./blocks/block.ts";
+import { type BoundaryProof, boundaryCodec } from "./blocks/boundary.ts";
 import type { DecodeFailure } from "./codec.ts";
-import { type HeldSignatures, heldSignaturesCodec } from "./held_signatures.ts";
 import { FRAME_BYTES_MAX } from "./limits.ts";
-import { decodeSealingMessage, encodeSealingMessage, isOpeningKind, type SealingMessage } from "./opening_message.ts";
-import { transactionBatchCodec } from "./transaction_list.ts";
-import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./vote.ts";
+import { decodeSealingMessage, encodeSealingMessage, isOpeningKind, type SealingMessage } from "./sealing/opening_message.ts";
+import { transactionBatchCodec } from "./transactions/transaction_list.ts";
+import { type HeldSignatures, heldSignaturesCodec } from "./votes/held_signatures.ts";
+import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./votes/vote.ts";
 
 export type Message =
   | { readonly type: "proposal"; readonly proposal: Proposal }

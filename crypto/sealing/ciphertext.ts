@@ -5,7 +5,7 @@
 
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { type OpenResult, SEALING_SIZES, type Share } from "../../types/sealing.ts";
+import { type OpenResult, SEALING_SIZES, type Share } from "../../types/sealing/sealing.ts";
 import type { Group } from "./group.ts";
 import type { LagrangeAtZero } from "./lagrange.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "./transcript.ts";

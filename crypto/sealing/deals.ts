@@ -7,7 +7,7 @@
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import { type KeyDeal, SEALING_SIZES, type SealingSuite } from "../../types/sealing.ts";
+import { type KeyDeal, SEALING_SIZES, type SealingSuite } from "../../types/sealing/sealing.ts";
 import { type DleqStatement, proveDleq, verifyDleq } from "./dleq.ts";
 import { type EncodedPoint, encoded, type Group, parseAllEncoded, parseEncoded } from "./group.ts";
 import { evaluationPointOf, type LagrangeAtZero } from "./lagrange.ts";

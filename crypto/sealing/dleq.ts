@@ -5,7 +5,7 @@
 
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import { type EncodedPoint, encoded, type Group } from "./group.ts";
 
 export const DLEQ_PAIRS_MAX = 0xffff;

@@ -2,7 +2,7 @@
  *  the header certifies the key with all that belongs to it. */
 
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
-import type { KeyId, SealingKey } from "../../types/sealing.ts";
+import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
 import { sha256 } from "../hashes.ts";
 
 const TAG = new Uint8Array(16);

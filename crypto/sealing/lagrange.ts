@@ -2,7 +2,7 @@
  *  key lives, so the coefficients of the last sets are kept. */
 
 import { assert } from "../../types/assert.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Group } from "./group.ts";
 

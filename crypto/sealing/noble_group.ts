@@ -6,7 +6,7 @@ import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { pippenger } from "@noble/curves/abstract/curve.js";
 import { ristretto255, ristretto255_hasher } from "@noble/curves/ed25519.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { SEALING_SIZES, SEALING_SUITES } from "../../types/sealing.ts";
+import { SEALING_SIZES, SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Group } from "./group.ts";
 
 const { Point } = ristretto255;

@@ -3,7 +3,7 @@
  *  The library frees what it copied of a secret into its memory without wiping it. */
 
 import { assert } from "../../types/assert.ts";
-import { SEALING_SIZES, SEALING_SUITES } from "../../types/sealing.ts";
+import { SEALING_SIZES, SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Group } from "./group.ts";
 
 /** The functions of `libsodium-wrappers-sumo` that are used, and no others. */

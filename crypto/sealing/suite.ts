@@ -2,7 +2,7 @@
  *  verifiable dealing. The security argument stands in docs/sealing.md. Holds no secret, no key and no state but a cache of public coefficients. */
 
 import { assert } from "../../types/assert.ts";
-import { SEALING_SIZES, type SealingSuite } from "../../types/sealing.ts";
+import { SEALING_SIZES, type SealingSuite } from "../../types/sealing/sealing.ts";
 import { createCiphertexts, splitSealed } from "./ciphertext.ts";
 import { createDeals } from "./deals.ts";
 import { DLEQ_PAIRS_MAX, type DleqStatement, proveDleq, verifyDleq } from "./dleq.ts";

@@ -3,17 +3,17 @@
 
 import { assert } from "../../types/assert.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
-import { AGENT_RIGHTS } from "../../types/market_operation.ts";
-import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../types/markets.ts";
-import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
-import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../amounts.ts";
+import { AGENT_RIGHTS } from "../../types/markets/market_operation.ts";
+import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
+import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ACCOUNT, ID_WORDS } from "../record_layout.ts";
-import { recordOffset } from "../record_table.ts";
-import { OPERATION_CODES } from "../result_codes.ts";
-import { OPERATION, PAYLOAD } from "../transaction_bytes.ts";
-import type { TransactionReader } from "../transaction_reader.ts";
+import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { writeGrains } from "./integers.ts";
 import type { BlockPlace } from "./market_block.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";

@@ -1,7 +1,7 @@
 /** Takers in the order in which a block accepted them, sealed ones apart (X21). What is taken back was never accepted. */
 
-import { NodeList } from "../hash_batch.ts";
-import type { Undoable, UndoLog } from "../undo_log.ts";
+import { NodeList } from "../tables/hash_batch.ts";
+import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 
 const ACTION_SEALED = 1;
 const ACTION_OPEN = 2;

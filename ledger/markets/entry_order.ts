@@ -1,9 +1,9 @@
 /** X22: in which order new orders enter the book. The larger first; of equal ones, whose turn it is by subaccount and height: a number that nobody who orders a block can
  *  choose. So standing first at a price costs showing more than others, and no place in a block helps. */
 
-import type { NodeList } from "../hash_batch.ts";
+import type { NodeList } from "../tables/hash_batch.ts";
+import type { RecordStore } from "../tables/record_store.ts";
 import { ORDER } from "./market_layout.ts";
-import type { RecordStore } from "./record_store.ts";
 
 const DIGIT_BITS = 8;
 const DIGITS = 2 ** DIGIT_BITS;

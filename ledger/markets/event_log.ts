@@ -1,10 +1,10 @@
-/** Events of the block under way (X58), as words in the layout of types/market_event.ts. */
+/** Events of the block under way (X58), as words in the layout of types/markets/market_event.ts. */
 
-import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../types/market_event.ts";
-import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { copyWords, writeInteger } from "../amounts.ts";
-import type { RecordTable } from "../record_table.ts";
-import { recordOffset } from "../record_table.ts";
+import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { copyWords, writeInteger } from "../bank/amounts.ts";
+import type { RecordTable } from "../tables/record_table.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 
 /** One trade; orders by their slots, fees in grains. */

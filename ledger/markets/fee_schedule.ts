@@ -1,6 +1,6 @@
 /** Fees by what a subaccount has traded lately (X27). */
 
-import type { FeeLevel } from "../../types/markets.ts";
+import type { FeeLevel } from "../../types/markets/markets.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 
 export const FEE_PERIOD_MS = 30 * 24 * 3_600 * 1_000;

@@ -1,4 +1,4 @@
-/** X60: the markets as they were after one height, for proofs against its root while execution goes on (types/market_proof.ts). */
+/** X60: the markets as they were after one height, for proofs against its root while execution goes on (types/markets/market_proof.ts). */
 
 import { Height } from "../../types/ids.ts";
 import {
@@ -11,14 +11,14 @@ import {
   STATE_FIELDS,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
-} from "../../types/market_proof.ts";
-import type { SubaccountId } from "../../types/markets.ts";
-import { readInteger } from "../amounts.ts";
+} from "../../types/markets/market_proof.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
+import { readInteger } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ZERO_ROOTS } from "../pair_hasher.ts";
-import { idWords } from "../record_layout.ts";
-import type { FrozenTable } from "../record_table.ts";
-import { type HashPair, recordRoot } from "../state_root.ts";
+import { type HashPair, recordRoot } from "../proofs/state_root.ts";
+import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
+import { idWords } from "../tables/record_layout.ts";
+import type { FrozenTable } from "../tables/record_table.ts";
 import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 
 export interface FrozenMarkets {

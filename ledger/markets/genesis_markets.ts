@@ -3,7 +3,7 @@
 import { sha256 } from "../../crypto/hashes.ts";
 import { toHex } from "../../types/bytes.ts";
 import { marketParametersCodec } from "../../types/genesis.ts";
-import type { MarketParameters } from "../../types/markets.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
 import { PPM } from "./integers.ts";
 import { GRAINS_MAX } from "./market_limits.ts";
 

@@ -1,11 +1,11 @@
 /** What subaccounts have of each asset (X9): free, and reserved for open orders; and how much they have traded lately (X27). Each holding names the next one of its
  *  subaccount, so that an owner can prove all of them. Never asks whether money is there: callers have checked, and the checks after each block watch. */
 
-import { readInteger, writeInteger } from "../amounts.ts";
-import { recordOffset } from "../record_table.ts";
+import { readInteger, writeInteger } from "../bank/amounts.ts";
+import { RecordStore, type StoreOptions } from "../tables/record_store.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import { HOLDING, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
 import { MARKET_DEPTHS } from "./market_limits.ts";
-import { RecordStore, type StoreOptions } from "./record_store.ts";
 
 export class HoldingStore {
   readonly records: RecordStore;

@@ -1,6 +1,6 @@
 /** Arithmetic of the markets (X1 to X3): whole numbers in doubles, exact because balances, values and sums stay below 2^52. Pure. */
 
-import { writeAmount } from "../amounts.ts";
+import { writeAmount } from "../bank/amounts.ts";
 
 /** Rates are in millionths. */
 export const PPM = 1_000_000;

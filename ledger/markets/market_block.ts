@@ -2,20 +2,20 @@
  *  all that changed, and what ended is freed. The book is rebuilt from the records on restore, so it is never part of the state. */
 
 import type { BlockEvents, TransactionReceipt } from "../../types/application.ts";
-import { GONE_REASONS } from "../../types/market_event.ts";
-import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../types/market_proof.ts";
-import { ExpiryQueue } from "../expiry_queue.ts";
-import { NodeList } from "../hash_batch.ts";
-import type { PairHasher } from "../pair_hasher.ts";
-import { RECORD_WORDS } from "../record_layout.ts";
-import { BEFORE_WORDS, recordOffset } from "../record_table.ts";
+import { GONE_REASONS } from "../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../types/markets/market_proof.ts";
+import { ExpiryQueue } from "../bank/expiry_queue.ts";
+import { NodeList } from "../tables/hash_batch.ts";
+import { receiptPairs, rootOfPairs } from "../tables/merkle_list.ts";
+import type { PairHasher } from "../tables/pair_hasher.ts";
+import { RECORD_WORDS } from "../tables/record_layout.ts";
+import { BEFORE_WORDS, recordOffset } from "../tables/record_table.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, ORDER, POOLED, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { receiptPairs, rootOfPairs } from "./merkle_list.ts";
 import type { OrderBook } from "./order_book.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
 

@@ -3,10 +3,10 @@
  *  Reads records alone, so a mistake in book or matching cannot hide here. */
 
 import { assert } from "../../types/assert.ts";
-import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { readInteger } from "../amounts.ts";
-import { RECORD_WORDS } from "../record_layout.ts";
-import { BEFORE_WORDS, type RecordTable, recordOffset } from "../record_table.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { readInteger } from "../bank/amounts.ts";
+import { RECORD_WORDS } from "../tables/record_layout.ts";
+import { BEFORE_WORDS, type RecordTable, recordOffset } from "../tables/record_table.ts";
 import { HOLDING, MARKET_ASSET, ORDER, STATUS } from "./market_layout.ts";
 import { GRAINS_MAX } from "./market_limits.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -1,10 +1,10 @@
 /** Hands each operation on markets to whoever carries it out, while transactions run (X7). What all kinds share is judged here: fields that a kind does not use are zero. */
 
 import type { ChainParameters } from "../../types/genesis.ts";
-import { MARKET_OPERATION_KINDS as KINDS } from "../../types/market_operation.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../types/markets/market_operation.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { OPERATION_CODES } from "../result_codes.ts";
-import type { TransactionReader } from "../transaction_reader.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { BlockPlace } from "./market_block.ts";
 import { FIELD } from "./market_layout.ts";

@@ -1,8 +1,8 @@
-/** Layout of the markets' 128-byte records, in 32-bit little-endian words, as in ledger/record_layout.ts; a field of two words is an integer below 2^53. X5: `status` and
+/** Layout of the markets' 128-byte records, in 32-bit little-endian words, as in ledger/tables/record_layout.ts; a field of two words is an integer below 2^53. X5: `status` and
  *  `nextFree` stand at the same place in every table whose records are freed. A free record is zero but for `nextFree`, the one that was freed before it; of a
  *  subaccount, owner and number stay until the record is taken again. */
 
-import { MARKET_OPERATION_KINDS as KINDS } from "../../types/market_operation.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../types/markets/market_operation.ts";
 
 export const POOLED = { nextFree: 30, status: 31 } as const;
 
@@ -85,7 +85,7 @@ export const MARKETS_META = {
   freeAgent: 23,
 } as const;
 
-/** Words of an operation beyond those that all kinds share (ledger/transaction_bytes.ts), as types/market_operation.ts lays them out in bytes. */
+/** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */
 export const FIELD = {
   subject: 1,
   options: 2,

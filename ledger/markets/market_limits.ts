@@ -1,7 +1,7 @@
 /** Bounds of the markets. Validators must agree on them: they decide result codes, what trades in a block, and the shape of the tree. */
 
 import { assert } from "../../types/assert.ts";
-import { ORDER_ID_MAX } from "../../types/markets.ts";
+import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 
 export interface MarketLimits {
   readonly assetsMax: number;

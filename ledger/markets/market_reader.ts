@@ -1,6 +1,6 @@
-/** Answers questions about the markets (types/markets.ts, X61) from the records and the book. Changes nothing. */
+/** Answers questions about the markets (types/markets/markets.ts, X61) from the records and the book. Changes nothing. */
 
-import { AGENT_RIGHTS, ORDER_OPTIONS } from "../../types/market_operation.ts";
+import { AGENT_RIGHTS, ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
 import {
   type Agent,
   type AgentRights,
@@ -15,9 +15,9 @@ import {
   type OpenOrder,
   type Subaccount,
   type SubaccountId,
-} from "../../types/markets.ts";
-import { idText, idWords } from "../record_layout.ts";
-import { recordOffset } from "../record_table.ts";
+} from "../../types/markets/markets.ts";
+import { idText, idWords } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";

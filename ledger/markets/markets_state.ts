@@ -2,25 +2,25 @@
  *  subaccounts, holdings, orders, agents, meta }; all but meta are lists of ByteVector[128], with the depths of MARKET_DEPTHS. */
 
 import type { ChainParameters } from "../../types/genesis.ts";
-import type { MarketParameters } from "../../types/markets.ts";
-import type { HashBatch } from "../hash_batch.ts";
-import { MetaRecord } from "../meta_record.ts";
-import { ZERO_ROOTS } from "../pair_hasher.ts";
-import { ID_WORDS, idWords } from "../record_layout.ts";
-import { type RecordTable, recordOffset } from "../record_table.ts";
-import { type HashPair, recordRoot } from "../state_root.ts";
-import type { MarketCosts } from "../transaction_cost.ts";
-import type { UndoLog } from "../undo_log.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
+import { type HashPair, recordRoot } from "../proofs/state_root.ts";
+import type { HashBatch } from "../tables/hash_batch.ts";
+import { HistoryList } from "../tables/merkle_list.ts";
+import { MetaRecord } from "../tables/meta_record.ts";
+import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
+import { ID_WORDS, idWords } from "../tables/record_layout.ts";
+import { RecordStore } from "../tables/record_store.ts";
+import { type RecordTable, recordOffset } from "../tables/record_table.ts";
+import type { UndoLog } from "../tables/undo_log.ts";
+import type { MarketCosts } from "../transactions/transaction_cost.ts";
 import { Arrivals } from "./arrivals.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
 import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "./market_limits.ts";
-import { HistoryList } from "./merkle_list.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
-import { RecordStore } from "./record_store.ts";
 
 export interface MarketsOptions {
   readonly parameters: MarketParameters;

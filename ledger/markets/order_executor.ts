@@ -1,13 +1,13 @@
 /** Operations on orders, while transactions run (X14 to X20): place, cancel, cancelAll, cancelAfter, quote. Each checks everything before it changes anything, in the order of the
  *  codes. Accepts orders and moves money between free and reserved; the book is asked for its best prices (X11) and does not change. */
 
-import { GONE_REASONS } from "../../types/market_event.ts";
-import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../types/markets.ts";
-import { readInteger } from "../amounts.ts";
-import { OPERATION_CODES } from "../result_codes.ts";
-import type { TransactionReader } from "../transaction_reader.ts";
-import type { UndoLog } from "../undo_log.ts";
+import { GONE_REASONS } from "../../types/markets/market_event.ts";
+import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../types/markets/markets.ts";
+import { readInteger } from "../bank/amounts.ts";
+import type { UndoLog } from "../tables/undo_log.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { BlockPlace } from "./market_block.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";

@@ -1,9 +1,9 @@
 /** Which open orders a subaccount has: linked lists in typed arrays beside the order table. Changes at once, also when something is taken back; never hashed, and the order
  *  within a list means nothing. */
 
-import type { RecordTable } from "../record_table.ts";
-import { recordOffset } from "../record_table.ts";
-import type { Undoable, UndoLog } from "../undo_log.ts";
+import type { RecordTable } from "../tables/record_table.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { ORDER } from "./market_layout.ts";
 
 const ACTION_LINKED = 1;

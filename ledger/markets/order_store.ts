@@ -1,15 +1,15 @@
 /** Orders from their acceptance to their end: found by subaccount and id, with the money that each may need reserved in the holding that it pays from (X11, X27).
  *  Knows no book: where an order stands in line is the business of the block. */
 
-import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { writeInteger } from "../amounts.ts";
-import { recordOffset } from "../record_table.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { writeInteger } from "../bank/amounts.ts";
+import { RecordStore, type StoreOptions } from "../tables/record_store.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
 import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import { MARKET_DEPTHS } from "./market_limits.ts";
 import { OrderLists } from "./order_lists.ts";
-import { RecordStore, type StoreOptions } from "./record_store.ts";
 
 /** An order as it is accepted. */
 export interface NewOrder {

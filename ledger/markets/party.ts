@@ -1,12 +1,12 @@
 /** Whose subaccount an operation concerns (X9, X10): one of the sender's own, or the one that the sender serves, as far as its rights go. Remembers the answer within a transaction,
  *  because the operations of one mostly concern the same subaccount. */
 
-import { ALL_MARKETS } from "../../types/markets.ts";
-import { copyWords } from "../amounts.ts";
-import { ID_WORDS } from "../record_layout.ts";
-import { recordOffset } from "../record_table.ts";
-import { OPERATION_CODES } from "../result_codes.ts";
-import { PAYLOAD } from "../transaction_bytes.ts";
+import { ALL_MARKETS } from "../../types/markets/markets.ts";
+import { copyWords } from "../bank/amounts.ts";
+import { ID_WORDS } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { AGENT, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -2,13 +2,13 @@
  *  records and the book; every step says in the log what it did. */
 
 import { assert } from "../../types/assert.ts";
-import { GONE_REASONS } from "../../types/market_event.ts";
-import { ORDER_OPTIONS } from "../../types/market_operation.ts";
-import { MARKET_STATES } from "../../types/markets.ts";
-import { readInteger, writeInteger } from "../amounts.ts";
-import type { NodeList } from "../hash_batch.ts";
-import { ID_WORDS } from "../record_layout.ts";
-import { recordOffset } from "../record_table.ts";
+import { GONE_REASONS } from "../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../types/markets/markets.ts";
+import { readInteger, writeInteger } from "../bank/amounts.ts";
+import type { NodeList } from "../tables/hash_batch.ts";
+import { ID_WORDS } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import type { EventLog, Fill } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";

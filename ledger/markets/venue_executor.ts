@@ -1,13 +1,13 @@
 /** What the venue does (X13): admits assets, opens markets, sets their state. It can stop trading and list rubbish, and touches no money, order or fee. */
 
 import { assert } from "../../types/assert.ts";
-import { MARKET_STATES, MARKETS_ACCOUNT } from "../../types/markets.ts";
-import { readInteger } from "../amounts.ts";
+import { MARKET_STATES, MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
+import { readInteger } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../limits.ts";
-import { OPERATION_CODES } from "../result_codes.ts";
-import { PAYLOAD } from "../transaction_bytes.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
 import { GRAINS_MAX } from "./market_limits.ts";

@@ -1,16 +1,16 @@
 /** Runs a builder beside the machine of a full node: a block that may be built comes in, a bid goes to its leader, and again when what waits has
- *  changed, at a bounded pace. What to pack and how much to bid is the builder's (`builder/`); when to ask it is decided here.
+ *  changed, at a bounded pace. What to pack and how much to bid is the builder's (`engine/builder/`); when to ask it is decided here.
  *
  *  Bounds: one opportunity at a time, the latest, which is looked at at once; more bids for it no closer together than `rebidMs`, nor than `REST_FACTOR`
  *  times what the last one took, so that building leaves the processor to following the chain. To one leader no more bytes than it takes from a builder's
  *  link, which would be a flood: before that the agent waits, and bids later with what waits then. For a leader that does not hear it the agent makes no bid:
  *  it would count as offered and reach nobody. Never blocks, and never touches the machine's state. */
 
-import type { BlockBuilder, ConsiderRequest } from "../../builder/interface.ts";
-import { RANDOMNESS_BYTES } from "../../builder/make_bid.ts";
+import type { BlockBuilder, ConsiderRequest } from "../../engine/builder/interface.ts";
+import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
+import type { FinalizedBlock, Opportunity, Replica } from "../../engine/replica/interface.ts";
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
-import type { FinalizedBlock, Opportunity, Replica } from "../../replica/interface.ts";
-import type { Bid, OfferedBid } from "../../types/bid.ts";
+import type { Bid, OfferedBid } from "../../types/blocks/bid.ts";
 import type { AccountId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 
 export interface BuilderAgentOptions {

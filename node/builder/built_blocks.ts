@@ -1,11 +1,11 @@
 /** Who built the final blocks that this node has seen since it started, what builders paid, how many bids came in, and how long the ones that were used
  *  had waited. Bounded: totals, the last block, and when the last bids arrived. */
 
-import type { FinalizedBlock } from "../../replica/interface.ts";
-import type { Bid } from "../../types/bid.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import type { FinalizedBlock } from "../../engine/replica/interface.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
-import { createHistogram, type HistogramSnapshot } from "../rpc/histogram.ts";
+import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
 export interface LastBlock {
   readonly height: Height;

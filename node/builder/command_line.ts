@@ -2,20 +2,20 @@
  *  A builder's key file is a validator's key file: its Ed25519 key is the builder's account. */
 
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
-import { asksForHelp, helpOf, integerOf, printResult, readOptions, required } from "../../command/options.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
+import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
+import { asksForHelp, helpOf, integerOf, printResult, readOptions, required } from "../command/options.ts";
+import { type BuilderConfig, type NodeConfig, readConfig } from "../config/config.ts";
+import { readGenesis } from "../config/genesis_file.ts";
+import { builderAccountOf } from "../config/identity.ts";
+import type { Warn } from "../config/json_file.ts";
+import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
+import { readPassphrase } from "../config/passphrase.ts";
 import { requireStartable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
-import { type BuilderConfig, type NodeConfig, readConfig } from "../operator/config.ts";
-import { readGenesis } from "../operator/genesis_file.ts";
-import { builderAccountOf } from "../operator/identity.ts";
-import type { Warn } from "../operator/json_file.ts";
-import { newKeys, readKeyFile, writeKeyFile } from "../operator/key_store.ts";
-import { readPassphrase } from "../operator/passphrase.ts";
 
 export const RUN_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration (node/OPERATING.md)" },

@@ -2,25 +2,25 @@
  *  leaves no other trace. */
 
 import { randomBytes } from "node:crypto";
-import { BUILDER_LIMITS, createBuilder } from "../../builder/builder.ts";
-import type { BlockBuilder } from "../../builder/interface.ts";
-import { STRATEGIES } from "../../builder/strategies.ts";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import type { TransactionCodeName } from "../../ledger/result_codes.ts";
+import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
+import type { BlockBuilder } from "../../engine/builder/interface.ts";
+import { STRATEGIES } from "../../engine/builder/strategies.ts";
+import type { Replica } from "../../engine/replica/interface.ts";
+import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
-import type { Replica } from "../../replica/interface.ts";
 import type { Application, ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type TimestampMs } from "../../types/ids.ts";
-import type { SigningDomain } from "../../types/signing.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { BuilderConfig } from "../config/config.ts";
+import type { NodeIdentity } from "../config/identity.ts";
 import { type BundleIngress, createBundleIngress } from "../ingress/bundle_ingress.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import { BUILDER_AGENT_LIMITS } from "../limits.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import type { BuilderConfig } from "../operator/config.ts";
-import type { NodeIdentity } from "../operator/identity.ts";
 import type { BuilderCore } from "../rpc/core.ts";
 import { type BuilderAgent, createBuilderAgent } from "./agent.ts";
 import { standingOf } from "./standing.ts";

@@ -1,6 +1,6 @@
 /** Why a builder builds, or does not: the first thing that keeps it from bidding for the next block. Looks only; decides nothing. */
 
-import type { Builder } from "../../types/builder.ts";
+import type { Builder } from "../../types/blocks/builder.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height } from "../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";

@@ -1,7 +1,7 @@
 /** The dashboard over HTTP: which file answers a request, and the headers that keep the page to itself: it runs its own scripts only, asks only the address
  *  that it came from, and stands in no frame. */
 
-import { messageOf } from "../../command/failure.ts";
+import { messageOf } from "../command/failure.ts";
 import { loadPage } from "./files.ts";
 
 /** Where the page finds the nodes that it shows. Told as `site.json`. */

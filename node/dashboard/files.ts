@@ -7,8 +7,8 @@ import { extname, join, relative, sep } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../command/runtimes.ts";
 
 export interface PageFile {
   readonly type: string;
@@ -22,10 +22,10 @@ export interface PageFile {
 /** By path, without a slash in front. */
 export type PageFiles = ReadonlyMap<string, PageFile>;
 
-const SOURCE = join(PROJECT_ROOT, "web");
+const SOURCE = join(PROJECT_ROOT, "client", "dashboard");
 export const BUILT = join(SOURCE, "built");
 /** What the page is made of. */
-const PARTS = ["web", "client", "crypto", "types", "package-lock.json"];
+const PARTS = ["client", "crypto", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",

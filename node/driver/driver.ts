@@ -6,7 +6,7 @@
  *  turn comes before any waiting effect are performed at once. Signing happens while effects are performed; the signed vote
  *  is fed back ahead of the queue and stepped in the same turn. A write that fails, or a step that throws, halts the driver for good. */
 
-import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../replica/interface.ts";
+import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
 import type { Moment } from "../../types/ids.ts";
 import { mergeDurable } from "./durable_batch.ts";

@@ -1,7 +1,7 @@
 /** Joins what several steps of one turn must make durable into the one write that their effects wait for (R9). */
 
-import type { Durable } from "../../replica/interface.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 
 /** Joins in order. Of several records of one (epoch, view) only the last is kept: it holds everything of the earlier ones. */
 export function mergeDurable(parts: readonly Durable[]): Durable | undefined {

@@ -1,22 +1,22 @@
 /** Performs the machine's effects with the real parts of a node. Called by the driver in order, after the durable write. */
 
-import { messageOf } from "../../command/failure.ts";
+import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
-import type { FinalizedBlock, Opportunity, OrderedBlock, ReplicaInput, ReplicaSnapshot } from "../../replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
-import type { Bid } from "../../types/bid.ts";
-import { isCommon } from "../../types/common_heights.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { Message } from "../../types/message.ts";
+import { isCommon } from "../../types/sync/common_heights.ts";
+import { messageOf } from "../command/failure.ts";
 import type { Door } from "../ingress/door.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { SyncClient } from "../network/sync_client.ts";
 import type { Logger } from "../operator/logger.ts";
-import type { SealedProgress } from "../rpc/sealed_progress.ts";
-import { stopSentence } from "../rpc/stop_sentence.ts";
+import { stopSentence } from "../rpc/diagnostics/stop_message.ts";
+import type { SealedProgress } from "../rpc/readers/sealed_progress.ts";
 import type { DriverEffect } from "./driver.ts";
 import type { LatestMessages } from "./latest_messages.ts";
 import type { Signer } from "./signer.ts";

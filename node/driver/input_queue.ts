@@ -9,13 +9,13 @@
  *  others sent as long as they have no more than an equal share; and too many bytes never cost a vote or a certificate, which hold none to speak of.
  *  All but bids are repeated or fetched by the protocol; without a bid its proposer builds the block itself. */
 
-import type { ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
-import type { OfferedBid } from "../../types/bid.ts";
-import type { Proposal } from "../../types/block.ts";
-import { type InclusionList, LIST_ENTRY_BYTES } from "../../types/inclusion_list.ts";
-import { openingBytesOf, type SealingMessage } from "../../types/opening_message.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
+import type { OfferedBid } from "../../types/blocks/bid.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
+import { type InclusionList, LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
+import { openingBytesOf, type SealingMessage } from "../../types/sealing/opening_message.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { TimerTicket } from "./timers.ts";
 

@@ -5,12 +5,12 @@
  *  A vote and a timeout of one view are no contradiction: a restart sends both again, in any order. It remembers recent views
  *  only and refuses older ones. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/block.ts";
+import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/signing.ts";
 import type { BlsSuite } from "../../types/suites.ts";
-import type { Ballot, SignedVote, VoteKind } from "../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import type { Ballot, SignedVote, VoteKind } from "../../types/votes/vote.ts";
+import { CommandFailure } from "../command/failure.ts";
 
 export interface ProposalToSign extends Justification, ProposalContents {
   readonly header: BlockHeader;

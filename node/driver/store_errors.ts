@@ -1,8 +1,8 @@
 /** What a store's refusal means for the process: its exit code, keeping the store's own words, which already carry the advice. */
 
-import { CommandFailure, type FailureCode, messageOf } from "../../command/failure.ts";
 import { StoreError, type StoreErrorCode } from "../../storage/errors.ts";
-import { describeDisk, fullDiskOf } from "../../storage/full_disk.ts";
+import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
+import { CommandFailure, type FailureCode, messageOf } from "../command/failure.ts";
 import { openFilesAdvice } from "../operator/open_files.ts";
 
 /** safety: this key may have signed what the store does not know, or the state contradicts itself. */

@@ -1,7 +1,7 @@
 /** The machine's named timers. One timer per name; setting or cancelling one makes an expiry of the same name that is still
  *  queued worthless, so the machine never sees a timer it has already replaced (failure 8: timers armed twice). */
 
-import type { ReplicaTimer } from "../../replica/interface.ts";
+import type { ReplicaTimer } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
 
 export interface TimerTicket {

@@ -1,10 +1,10 @@
 /** What happened in the latest views, as this node saw it: who proposed, whose votes came when, who gave up. So a slow or missing height can be explained
  *  afterwards. Watches what goes into the machine; bounded, and lost when the node ends. */
 
-import type { FinalizedBlock, ReplicaInput } from "../../replica/interface.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import type { FinalizedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Height, Moment, ValidatorIndex, View } from "../../types/ids.ts";
-import type { VoteKind } from "../../types/vote.ts";
+import type { VoteKind } from "../../types/votes/vote.ts";
 
 /** Times are milliseconds of the monotonic clock. */
 export interface ViewRecord {

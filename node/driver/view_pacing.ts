@@ -4,7 +4,7 @@
  *
  *  It reads no clock. What consensus is told is fixed when a view begins (consensus/pacemaker.ts). */
 
-import type { ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { View } from "../../types/ids.ts";
 
 export interface ViewPacing {

@@ -3,7 +3,7 @@
  *  once, and consensus does not wait for them. */
 
 import { nextTick } from "node:process";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
 import type { ChainEvent, EventSource, Wish } from "./source.ts";
 

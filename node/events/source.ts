@@ -2,16 +2,16 @@
  *  once from the store, for all who follow, however they are connected. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
-import { blockHeaderCodec } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
 import { eventJson, ownersOf, type ToldEvent } from "../markets/event_json.ts";
 import type { EventPlace } from "../markets/market_history.ts";
-import { summaryJson } from "../rpc/chain.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
+import { summaryJson } from "../rpc/routes/chain.ts";
 
 export const MARKET_EVENTS = ["fill", "rested", "gone", "market"] as const;
 export const EVENT_TYPES = ["block", "receipt", "finality", ...MARKET_EVENTS] as const;

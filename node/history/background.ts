@@ -1,6 +1,6 @@
 /** Work that follows execution and is never in its way: steps of a few milliseconds with long rests between them. */
 
-import { messageOf } from "../../command/failure.ts";
+import { messageOf } from "../command/failure.ts";
 
 export interface BackgroundWork {
   /** There is more to do. */

@@ -4,19 +4,19 @@
  *  an older one can still be told. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { CONTENT_AT, contentCountOf } from "../../ledger/sealed_bytes.ts";
-import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transaction_bytes.ts";
-import type { OperationEntry } from "../../replica/interface.ts";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { CONTENT_AT, contentCountOf } from "../../ledger/transactions/sealed_bytes.ts";
+import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { type Bid, bundleLabelOf, decodeBundle, hasBundle } from "../../types/bid.ts";
-import type { Block } from "../../types/block.ts";
+import { type Bid, bundleLabelOf, decodeBundle, hasBundle } from "../../types/blocks/bid.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import { labelOf, sealedEnvelopeCodec } from "../../types/envelope.ts";
 import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
-import { hasAccountField } from "../../types/market_operation.ts";
-import type { KeyId, Opening, SealingSuite } from "../../types/sealing.ts";
-import { OPERATION_BYTES } from "../../types/transaction.ts";
+import { hasAccountField } from "../../types/markets/market_operation.ts";
+import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import type { KeyId, Opening, SealingSuite } from "../../types/sealing/sealing.ts";
+import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 
 export interface ExecutedBlock {
   readonly block: Pick<Block, "header" | "transactions" | "bid">;

@@ -1,11 +1,11 @@
 /** Keeps the history of accounts up to what is executed, behind it and never in its way: by steps of a few milliseconds with long rests between them.
  *  Whatever a crash or an older release left out is read from the store's blocks in the same way, the oldest first. */
 
-import { messageOf } from "../../command/failure.ts";
-import { HistoryRanges } from "../../storage/history_ranges.ts";
+import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
 import { Height } from "../../types/ids.ts";
+import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
 import { accountsOf, type BlockContents, type ReadContents } from "./contents.ts";

@@ -1,7 +1,7 @@
 /** Keeps the history within the room that the configuration gives it (E33), a step a second at most (E34), and removes evidence that has expired. */
 
-import { messageOf } from "../../command/failure.ts";
 import type { Store } from "../../storage/interface.ts";
+import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 
 export interface Pruner {

@@ -1,9 +1,9 @@
 /** What a node can tell of transactions after the fact, and the history of accounts that it keeps if its configuration says so. */
 
-import { messageOf } from "../../command/failure.ts";
+import { messageOf } from "../command/failure.ts";
+import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
-import type { NodeConfig } from "../operator/config.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createContents, type ReadContents } from "./contents.ts";
 import { type HistoryIndexer, startHistory } from "./indexer.ts";

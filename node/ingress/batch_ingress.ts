@@ -3,7 +3,7 @@
  *
  *  What is sealed or belongs to the key generation depends on where a node stands, and goes the way of gossip, one by one. */
 
-import type { ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParsedTransaction, ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";

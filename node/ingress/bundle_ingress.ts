@@ -3,9 +3,9 @@
  *
  *  Bounded: bundles whose signatures are being checked, and bundles a second. A searcher always gets an answer. */
 
-import type { BundleId } from "../../builder/bundle.ts";
-import type { BlockBuilder } from "../../builder/interface.ts";
 import { groupChecksOf } from "../../crypto/group.ts";
+import type { BundleId } from "../../engine/builder/bundle.ts";
+import type { BlockBuilder } from "../../engine/builder/interface.ts";
 import type { RateLimiter } from "../../p2p/rate_limiter.ts";
 import type { ParsedTransaction, ParseResult, Refusal, SignatureCheck } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";

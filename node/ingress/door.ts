@@ -6,7 +6,7 @@
  *  it lets in one more second's worth, and then says what finality waits for. */
 
 import type { Refusal } from "../../types/application.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { createClientQueue, type Entrant } from "./client_queue.ts";
 import { createWorkRate } from "./work_rate.ts";

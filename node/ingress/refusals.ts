@@ -1,6 +1,6 @@
 /** What the way in refuses by itself, and which refusals are the fault of a peer that sent the transaction. */
 
-import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
+import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { Refusal } from "../../types/application.ts";
 
 export const BUSY: Refusal = {

@@ -2,21 +2,21 @@
 
 import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
-import type { ReplicaInput } from "../../replica/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
-import { feeClassOf } from "../../types/envelope.ts";
 import type { Height } from "../../types/ids.ts";
+import { feeClassOf } from "../../types/sealing/envelope.ts";
+import type { NodeConfig } from "../config/config.ts";
+import type { NodeIdentity } from "../config/identity.ts";
 import { DOOR_LIMITS, INGRESS_LIMITS, SEALED_DOOR_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { createAwaitedBatches } from "../network/awaited_batches.ts";
 import { presentSeats } from "../network/seats.ts";
 import type { SyncClient } from "../network/sync_client.ts";
-import type { NodeConfig } from "../operator/config.ts";
-import type { NodeIdentity } from "../operator/identity.ts";
 import type { Logger } from "../operator/logger.ts";
-import { whyNotFinalAt } from "../rpc/why_not_final.ts";
+import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import type { Entrant } from "./client_queue.ts";
 import { createDoor, type Door, type DoorOptions, workOf } from "./door.ts";

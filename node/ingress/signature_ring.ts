@@ -12,7 +12,7 @@
 import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 
 /** A slot comes free when the main thread has read it. That may take a second on a busy machine, in which a worker must not run out of work. */
 export const RING_SLOTS = 32;

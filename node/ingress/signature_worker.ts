@@ -6,7 +6,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { assert } from "../../types/assert.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import {
   type CheckVerdict,
   INVALID,

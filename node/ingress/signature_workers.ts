@@ -8,10 +8,10 @@
  *  the death of its thread. */
 
 import { Worker } from "node:worker_threads";
-import { messageOf } from "../../command/failure.ts";
 import { assert } from "../../types/assert.ts";
-import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../types/envelope.ts";
+import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../types/sealing/envelope.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
+import { messageOf } from "../command/failure.ts";
 import {
   bytesOf,
   type CheckVerdict,

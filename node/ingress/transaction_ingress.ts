@@ -8,13 +8,13 @@
  *  validators at other heights, with other transactions waiting, rightly refuse other things, and a hostile client must not turn them
  *  against each other. Clients alone pass the door (W1). Gossip beyond the bound is dropped, since a proposed transaction that is missing is fetched by its hash. */
 
-import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
-import type { ReplicaInput, TransactionSource } from "../../replica/interface.ts";
+import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
+import type { ReplicaInput, TransactionSource } from "../../engine/replica/interface.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
-import { createRecentHashes } from "../../types/hash_list.ts";
+import { createRecentHashes } from "../../types/collections/hash_list.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { SubmitResult } from "../rpc/core.ts";

@@ -4,9 +4,9 @@
  *  store's knowledge. */
 
 import type { Refusal } from "../../types/application.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import { createHistogram, type HistogramSnapshot } from "../rpc/histogram.ts";
+import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 
 export interface TransactionTrackerLimits {
   /** Accepted transactions whose latency is still to be measured. */

@@ -1,9 +1,9 @@
 /** Chooses the application that genesis names, and gives the RPC its one query that consensus does not know of. */
 
 import { randomBytes } from "node:crypto";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
+import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
 import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import {
@@ -18,25 +18,25 @@ import type { FrozenMarkets } from "../../ledger/markets/frozen_markets.ts";
 import { hashMarketParameters } from "../../ledger/markets/genesis_markets.ts";
 import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import type { PairHasher } from "../../ledger/pair_hasher.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
-import type { TransactionCodeName } from "../../ledger/result_codes.ts";
-import type { FinalizedBlock } from "../../replica/interface.ts";
+import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
+import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import type { Application, ExecutableBlock, ExecutionResult } from "../../types/application.ts";
-import { blockHeaderCodec } from "../../types/block.ts";
-import type { Builder } from "../../types/builder.ts";
+import { blockHeaderCodec } from "../../types/blocks/block.ts";
+import type { Builder } from "../../types/blocks/builder.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
-import type { MarketsReader } from "../../types/markets.ts";
-import type { MarketsPlan } from "../../types/markets_plan.ts";
-import { certificateCodec } from "../../types/vote.ts";
-import { withMembers } from "../operator/chain_members.ts";
-import type { NodeConfig } from "../operator/config.ts";
+import type { MarketsReader } from "../../types/markets/markets.ts";
+import type { MarketsPlan } from "../../types/markets/markets_plan.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import { withMembers } from "../config/chain_members.ts";
+import type { NodeConfig } from "../config/config.ts";
+import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import type { Logger } from "../operator/logger.ts";
-import { readStateFile, stateFailure, stateFileOf } from "../operator/state_file.ts";
-import { type CertifiedState, createCertifiedAccounts } from "../rpc/certified_accounts.ts";
 import type { AccountAnswer } from "../rpc/core.ts";
+import { type CertifiedState, createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
 
 export interface AccountQuery {
@@ -316,7 +316,7 @@ function builderJson(record: Builder | undefined): Record<string, unknown> | nul
 /** The native hasher where it loads; the portable one gives the same roots more slowly. */
 async function loadPairHasher(log: Pick<Logger, "warn">): Promise<PairHasher> {
   try {
-    return (await import("../../ledger/pair_hasher_native.ts")).nativePairHasher;
+    return (await import("../../ledger/tables/pair_hasher_native.ts")).nativePairHasher;
   } catch (error) {
     log.warn({ reason: messageOf(error) }, "native hashing (hashtree) does not load; the portable hasher is used");
     return wasmPairHasher;

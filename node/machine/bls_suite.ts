@@ -1,7 +1,7 @@
 /** Chooses the BLS suite: the native one where it loads, else the portable one, which is correct but about fifteen times slower. */
 
-import { messageOf } from "../../command/failure.ts";
 import type { BlsSuite } from "../../types/suites.ts";
+import { messageOf } from "../command/failure.ts";
 
 export interface LoadedBlsSuite {
   readonly suite: BlsSuite;

@@ -1,16 +1,16 @@
 /** What a node of a chain whose validator set can change has beside the machine: where the change of epochs stands, the numbers of links, its own keys. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { createEpochMachine, type EpochMachine } from "../../replica/epochs/epoch_machine.ts";
-import type { EpochOptions } from "../../replica/epochs/epochs.ts";
-import { storedAccusations } from "../../replica/epochs/report_flow.ts";
-import type { Custody } from "../../sealing/keygen/interface.ts";
+import { createEpochMachine, type EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
+import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
+import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { NodeIdentity } from "../config/identity.ts";
 import { createNumberBook, type NumberBook } from "../network/validator_numbers.ts";
-import type { NodeIdentity } from "../operator/identity.ts";
 
 export interface NodeEpochs extends EpochOptions {
   readonly links: NumberBook;

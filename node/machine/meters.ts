@@ -1,8 +1,8 @@
 /** What a node counts of its own disk and ledger since it has started, for metrics. It costs a few additions for each write and each receipt, and steers nothing. */
 
-import type { Files, OpenFile } from "../../storage/files.ts";
+import type { Files, OpenFile } from "../../storage/files/files.ts";
 import type { ExecutionResult, TransactionReceipt } from "../../types/application.ts";
-import { createHistogram, type HistogramSnapshot } from "../rpc/histogram.ts";
+import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
 import type { ExecutionListener } from "./application.ts";
 
 export interface MeterReadings {

@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { hash, randomInt } from "node:crypto";
 import { useHashRoutines } from "../../crypto/hashes.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
-import { useBucketSecret } from "../../types/hash_list.ts";
+import { useBucketSecret } from "../../types/collections/hash_list.ts";
 
 /** Not yet in the types of the language version that we write in, nor in Node 24. */
 interface HexMethods {

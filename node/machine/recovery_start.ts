@@ -2,23 +2,23 @@
  *  log may end before the final head, since it is not synced with each block: what is executed again is written again. Results that were never
  *  certified are replaced where they differ: a validator that had other markets than the rest (X8) recovers once its configuration is right. */
 
-import { CommandFailure } from "../../command/failure.ts";
 import {
   certifiedHeightOf,
   type RecoveredReplica,
   type RecoveryFailure,
   type RecoveryResult,
   recoverReplica,
-} from "../../replica/blocks/recovery.ts";
-import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
-import type { OperationEntry } from "../../replica/interface.ts";
-import type { Files } from "../../storage/files.ts";
+} from "../../engine/replica/blocks/recovery.ts";
+import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
+import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { ChainId, TimestampMs } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import type { Logger } from "../operator/logger.ts";
 

@@ -3,17 +3,17 @@
  *
  *  The secret sealing key is derived from the validator's Ed25519 seed: one key file guards all. It never leaves this process. */
 
-import { CommandFailure } from "../../command/failure.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import type { SealingOptions } from "../../replica/sealing/sealing.ts";
-import { createCustody } from "../../sealing/keygen/custody.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
-import { createKeygen } from "../../sealing/keygen/keygen.ts";
+import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
+import { createCustody } from "../../engine/sealing/keygen/custody.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
-import { type KeyId, SEALING_SUITES, type SealingSuite } from "../../types/sealing.ts";
-import type { SigningDomain } from "../../types/signing.ts";
+import { type KeyId, SEALING_SUITES, type SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import { CommandFailure } from "../command/failure.ts";
 import { SEALING_CONFIG } from "../limits.ts";
 
 /** What is fixed for the life of a node; the key generation's own state is made at each recovery. */

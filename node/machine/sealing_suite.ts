@@ -2,7 +2,7 @@
 
 import { createSodiumGroup } from "../../crypto/sealing/sodium_group.ts";
 import { createSealingSuite } from "../../crypto/sealing/suite.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import { loadSodium } from "./sodium.ts";
 
 /** Resolves after the WebAssembly is compiled, about 10 ms the first time. */

@@ -9,8 +9,8 @@ import {
   MARKET_EVENT_BYTES,
   MARKET_EVENT_TYPES,
   type MarketEvent,
-} from "../../types/market_event.ts";
-import { quoteOfOrderId, type SubaccountId } from "../../types/markets.ts";
+} from "../../types/markets/market_event.ts";
+import { quoteOfOrderId, type SubaccountId } from "../../types/markets/markets.ts";
 import type { PlacedEvent } from "./event_scan.ts";
 
 export interface ToldEvent {

@@ -1,7 +1,7 @@
 /** Looks through a block's events without decoding them. Nearly all are about quotes, and decoding one costs more than the ledger took to make it. */
 
-import { decodeMarketEvents, EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES, type MarketEvent } from "../../types/market_event.ts";
-import { ORDER_ID_MAX } from "../../types/markets.ts";
+import { decodeMarketEvents, EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES, type MarketEvent } from "../../types/markets/market_event.ts";
+import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 
 /** Of all subaccounts that the events name. */
 export function slotsIn(events: Uint8Array): ReadonlySet<number> {

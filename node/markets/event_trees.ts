@@ -1,10 +1,10 @@
 /** Trees over what markets leave behind: siblings of one event or receipt of a block, and of one entry of the list that has an entry for each height (X59). */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import { KEPT_LEVELS, type MarketEvents } from "../../storage/market_events.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { HISTORY_DEPTH } from "../../types/market_proof.ts";
+import { HISTORY_DEPTH } from "../../types/markets/market_proof.ts";
 
 type Node = Uint8Array;
 

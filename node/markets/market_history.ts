@@ -1,11 +1,11 @@
 /** What this node remembers of the markets beyond the newest state: every event, candles, and where the events of an order or of an account's trades stand. */
 
-import { receiptPairs } from "../../ledger/markets/merkle_list.ts";
+import { receiptPairs } from "../../ledger/tables/merkle_list.ts";
 import type { MarketBlock, MarketEvents } from "../../storage/market_events.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/market_event.ts";
-import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../types/market_proof.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/markets/market_event.ts";
+import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../types/markets/market_proof.ts";
 import { fillsFromEnd, type ToldEvent, toldEvents, withNames } from "./event_json.ts";
 import { eventsOfType } from "./event_scan.ts";
 import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";

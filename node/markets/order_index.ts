@@ -2,12 +2,12 @@
  *  kept (I4). Quotes are found by their trades alone. */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import type { HistoryRanges } from "../../storage/history_ranges.ts";
+import type { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/market_event.ts";
-import { ORDER_ID_MAX, type SubaccountId } from "../../types/markets.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/markets/market_event.ts";
+import { ORDER_ID_MAX, type SubaccountId } from "../../types/markets/markets.ts";
 import { createBackgroundWork } from "../history/background.ts";
 import type { Logger } from "../operator/logger.ts";
 import { withNames } from "./event_json.ts";

@@ -1,8 +1,8 @@
 /** What became of an order, from its events alone. */
 
 import type { Height } from "../../types/ids.ts";
-import type { GoneReason } from "../../types/market_event.ts";
-import type { Side } from "../../types/markets.ts";
+import type { GoneReason } from "../../types/markets/market_event.ts";
+import type { Side } from "../../types/markets/markets.ts";
 import type { ToldEvent } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
 

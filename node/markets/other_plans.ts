@@ -2,7 +2,7 @@
 
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { MarketsPlan, ToldMarketsPlan } from "../../types/markets_plan.ts";
+import type { MarketsPlan, ToldMarketsPlan } from "../../types/markets/markets_plan.ts";
 
 export interface OtherPlan {
   readonly validator: ValidatorIndex;

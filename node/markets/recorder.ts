@@ -1,11 +1,11 @@
 /** Keeps what the ledger tells of the markets, behind execution and never in its way: executing a block only notes its events, and a timer writes them. Before
  *  a snapshot is taken all is written, so that whatever a crash takes comes again when the blocks behind that snapshot are replayed. */
 
-import { messageOf } from "../../command/failure.ts";
 import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "../../storage/market_events.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
-import type { MarketsReader, SubaccountId } from "../../types/markets.ts";
+import type { MarketsReader, SubaccountId } from "../../types/markets/markets.ts";
+import { messageOf } from "../command/failure.ts";
 import { createBackgroundWork } from "../history/background.ts";
 import type { Logger } from "../operator/logger.ts";
 import { eventsOfType, slotsIn } from "./event_scan.ts";

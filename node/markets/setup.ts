@@ -1,17 +1,17 @@
 /** What a node keeps of the markets, if its chain has some and its configuration lets it keep histories. It listens from the first block that is replayed on. */
 
 import { join } from "node:path";
-import { messageOf } from "../../command/failure.ts";
 import { sha256 } from "../../crypto/hashes.ts";
-import { HistoryRanges } from "../../storage/history_ranges.ts";
+import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
 import { MARKETS_FILE, MarketEvents } from "../../storage/market_events.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import { marketParametersCodec } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
+import { messageOf } from "../command/failure.ts";
+import type { NodeConfig } from "../config/config.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import type { NodeConfig } from "../operator/config.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";

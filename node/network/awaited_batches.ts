@@ -1,7 +1,7 @@
 /** D11: under load a proposal overtakes the batches that it names, which are on the wire or wait for their signatures to be checked. Asking for them at once
  *  has the busiest node receive and check them twice. So while batches arrive, a request for transactions waits a little, and asks only for what has not come. */
 
-import type { ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { RequestEffect } from "./sync_client.ts";
 

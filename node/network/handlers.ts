@@ -1,14 +1,14 @@
 /** What the node does with what the network brings: messages of consensus, of the sealed lane and of builders go to the machine, transactions to
  *  the ingress, requests to the sync server. Never throws and never blocks. */
 
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { KeyRival } from "../../p2p/interface.ts";
-import type { ReplicaInput } from "../../replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
-import type { Bid } from "../../types/bid.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import { shareGossip } from "../ingress/gossip_share.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import { SIGNATURE_QUEUE_LIMITS } from "../limits.ts";

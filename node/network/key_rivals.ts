@@ -1,4 +1,4 @@
-/** A second process with this validator's key. Validators keep whoever was linked with them first, as long as he lives (p2p/peer_table.ts): that one
+/** A second process with this validator's key. Validators keep whoever was linked with them first, as long as he lives (p2p/peers/peer_table.ts): that one
  *  is told that another came, and the other that it came too late. Who is refused by more weight than is linked with him ends: he can hear no
  *  quorum, so if he has just started he has signed nothing (R16). One liar cannot end a validator: it takes more than a third. */
 

@@ -1,7 +1,7 @@
 /** Which validators this node has a working direct link with, for the replica (E2) and for operators. */
 
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Network, PeerInfo } from "../../p2p/interface.ts";
-import type { ReplicaInput } from "../../replica/interface.ts";
 import type { Machine } from "../machine/machine.ts";
 
 type Keyed = Pick<Machine, "identity" | "epochs">;

@@ -1,18 +1,18 @@
 /** The network of one node, from its configuration and keys. */
 
 import { randomBytes } from "node:crypto";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { seatOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { PeerAddresses } from "../../p2p/options.ts";
-import { seatOf } from "../../replica/epochs/choose_set.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderJudge } from "../builder/setup.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
-import type { NodeConfig, PeerConfig } from "../operator/config.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { crowdedLimits } from "./crowding.ts";

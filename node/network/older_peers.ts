@@ -3,7 +3,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { RANGE_BLOCKS_MAX } from "../../types/limits.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 
 type Ask = (request: SyncRequest) => Promise<SyncResponse>;
 type Asked<Type extends SyncRequest["type"]> = Extract<SyncRequest, { readonly type: Type }>;

@@ -1,6 +1,6 @@
 /** What peers are told of this node: where its chain stands, and how far back it can serve it. */
 
-import type { PeerStatus } from "../../types/sync.ts";
+import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { Machine } from "../machine/machine.ts";
 
 export function ownStatusOf({ store, replica }: Pick<Machine, "store" | "replica">): PeerStatus {

@@ -1,10 +1,10 @@
 /** E12: people count seats, links have numbers of their own. */
 
+import { seatOf } from "../../engine/replica/epochs/choose_set.ts";
+import { isOwnSeat } from "../../engine/replica/epochs/epochs.ts";
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
-import { seatOf } from "../../replica/epochs/choose_set.ts";
-import { isOwnSeat } from "../../replica/epochs/epochs.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { Validator } from "../../types/validator_set.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
 

@@ -1,14 +1,14 @@
 /** Snapshots for whoever begins with one (E26 to E29): which there is, what proves it, and its parts. */
 
 import type { Store, StoredSnapshot } from "../../storage/interface.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { isCommon } from "../../types/common_heights.ts";
 import { Height } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
-import { PIECE_BYTES, piecesOf } from "../../types/pieces.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Certificate } from "../../types/vote.ts";
+import { isCommon } from "../../types/sync/common_heights.ts";
+import { PIECE_BYTES, piecesOf } from "../../types/sync/pieces.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 
 export interface SnapshotServerOptions {
   readonly store: Pick<Store, "finalHeight" | "finality" | "blockAt" | "snapshots">;

@@ -1,12 +1,12 @@
 /** Performs the machine's requests to peers: asks one candidate after the other within one deadline, the next also while an answer takes longer than
  *  its part of it, and feeds back the first answer that holds something. Every request ends in exactly one `response` or `requestFailed`. */
 
-import { messageOf } from "../../command/failure.ts";
+import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network } from "../../p2p/interface.ts";
-import type { ReplicaEffect, ReplicaInput } from "../../replica/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync.ts";
+import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync/sync.ts";
+import { messageOf } from "../command/failure.ts";
 import { askOlder } from "./older_peers.ts";
 import { createRequestSize } from "./request_size.ts";
 

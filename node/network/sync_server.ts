@@ -4,19 +4,19 @@
  *  Nodes of release 35ac78c ask for ranges (`finalBlocks`): each ends at the block that its commit certificate is of; where that one lies beyond
  *  what a range may hold, bare headers lead up to it, up to their limit. */
 
-import type { Replica } from "../../replica/interface.ts";
+import type { Replica } from "../../engine/replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
-import { BID_BYTES_MAX, BUNDLE_BYTES_MAX } from "../../types/bid.ts";
-import { type Block, type BlockHeader, openingCountOf } from "../../types/block.ts";
-import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/boundary.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { BID_BYTES_MAX, BUNDLE_BYTES_MAX } from "../../types/blocks/bid.ts";
+import { type Block, type BlockHeader, openingCountOf } from "../../types/blocks/block.ts";
+import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/blocks/boundary.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
-import { LIST_ENTRY_BYTES } from "../../types/inclusion_list.ts";
 import { PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_HEADERS_MAX } from "../../types/limits.ts";
-import { openingBytesOf } from "../../types/opening_message.ts";
-import type { Opening } from "../../types/sealing.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
-import { CERTIFICATE_BYTES, type Certificate } from "../../types/vote.ts";
+import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
+import { openingBytesOf } from "../../types/sealing/opening_message.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import { CERTIFICATE_BYTES, type Certificate } from "../../types/votes/vote.ts";
 import { createSnapshotServer, type SlicedAnswer, servePages } from "./snapshot_server.ts";
 import { runInSlices } from "./time_slices.ts";
 

@@ -4,12 +4,12 @@
  *  Validators of genesis have their places there. Others take the lowest free numbers behind these, in the order of the sets, so nodes that have executed the same
  *  blocks agree. */
 
+import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { LinkNumbers } from "../../engine/replica/epochs/epochs.ts";
 import type { ValidatorNumbers } from "../../p2p/options.ts";
-import type { EpochMachine } from "../../replica/epochs/epoch_machine.ts";
-import type { LinkNumbers } from "../../replica/epochs/epochs.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { type Epoch, ValidatorIndex } from "../../types/ids.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 
 export interface NumberBook extends LinkNumbers, ValidatorNumbers {
   readonly numberOf: LinkNumbers["numberOf"];

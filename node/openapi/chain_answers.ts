@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import { createSchema } from "zod-openapi";
-import { genesisSchema } from "../operator/genesis_file.ts";
+import { genesisSchema } from "../config/genesis_file.ts";
 import { amount, builder, count, flag, hash, height, hex, lane, ms, paid, sentence, validator } from "./values.ts";
 
 const header = {

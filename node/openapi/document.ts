@@ -2,10 +2,12 @@
 
 import type { z } from "zod";
 import { createDocument, type ZodOpenApiOperationObject, type ZodOpenApiPathsObject } from "zod-openapi";
-import { bundleParameters, bundleSchema } from "../rpc/bundles.ts";
-import { accountParameters, blockParameters, blocksParameters, certificateParameters } from "../rpc/chain.ts";
-import { eventParameters } from "../rpc/events.ts";
-import { historyParameters } from "../rpc/history.ts";
+import { latestViewsParameters, viewsParameters } from "../rpc/diagnostics/why_height.ts";
+import type { Parameters } from "../rpc/http/parameters.ts";
+import { bundleParameters, bundleSchema } from "../rpc/routes/bundles.ts";
+import { accountParameters, blockParameters, blocksParameters, certificateParameters } from "../rpc/routes/chain.ts";
+import { eventParameters } from "../rpc/routes/events.ts";
+import { historyParameters } from "../rpc/routes/history.ts";
 import {
   agentParameters,
   bookParameters,
@@ -15,13 +17,11 @@ import {
   marketEventParameters,
   orderParameters,
   subaccountParameters,
-} from "../rpc/markets.ts";
-import { boundariesParameters } from "../rpc/members.ts";
-import type { Parameters } from "../rpc/parameters.ts";
-import { detailsParameters } from "../rpc/transaction_details.ts";
-import { signedTransaction } from "../rpc/transaction_json.ts";
-import { transactionParameters } from "../rpc/transactions.ts";
-import { latestViewsParameters, viewsParameters } from "../rpc/why_height.ts";
+} from "../rpc/routes/markets.ts";
+import { boundariesParameters } from "../rpc/routes/members.ts";
+import { detailsParameters } from "../rpc/routes/transaction_details.ts";
+import { signedTransaction } from "../rpc/routes/transaction_json.ts";
+import { transactionParameters } from "../rpc/routes/transactions.ts";
 import {
   accountAnswer,
   blockAnswer,

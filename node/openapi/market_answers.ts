@@ -1,9 +1,9 @@
 /** Answers about markets. */
 
 import * as z from "zod";
-import { GONE_REASONS } from "../../types/market_event.ts";
-import { AGENT_RIGHTS } from "../../types/market_operation.ts";
-import { MARKET_STATES } from "../../types/markets.ts";
+import { GONE_REASONS } from "../../types/markets/market_event.ts";
+import { AGENT_RIGHTS } from "../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../types/markets/markets.ts";
 import { count, hash, height, hex, ms } from "./values.ts";
 
 const grains = (description: string) => count(`${description}, in grains of the asset`);

@@ -1,9 +1,9 @@
 /** What the log says at `info` while a node runs: a summary line at intervals, connection news, convictions, and why nothing is final. */
 
-import { messageOf } from "../../command/failure.ts";
+import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
-import type { FinalizedBlock } from "../../replica/interface.ts";
-import type { Conviction } from "../../types/member_table.ts";
+import type { Conviction } from "../../types/members/member_table.ts";
+import { messageOf } from "../command/failure.ts";
 import type { Logger } from "./logger.ts";
 
 export interface ActivityLog {

@@ -1,16 +1,16 @@
 /** What the log reads from the parts of a running node. */
 
+import { isOwnSeat } from "../../engine/replica/epochs/epochs.ts";
 import type { Network } from "../../p2p/interface.ts";
-import { isOwnSeat } from "../../replica/epochs/epochs.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { presentSeats } from "../network/seats.ts";
-import { describeKeygen } from "../rpc/sealing_answer.ts";
-import { seatSentence, strangeKeySentence } from "../rpc/seat_sentence.ts";
-import { whyNotFinalAt } from "../rpc/why_not_final.ts";
-import { whyNotLinked } from "../rpc/why_not_linked.ts";
+import { seatSentence, strangeKeySentence } from "../rpc/diagnostics/inactive_message.ts";
+import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
+import { whyNotLinked } from "../rpc/diagnostics/why_not_linked.ts";
+import { describeKeygen } from "../rpc/readers/sealing_response.ts";
 import type { ActivityLogOptions } from "./activity_log.ts";
 
 export function activityState(parts: {

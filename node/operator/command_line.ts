@@ -3,20 +3,15 @@
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
-import { asksForHelp, helpOf, integerOf, printResult, readOptions, readOptionsAndWords, required } from "../../command/options.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
-import { chainOf, createApplication, requireStartable } from "../machine/application.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
-import type { ReplaceableParts } from "../machine/machine.ts";
-import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
-import { loadSealingSuite } from "../machine/sealing_suite.ts";
-import { withMembers } from "./chain_members.ts";
-import { readConfig } from "./config.ts";
+import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
+import { asksForHelp, helpOf, integerOf, printResult, readOptions, readOptionsAndWords, required } from "../command/options.ts";
+import { withMembers } from "../config/chain_members.ts";
+import { readConfig } from "../config/config.ts";
 import {
   genesisTemplateSchema,
   readGenesis,
@@ -24,13 +19,18 @@ import {
   validatorFromJson,
   validatorSchema,
   writeGenesis,
-} from "./genesis_file.ts";
-import { readTemplate } from "./genesis_template.ts";
-import { findSeat, requirePossession, sealingOf } from "./identity.ts";
-import { readJsonFile } from "./json_file.ts";
-import { newKeys, readKeyFile, writeKeyFile } from "./key_store.ts";
-import { readPassphrase } from "./passphrase.ts";
-import { stateFileOf, writeStateFile } from "./state_file.ts";
+} from "../config/genesis_file.ts";
+import { readTemplate } from "../config/genesis_template.ts";
+import { findSeat, requirePossession, sealingOf } from "../config/identity.ts";
+import { readJsonFile } from "../config/json_file.ts";
+import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
+import { readPassphrase } from "../config/passphrase.ts";
+import { stateFileOf, writeStateFile } from "../config/state_file.ts";
+import { chainOf, createApplication, requireStartable } from "../machine/application.ts";
+import { loadBlsSuite } from "../machine/bls_suite.ts";
+import type { ReplaceableParts } from "../machine/machine.ts";
+import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
+import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {

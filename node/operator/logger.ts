@@ -2,8 +2,8 @@
  *  At `info` only what an operator acts on or dates things by; never a line for each block. */
 
 import { type Logger, pino } from "pino";
+import type { LogLevel } from "../config/config.ts";
 import { LOG_WAITING_BYTES_MAX } from "../limits.ts";
-import type { LogLevel } from "./config.ts";
 import { createLogStream, type LogStream } from "./log_stream.ts";
 
 export type { Logger };

@@ -1,8 +1,8 @@
 /** SL6 at the start of a node: lanes that operators give back unopened must not be open here already. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import type { OperationEntry } from "../../replica/interface.ts";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { Height } from "../../types/ids.ts";
+import { CommandFailure } from "../command/failure.ts";
 
 /** Heights that one configuration may name: more than a chain orders while its lanes are not opened. */
 export const RETURNED_HEIGHTS_MAX = 1_024;

@@ -1,28 +1,28 @@
 /** E16: `genesis --from-store`, for a chain that has lost its quorum for good. Executes what one node holds as final, and describes a new chain that begins with
  *  the result. Needs no key and reads no clock, so operators whose stores end at one height get the same chain id. */
 
-import { CommandFailure } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import type { Inheritance } from "../../ledger/inherited_state.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import { readIdentity } from "../../storage/identity_file.ts";
+import { readIdentity } from "../../storage/files/identity_file.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
 import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type ChainId, Epoch } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
-import { domainOf } from "../../types/signing.ts";
+import { domainOf } from "../../types/votes/signing.ts";
+import { CommandFailure } from "../command/failure.ts";
+import { withMembers } from "../config/chain_members.ts";
+import type { NodeConfig } from "../config/config.ts";
+import { readGenesis } from "../config/genesis_file.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
 import { recoverFromStore } from "../machine/recovery_start.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
-import { withMembers } from "./chain_members.ts";
-import type { NodeConfig } from "./config.ts";
-import { readGenesis } from "./genesis_file.ts";
 import { createLogger } from "./logger.ts";
 
 export interface Successor {

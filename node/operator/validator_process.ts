@@ -2,17 +2,17 @@
  *  0 stopped as asked, 1 usage, 2 environment, 127 crash, 129 safety: do not restart that one in a loop. */
 
 import process from "node:process";
-import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../../command/failure.ts";
-import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
-import { fullDiskOf } from "../../storage/full_disk.ts";
+import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../command/failure.ts";
+import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../command/signals.ts";
+import { type NodeConfig, readConfig } from "../config/config.ts";
+import { readPassphrase } from "../config/passphrase.ts";
 import type { NodeExit } from "../ending.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { type RunningNode, startNode } from "../node.ts";
-import { type NodeConfig, readConfig } from "./config.ts";
 import { createLogger, type Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
-import { readPassphrase } from "./passphrase.ts";
 import { requireRoom, waitForRoom } from "./room.ts";
 
 export interface ValidatorProcessOptions {

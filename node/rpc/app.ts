@@ -1,23 +1,23 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
 import { Hono } from "hono";
-import { addBuilderRoutes } from "./bundles.ts";
-import { addChainRoutes } from "./chain.ts";
 import type { NodeCore } from "./core.ts";
-import { busy, failureResponse, notFound } from "./errors.ts";
-import { addEventRoute, FOLLOWERS_MAX } from "./events.ts";
-import { addHealthRoutes } from "./health.ts";
-import { addHistoryRoute } from "./history.ts";
-import { addMarketProofRoutes } from "./market_proofs.ts";
-import { addMarketRoutes } from "./markets.ts";
-import { addMemberRoutes } from "./members.ts";
-import { addMetricsRoute } from "./metrics_route.ts";
-import { addOpenApiRoute } from "./openapi_route.ts";
-import { addSealingRoute } from "./sealing.ts";
-import { addStatusRoute } from "./status.ts";
-import { addDetailsRoute } from "./transaction_details.ts";
-import { addTransactionRoutes } from "./transactions.ts";
-import { addViewsRoute } from "./why_height.ts";
+import { addViewsRoute } from "./diagnostics/why_height.ts";
+import { busy, failureResponse, notFound } from "./http/errors.ts";
+import { addBuilderRoutes } from "./routes/bundles.ts";
+import { addChainRoutes } from "./routes/chain.ts";
+import { addEventRoute, FOLLOWERS_MAX } from "./routes/events.ts";
+import { addHealthRoutes } from "./routes/health.ts";
+import { addHistoryRoute } from "./routes/history.ts";
+import { addMarketProofRoutes } from "./routes/market_proofs.ts";
+import { addMarketRoutes } from "./routes/markets.ts";
+import { addMemberRoutes } from "./routes/members.ts";
+import { addMetricsRoute } from "./routes/metrics_route.ts";
+import { addOpenApiRoute } from "./routes/openapi_route.ts";
+import { addSealingRoute } from "./routes/sealing.ts";
+import { addStatusRoute } from "./routes/status.ts";
+import { addDetailsRoute } from "./routes/transaction_details.ts";
+import { addTransactionRoutes } from "./routes/transactions.ts";
 
 export interface RpcAppOptions {
   readonly core: NodeCore;

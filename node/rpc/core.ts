@@ -1,17 +1,17 @@
 /** What the RPC asks of the node. Handlers know nothing else, so they are tested against a fake of this. */
 
-import type { BundleId, BundleStatus } from "../../builder/bundle.ts";
-import type { BuilderStatus } from "../../builder/interface.ts";
-import type { TableSize } from "../../ledger/table_sizes.ts";
+import type { BundleId, BundleStatus } from "../../engine/builder/bundle.ts";
+import type { BuilderStatus } from "../../engine/builder/interface.ts";
+import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
+import type { JoiningProgress } from "../../engine/replica/state_sync/interface.ts";
+import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
-import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../replica/interface.ts";
-import type { JoiningProgress } from "../../replica/joining/interface.ts";
 import type { Refusal } from "../../types/application.ts";
-import type { Block } from "../../types/block.ts";
-import type { Builder } from "../../types/builder.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import type { Builder } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
-import type { MarketsPlan } from "../../types/markets_plan.ts";
+import type { MarketsPlan } from "../../types/markets/markets_plan.ts";
 import type { LastBid } from "../builder/agent.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderStanding } from "../builder/standing.ts";
@@ -23,12 +23,12 @@ import type { CertifiedMarkets } from "../machine/application.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
 import type { UnreachableSeat } from "../network/seats.ts";
-import type { BlockSummary } from "./block_summaries.ts";
-import type { DiskUsage } from "./disk_usage.ts";
-import type { HistogramSnapshot } from "./histogram.ts";
-import type { MembersCore } from "./members.ts";
-import type { SealedProgress } from "./sealed_progress.ts";
-import type { SealingAnswer } from "./sealing_answer.ts";
+import type { BlockSummary } from "./readers/block_summaries.ts";
+import type { DiskUsage } from "./readers/disk_usage.ts";
+import type { HistogramSnapshot } from "./readers/histogram.ts";
+import type { SealedProgress } from "./readers/sealed_progress.ts";
+import type { SealingAnswer } from "./readers/sealing_response.ts";
+import type { MembersCore } from "./routes/members.ts";
 
 /** A transaction that did not parse has no hash. */
 export type SubmitResult =

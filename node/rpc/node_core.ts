@@ -1,12 +1,13 @@
 /** The node as the RPC sees it, put together from the parts that know. */
 
+import type { Replica } from "../../engine/replica/interface.ts";
+import type { JoiningProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
-import type { Replica } from "../../replica/interface.ts";
-import type { JoiningProgress } from "../../replica/joining/interface.ts";
+import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
-import { receiptAt } from "../../storage/receipt_places.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import type { BuiltBlocks } from "../builder/built_blocks.ts";
+import type { NodeIdentity } from "../config/identity.ts";
 import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
@@ -19,14 +20,13 @@ import type { MeterReadings } from "../machine/meters.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { presentSeats, unreachableSeats } from "../network/seats.ts";
-import type { NodeIdentity } from "../operator/identity.ts";
-import type { RecentSummaries } from "./block_summaries.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
-import { readDiskUsage, watchDiskUsage } from "./disk_usage.ts";
-import { createLanePlaces } from "./lane_places.ts";
-import type { MembersCore } from "./members.ts";
-import type { SealedProgress } from "./sealed_progress.ts";
-import { createSealingAnswer } from "./sealing_answer.ts";
+import type { RecentSummaries } from "./readers/block_summaries.ts";
+import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
+import { createLanePlaces } from "./readers/lane_positions.ts";
+import type { SealedProgress } from "./readers/sealed_progress.ts";
+import { createSealingAnswer } from "./readers/sealing_response.ts";
+import type { MembersCore } from "./routes/members.ts";
 import { runtimeName, softwareVersion } from "./software.ts";
 
 interface NodeParts {

@@ -3,12 +3,12 @@
  *  Run: node scripts/bench/bid_bench.ts */
 
 import process from "node:process";
-import { createAuction } from "../../builder/auction.ts";
-import { sealCheckOf, signatureCheckOf } from "../../builder/bid_rules.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
+import { createAuction } from "../../engine/builder/auction.ts";
+import { sealCheckOf, signatureCheckOf } from "../../engine/builder/bid_rules.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, hasBundle, type OfferedBid } from "../../types/bid.ts";
+import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, hasBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import {
   type AccountId,
@@ -22,7 +22,7 @@ import {
   ZERO_HASH,
 } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
-import type { KeyId, SealingSuite } from "../../types/sealing.ts";
+import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
 import { medianUs } from "./calibration.ts";
 
 /** Microseconds of one core for one bid; `ratio` is `check` by `proofs`. */

@@ -5,10 +5,10 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/block.ts";
+import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import {
   type BodyRoot,
@@ -21,8 +21,8 @@ import {
   View,
   ZERO_HASH,
 } from "../../types/ids.ts";
-import { ballotSigningBytes } from "../../types/signing.ts";
-import { type Ballot, certificateCodec } from "../../types/vote.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import { type Ballot, certificateCodec } from "../../types/votes/vote.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 
 /** What the page gets, and measures. */
@@ -44,9 +44,9 @@ const PAGE = `
 import { flawOfCertificate } from "./client/certified_header.ts";
 import { loadFastBls } from "./client/fast_bls.ts";
 import { validatorSetContext } from "./crypto/hashes.ts";
-import { blockHeaderCodec } from "./types/block.ts";
+import { blockHeaderCodec } from "./types/blocks/block.ts";
 import { fromHex } from "./types/bytes.ts";
-import { certificateCodec } from "./types/vote.ts";
+import { certificateCodec } from "./types/votes/vote.ts";
 globalThis.measure = async ({ chainId, publicKeys, header, certificate }) => {
   const members = publicKeys.map((key) => ({
     ...{ blsPublicKey: fromHex(key), blsPossession: new Uint8Array(96), weight: 1 },

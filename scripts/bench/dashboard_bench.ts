@@ -113,7 +113,7 @@ async function measurePage(browser: BrowserContext, origin: string): Promise<obj
   return { ...figures, coresForOnePage };
 }
 
-/** What web/feed/feed.ts asks, at the pace of a lively page. */
+/** What client/dashboard/feed/feed.ts asks, at the pace of a lively page. */
 async function askAsPage(origin: string): Promise<void> {
   const endMs = performance.now() + PHASE_MS;
   const repeat = async (path: string, everyMs: number): Promise<void> => {

@@ -8,7 +8,7 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { integerOf, printResult } from "../../command/options.ts";
+import { integerOf, printResult } from "../../node/command/options.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { benchFinality, type LoadedCluster, sendTransfers, statusOf } from "./beside_snapshots.ts";
 import { type ChainSize, endOf, VALIDATORS } from "./long_chain.ts";

@@ -5,15 +5,15 @@
 import process from "node:process";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
-import type { PairHasher } from "../../ledger/pair_hasher.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
+import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transaction.ts";
+import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 
 /** Microseconds of CPU unless the name says otherwise. `perHash64` is a figure divided by `hash64Us`. */
 export interface LedgerBenchReport {
@@ -88,7 +88,7 @@ const PARENTS = new Uint8Array(32 * 1_024);
 
 export async function loadHasher(): Promise<PairHasher> {
   try {
-    return (await import("../../ledger/pair_hasher_native.ts")).nativePairHasher;
+    return (await import("../../ledger/tables/pair_hasher_native.ts")).nativePairHasher;
   } catch (cause) {
     process.stderr.write(`no native hasher here: ${String(cause)}\n`);
     return wasmPairHasher;

@@ -3,23 +3,23 @@
 
 import fs from "node:fs";
 import path from "node:path";
+import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { writeGenesis } from "../../node/operator/genesis_file.ts";
-import { CounterFile, readCounter } from "../../storage/counter_file.ts";
-import { readIdentity, writeIdentity } from "../../storage/identity_file.ts";
+import { readIdentity, writeIdentity } from "../../storage/files/identity_file.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
-import { segmentName, segmentsAmong } from "../../storage/segment_header.ts";
-import { isPartFile, Snapshots } from "../../storage/snapshots.ts";
+import { CounterFile, readCounter } from "../../storage/logs/counter_file.ts";
+import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
+import { isPartFile, Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { validatorFilesOf, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS } from "../../testnet/parameters.ts";
 import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { isCommon } from "../../types/common_heights.ts";
 import { TimestampMs } from "../../types/ids.ts";
-import { PIECE_BYTES } from "../../types/pieces.ts";
+import { isCommon } from "../../types/sync/common_heights.ts";
+import { PIECE_BYTES } from "../../types/sync/pieces.ts";
 import { BLOCK_MS, type ChainSize, endOf, growChain, SENDERS, VALIDATORS } from "./long_chain.ts";
 
 /** Where the store of a stage ends. `few` and `many` have the same small state, and are as far above their newest snapshots. */

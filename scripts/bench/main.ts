@@ -2,10 +2,10 @@
  *  `npm run bench -- [--only NAME] [--seconds N] [--json]`. Never a test: nothing fails for being slow. */
 
 import { cpus, platform, release } from "node:os";
-import { EXIT_CODES } from "../../command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptions } from "../../command/options.ts";
-import { runCommand } from "../../command/run.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptions } from "../../node/command/options.ts";
+import { runCommand } from "../../node/command/run.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";

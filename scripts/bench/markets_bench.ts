@@ -6,21 +6,21 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
-import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transaction_bytes.ts";
+import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../types/market_event.ts";
+import { MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../types/markets/market_event.ts";
 import {
   encodeMarketOperation,
   MARKET_OPERATION_KINDS as KINDS,
   type MarketOperation,
   ORDER_OPTIONS,
-} from "../../types/market_operation.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../types/markets.ts";
+} from "../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { buildTransaction, OPERATION_BYTES, type Operation } from "../../types/transaction.ts";
+import { buildTransaction, OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import { loadHasher, median, medianUs } from "./ledger_bench.ts";
 
 /** Microseconds of CPU for each operation; of a fill, for each fill. */
@@ -58,7 +58,7 @@ const LAYERS = 16;
 const ORDERS_OF_MAKER = 2_000;
 const ROUNDS = 9;
 
-/** Numbers of one operation; how `types/market_operation.ts` lays them out. */
+/** Numbers of one operation; how `types/markets/market_operation.ts` lays them out. */
 interface Fields {
   readonly kind: number;
   readonly options?: number;

@@ -2,7 +2,7 @@
  *  looked up every `LOOK_MS`. What the hostile one costs is compared within the run, with the same validator when it is told the same and does nothing. */
 
 import process from "node:process";
-import { OWN_RUNTIME } from "../../command/runtimes.ts";
+import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
 import type { LiveCommand, ProcessAct } from "../../testnet/control/commands.ts";
 import { type KeptTestnet, keepTestnet } from "../../testnet/control/keeper.ts";

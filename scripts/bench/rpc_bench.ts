@@ -3,7 +3,7 @@
 import { Agent, get } from "node:http";
 import { connect, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { HISTOGRAM_BOUNDS_MS } from "../../node/rpc/histogram.ts";
+import { HISTOGRAM_BOUNDS_MS } from "../../node/rpc/readers/histogram.ts";
 import { startTestnet, type Testnet } from "../../testnet/index.ts";
 
 const CONNECTIONS = 32;

@@ -6,10 +6,10 @@ import os from "node:os";
 import path from "node:path";
 import process from "node:process";
 import { createLedger } from "../../ledger/ledger.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
-import { Snapshots } from "../../storage/snapshots.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { Snapshots } from "../../storage/snapshots/snapshots.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
 
 /** Processor time, but for `wallMs`. */

@@ -5,10 +5,10 @@ import fs from "node:fs";
 import { open } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
-import { type Block, PLAIN_BLOCK } from "../../types/block.ts";
+import { type Block, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import {
   type BlockHash,
@@ -22,8 +22,8 @@ import {
   ValidatorIndex,
   View,
 } from "../../types/ids.ts";
-import { emptySafetyRecord } from "../../types/safety_record.ts";
-import type { Certificate } from "../../types/vote.ts";
+import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 
 export interface Spread {
   readonly p50: number;

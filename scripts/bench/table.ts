@@ -1,9 +1,9 @@
 /** The table of docs/speed.md, in about four minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
  *  It means something only on a machine that does nothing else. */
 
-import { CommandFailure, EXIT_CODES, messageOf } from "../../command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../../command/options.ts";
-import { runCommand } from "../../command/run.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
+import { runCommand } from "../../node/command/run.ts";
 import { runTestnet, type TestnetSummary } from "./cluster.ts";
 
 const SECONDS = 12;

@@ -7,8 +7,8 @@ import fs from "node:fs";
 import os from "node:os";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { readConfig } from "../../node/config/config.ts";
 import { PRODUCTION_PARTS, startNode } from "../../node/node.ts";
-import { readConfig } from "../../node/operator/config.ts";
 import { createLogger } from "../../node/operator/logger.ts";
 import { TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 

@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
 import { GATE_ENVIRONMENT } from "./environment.ts";
 import { findNpm } from "./npm.ts";
@@ -26,7 +26,7 @@ export interface CheckResult {
 }
 
 /** Folders whose promises typescript-eslint watches. */
-const ADAPTER_FOLDERS = ["storage", "p2p", "command", "node", "client", "simulator", "testnet", "scripts", "web"];
+const ADAPTER_FOLDERS = ["storage", "p2p", "node", "client", "simulator", "testnet", "scripts"];
 const CHECK_DEADLINE_MS = 480_000;
 /** On real processes. The quick gate's is about messages; these are about connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
@@ -112,5 +112,7 @@ function nestedProjects(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter(
     (entry) => entry.isDirectory() && entry.name !== "node_modules",
   );
-  return folders.map((entry) => entry.name).filter((name) => existsSync(join(PROJECT_ROOT, name, "tsconfig.json")));
+  return [...folders.map((entry) => entry.name), "client/dashboard"].filter((name) =>
+    existsSync(join(PROJECT_ROOT, name, "tsconfig.json")),
+  );
 }

@@ -1,7 +1,7 @@
 /** Which tests the quick gate runs. It has eight minutes on two cores; the long gate runs all others, so together they run every file once on each runtime. */
 
 import { dirname } from "node:path";
-import type { RuntimeName } from "../../command/runtimes.ts";
+import type { RuntimeName } from "../../node/command/runtimes.ts";
 import { LONG_TESTS } from "./long_tests.ts";
 
 export type Gate = "quick" | "long";

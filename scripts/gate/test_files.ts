@@ -2,7 +2,7 @@
 
 import { readdirSync } from "node:fs";
 import { join, sep } from "node:path";
-import { PROJECT_ROOT, type Runtime, scriptArgs } from "../../command/runtimes.ts";
+import { PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "./environment.ts";
 import { type ProcessResult, runProcess } from "./processes.ts";
 import { readTap, type TapReport } from "./tap_report.ts";

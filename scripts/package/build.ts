@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { extname, join, resolve } from "node:path";
 import process from "node:process";
-import { PROJECT_ROOT } from "../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { buildPage } from "../../node/dashboard/files.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
@@ -25,14 +25,15 @@ export async function buildPackage(): Promise<void> {
   for (const file of readdirSync(TARGET, { recursive: true, encoding: "utf8" })) {
     if (file.endsWith(".js")) adapt(join(TARGET, file));
   }
-  await buildPage(join(TARGET, "web", "built"));
+  await buildPage(join(TARGET, "client", "dashboard", "built"));
   const { name, version } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Record<"name" | "version", string>;
   writeFileSync(join(TARGET, "package.json"), `${JSON.stringify({ name, version, type: "module" }, undefined, 2)}\n`);
 }
 
 function copyAssets(folder: string): void {
   for (const file of readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })) {
-    if (ASSETS.includes(extname(file))) cpSync(join(PROJECT_ROOT, folder, file), join(TARGET, folder, file));
+    const isDashboard = folder === "client" && file.startsWith("dashboard");
+    if (ASSETS.includes(extname(file)) && !isDashboard) cpSync(join(PROJECT_ROOT, folder, file), join(TARGET, folder, file));
   }
 }
 

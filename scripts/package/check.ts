@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { gzipSync } from "node:zlib";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
-import { findRuntime, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { findRuntime, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { findNpm } from "../gate/npm.ts";
 import { TARGET } from "./build.ts";
@@ -62,7 +62,7 @@ export function checkPackage(nodeMajor: number | undefined): void {
 
 /** What a browser loads, packed as it is sent. */
 function requireSmallPage(): void {
-  const folder = join(TARGET, "web", "built");
+  const folder = join(TARGET, "client", "dashboard", "built");
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + gzipSync(readFileSync(join(parentPath, name)), { level: 9 }).length, 0);
   assert(files.length > 0 && bytes <= PAGE_BYTES_MAX, `the dashboard has ${bytes} bytes, and may have ${PAGE_BYTES_MAX}`);

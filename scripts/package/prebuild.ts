@@ -1,4 +1,4 @@
-/** Makes the prebuild that command/prebuild.ts finds. Several processes may do so at once: each builds beside the place, and moves the whole there. */
+/** Makes the prebuild that node/command/prebuild.ts finds. Several processes may do so at once: each builds beside the place, and moves the whole there. */
 
 import {
   chmodSync,
@@ -17,8 +17,8 @@ import {
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
-import { PROJECT_ROOT } from "../../command/places.ts";
-import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildPlace } from "../../command/prebuild.ts";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildPlace } from "../../node/command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 
 /** Programs that run read parts of theirs late, so earlier prebuilds stay for a while. Each has about 5 MB. */

@@ -1,8 +1,8 @@
 /** The builder as a command: it runs, makes its key, or registers. */
 
-import { asksForHelp } from "../../command/options.ts";
-import { runCommand } from "../../command/run.ts";
 import { runBuilderCommandLine } from "../../node/builder/command_line.ts";
+import { asksForHelp } from "../../node/command/options.ts";
+import { runCommand } from "../../node/command/run.ts";
 import { REGISTRATION_COMMANDS, runRegistration } from "../builder_registration.ts";
 
 await runCommand({

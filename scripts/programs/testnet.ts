@@ -3,9 +3,9 @@
 
 import module from "node:module";
 import process from "node:process";
-import { EXIT_CODES } from "../../command/failure.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
-import { COMPILE_CACHE, OWN_RUNTIME } from "../../command/runtimes.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
+import { COMPILE_CACHE, OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand } from "../../testnet/control/names.ts";
 import { parseOptions, type TestnetOptions, USAGE } from "../../testnet/options.ts";
 import { runningMs } from "../../testnet/running_time.ts";
@@ -29,7 +29,7 @@ async function run(options: TestnetOptions): Promise<number> {
   const ending = new AbortController();
   endOnSignals(ending);
   if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
-  const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../command/output.ts")]);
+  const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const started = startRun({ options, output, ending, nowMs });

@@ -1,7 +1,7 @@
 /** The validator as a command: it runs, makes keys or a genesis, or changes its seat. */
 
 import process from "node:process";
-import { runCommand } from "../../command/run.ts";
+import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { isMemberCommand } from "../sealstone/member_names.ts";
 

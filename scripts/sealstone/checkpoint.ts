@@ -3,10 +3,10 @@
 import type { Command } from "commander";
 import * as z from "zod";
 import type { Checkpoint } from "../../client/index.ts";
-import { CommandFailure } from "../../command/failure.ts";
-import { printResult } from "../../command/options.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { type NodeChoice, nameOf, nodeOption } from "./node_option.ts";
 import { fetchJson } from "./query.ts";

@@ -4,9 +4,9 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../../client/index.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
-import { printResult } from "../../command/options.ts";
-import { readTextFile } from "../../node/operator/text_file.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
+import { readTextFile } from "../../node/config/text_file.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 

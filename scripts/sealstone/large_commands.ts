@@ -1,6 +1,6 @@
 /** Commands that are scripts of their own. `before` stands in front of what the user wrote; `options` are for completion. */
 
-import type { OptionTable } from "../../command/options.ts";
+import type { OptionTable } from "../../node/command/options.ts";
 
 export interface LargeCommand {
   readonly name: string;

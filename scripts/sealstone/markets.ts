@@ -22,11 +22,11 @@ import {
   verifyFill,
   withdraw,
 } from "../../client/index.ts";
-import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
-import { choiceOf, integerOf, printResult } from "../../command/options.ts";
 import { PRICE_MAX } from "../../ledger/markets/market_limits.ts";
-import type { OrderMode } from "../../types/market_operation.ts";
-import { ALL_MARKETS, type SubaccountId } from "../../types/markets.ts";
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { choiceOf, integerOf, printResult } from "../../node/command/options.ts";
+import type { OrderMode } from "../../types/markets/market_operation.ts";
+import { ALL_MARKETS, type SubaccountId } from "../../types/markets/markets.ts";
 import { readAccount } from "./keys.ts";
 import {
   adviceOn,

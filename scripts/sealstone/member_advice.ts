@@ -1,13 +1,13 @@
 /** What a request about seats would come to, where the chain takes it and its owner would not want that. Read from `GET /v1/members`. */
 
-import { configSchema } from "../../node/operator/config.ts";
-import type { membersJson } from "../../node/rpc/members.ts";
-import { SEATS_MIN } from "../../replica/epochs/choose_set.ts";
+import { SEATS_MIN } from "../../engine/replica/epochs/choose_set.ts";
+import { configSchema } from "../../node/config/config.ts";
+import type { membersJson } from "../../node/rpc/routes/members.ts";
 import type { AccountId } from "../../types/ids.ts";
-import type { MemberOperation } from "../../types/member_request.ts";
-import { ADDRESS_BYTES_MAX } from "../../types/members.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
-import { isQuorum } from "../../types/validator_set.ts";
+import type { MemberOperation } from "../../types/members/member_request.ts";
+import { ADDRESS_BYTES_MAX } from "../../types/members/members.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { isQuorum } from "../../types/votes/validator_set.ts";
 
 type Members = Pick<ReturnType<typeof membersJson>, "seats" | "members" | "own">;
 

@@ -5,19 +5,19 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { type Account, accountFromSeed, createRpc, feeFor, Height, type Rpc, submitAndFollow } from "../../client/index.ts";
-import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
-import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } from "../../command/options.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } from "../../node/command/options.ts";
+import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
+import { readKeyFile } from "../../node/config/key_store.ts";
+import { readPassphrase } from "../../node/config/passphrase.ts";
+import { readTextFile } from "../../node/config/text_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { PASSPHRASE_ENV, readConfig } from "../../node/operator/config.ts";
-import { readKeyFile } from "../../node/operator/key_store.ts";
-import { readPassphrase } from "../../node/operator/passphrase.ts";
-import { readTextFile } from "../../node/operator/text_file.ts";
-import type { membersJson } from "../../node/rpc/members.ts";
+import type { membersJson } from "../../node/rpc/routes/members.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, parseHash, type StoreId } from "../../types/ids.ts";
 import {
@@ -26,7 +26,7 @@ import {
   type MemberOperation,
   memberRequestSigningBytes,
   signedMemberRequestCodec,
-} from "../../types/member_request.ts";
+} from "../../types/members/member_request.ts";
 import { readAccount } from "./keys.ts";
 import { whoGoes, whyNeeded, whyNoAddress, whyNoOwner, whyNoSender, whyNoUnbond, whyRotationIsVain } from "./member_advice.ts";
 import { isMemberCommand, type MemberCommand } from "./member_names.ts";

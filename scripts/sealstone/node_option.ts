@@ -12,7 +12,7 @@ import {
   type RpcFailure,
 } from "../../client/index.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 
 export interface NodeChoice {
   readonly node: string;

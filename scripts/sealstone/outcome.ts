@@ -1,7 +1,7 @@
 /** What became of a transaction that a command has sent, in words. */
 
 import type { FollowResult } from "../../client/index.ts";
-import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/result_codes.ts";
+import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
 import { describeFailure } from "./node_option.ts";
 
 export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };

@@ -17,8 +17,8 @@ import {
   submitAndFollow,
   transfer,
 } from "../../client/index.ts";
-import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
-import { integerOf, printResult } from "../../command/options.ts";
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { integerOf, printResult } from "../../node/command/options.ts";
 import { readAccount } from "./keys.ts";
 import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "./node_option.ts";
 import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";

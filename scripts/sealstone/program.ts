@@ -2,8 +2,8 @@
 
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError } from "commander";
-import { EXIT_CODES } from "../../command/failure.ts";
-import { type OptionTable, withOptions, withoutPasswords } from "../../command/options.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
+import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";

@@ -2,8 +2,8 @@
 
 import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../../client/index.ts";
-import { CommandFailure } from "../../command/failure.ts";
-import { integerOf, printResult } from "../../command/options.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { integerOf, printResult } from "../../node/command/options.ts";
 import { answered, baseUrlOf, lightClientOf, type NodeChoice, nameOf, nodeOption, requestJson, rpcOf } from "./node_option.ts";
 
 /** What each kind of question is asked about, and where the node answers. */

@@ -1,8 +1,8 @@
 /** `sealstone store`: what a data directory holds, whether it is whole, a copy of it beside its running node, and a store out of a copy. */
 
 import type { Command } from "commander";
-import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
-import { printResult } from "../../command/options.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
 import { openFailure } from "../../node/driver/store_errors.ts";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { StoreError } from "../../storage/errors.ts";

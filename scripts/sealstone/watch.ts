@@ -4,7 +4,7 @@ import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import * as z from "zod";
-import { integerOf } from "../../command/options.ts";
+import { integerOf } from "../../node/command/options.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
 import { fetchJson } from "./query.ts";
 

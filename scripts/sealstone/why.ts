@@ -3,8 +3,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import * as z from "zod";
-import { EXIT_CODES } from "../../command/failure.ts";
-import { printResult } from "../../command/options.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
 import { type NodeChoice, nodeOption } from "./node_option.ts";
 import type { Ending } from "./program.ts";
 import { fetchJson } from "./query.ts";

@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import ts from "typescript";
-import { type Finding, type MarkdownFile, type Project, type SourceFile, walk } from "./project.ts";
+import { type Finding, folderOf, type MarkdownFile, type Project, type SourceFile, walk } from "./project.ts";
 
 const SPECIFICATION = "SPEC.md";
 const PROSE_COLUMNS_MAX = 100;
@@ -115,7 +115,7 @@ function findingAt({ path, line }: SpecificationRule, message: string): Finding 
 }
 
 function checkRule(project: Project, rule: SpecificationRule, titles: readonly string[]): Finding[] {
-  const home = rule.path.split("/")[0] ?? "";
+  const home = folderOf(rule.path);
   const isNamed = new RegExp(`\\b${rule.id}\\b`);
   const folders = rule.folders.length > 0 ? rule.folders : [home];
   const silent = folders.filter((folder) => !project.sources.some((file) => file.folder === folder && isNamed.test(file.text)));
@@ -133,7 +133,7 @@ function readRules({ path, lines }: MarkdownFile): SpecificationRule[] {
   });
   return starts.map(({ id, index }, nth) => {
     const text = lines.slice(index, starts[nth + 1]?.index).join(" ");
-    const folders = [...text.matchAll(/\(in\s+`([a-z0-9_]+)\/[^`]*`\)/g)].map((match) => match[1] ?? "");
+    const folders = [...text.matchAll(/\(in\s+`([a-z0-9_]+\/[^`]*)`\)/g)].map((match) => folderOf(match[1] ?? ""));
     return { id, path, line: index + 1, folders };
   });
 }

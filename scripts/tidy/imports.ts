@@ -3,30 +3,39 @@
 
 import { posix } from "node:path";
 import ts from "typescript";
-import { type Finding, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
+import { type Finding, folderOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
 
 /** Rows that hold no clock, randomness, network, file, log, timer, promise or `async`. */
-export const PURE_FOLDERS = ["types", "crypto", "consensus", "mempool", "sealing", "builder", "availability", "ledger", "replica"] as const;
+export const PURE_FOLDERS = [
+  "types",
+  "crypto",
+  "consensus",
+  "engine/mempool",
+  "engine/sealing",
+  "engine/builder",
+  "ledger",
+  "engine/replica",
+] as const;
 
-const DOMAINS = ["consensus", "mempool", "sealing", "builder", "availability", "ledger"];
+const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
 const ADAPTERS = ["storage", "p2p"];
-const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "command", "node"];
+const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "node/command", "node"];
 
 /** What each folder may import; `typesOnly` through `import type` alone. Folders that are not named here have no place in the map. */
 const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; readonly typesOnly: readonly string[] }>> = {
   types: { values: [], typesOnly: [] },
   crypto: { values: ["types"], typesOnly: [] },
   ...Object.fromEntries(DOMAINS.map((domain) => [domain, { values: ["types", "crypto"], typesOnly: [] }])),
-  replica: { values: ["types", "crypto", ...DOMAINS], typesOnly: [] },
-  ...Object.fromEntries(ADAPTERS.map((adapter) => [adapter, { values: ["types", "crypto"], typesOnly: ["replica"] }])),
-  command: { values: ["types"], typesOnly: [] },
+  "engine/replica": { values: ["types", "crypto", ...DOMAINS.filter((domain) => domain !== "ledger")], typesOnly: [] },
+  ...Object.fromEntries(ADAPTERS.map((adapter) => [adapter, { values: ["types", "crypto"], typesOnly: ["engine/replica"] }])),
+  "node/command": { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
   simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
-  web: { values: ["types", "client"], typesOnly: [] },
-  scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "web"], typesOnly: [] },
-  test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "web", "scripts"], typesOnly: [] },
+  "client/dashboard": { values: ["types", "client"], typesOnly: [] },
+  scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "client/dashboard"], typesOnly: [] },
+  test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "client/dashboard", "scripts"], typesOnly: [] },
 };
 
 /** Where packages may be imported; `scripts` and `test` may import any. A package that matches no row has no owner yet. */
@@ -35,16 +44,16 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^ws$/, folders: ["p2p", "node"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client|zod-openapi)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
-  { pattern: /^commander$/, folders: ["command"] },
+  { pattern: /^commander$/, folders: ["node/command"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
-  { pattern: /^(preact|uplot)$/, folders: ["web"] },
-  { pattern: /^@noble\/hashes$/, folders: ["crypto", "web"] },
+  { pattern: /^(preact|uplot)$/, folders: ["client/dashboard"] },
+  { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["command", "node", "simulator", "testnet"] },
+  { pattern: /^zod$/, folders: ["node/command", "node", "simulator", "testnet"] },
   { pattern: /^yaml$/, folders: ["simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator"] },
-  { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "web"] },
+  { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "client/dashboard"] },
 ];
 
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];
@@ -82,7 +91,7 @@ function judge(file: SourceFile, { node, specifier, isTypeOnly }: Import): Findi
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
   if (!specifier.startsWith(".")) return judgePackage(file, specifier, refuse);
   const target = posix.join(posix.dirname(file.path), specifier);
-  const folder = target.split("/")[0] ?? "";
+  const folder = folderOf(target);
   if (folder === "..") return refuse("import-direction", `${specifier} is outside of the project`);
   if (folder === file.folder) return [];
   const allowed = MAY_IMPORT[file.folder];

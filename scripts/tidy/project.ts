@@ -15,7 +15,7 @@ export interface Finding {
 export interface SourceFile {
   /** Relative to the project, with forward slashes. */
   readonly path: string;
-  /** First part of the path; empty for a file in the root. */
+  /** The row of the map that it belongs to: the first part of its path, or one of NESTED_FOLDERS. Empty for a file in the root. */
   readonly folder: string;
   readonly text: string;
   readonly tree: ts.SourceFile;
@@ -33,6 +33,14 @@ export interface Project {
 }
 
 const FOLDERS_LEFT_OUT = new Set(["node_modules", "bench-results", "coverage", "dist"]);
+
+/** Folders below the top level that have a row of their own in the map. */
+const NESTED_FOLDERS = ["engine/mempool", "engine/sealing", "engine/builder", "engine/replica", "node/command", "client/dashboard"];
+
+export function folderOf(path: string): string {
+  const nested = NESTED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));
+  return nested ?? (path.includes("/") ? (path.split("/")[0] ?? "") : "");
+}
 
 export function readProject(root: string): Project {
   const paths = listFiles(root, "");
@@ -100,10 +108,9 @@ function listFiles(root: string, folder: string): string[] {
 
 function readSource(root: string, path: string): SourceFile {
   const text = readText(root, path);
-  const folder = path.includes("/") ? (path.split("/")[0] ?? "") : "";
   return {
     path,
-    folder,
+    folder: folderOf(path),
     text,
     tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true, path.endsWith("x") ? ts.ScriptKind.TSX : ts.ScriptKind.TS),
   };

@@ -2,9 +2,9 @@
  *  contradicts an earlier one, and hides from its own machine what would stop it: a certificate with its signature on a ballot
  *  that the machine never signed (failure 10). Bounded. */
 
-import type { Justification } from "../../types/block.ts";
-import { Signers } from "../../types/validator_set.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Justification } from "../../types/blocks/block.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { ballotName } from "./ballots.ts";
 import { createShelf } from "./memory.ts";

@@ -2,9 +2,9 @@
  *  if it had not; and within a run it signs views of the past afresh and differently. R9 binds only those who keep it: R2, R4, R5
  *  and quorum intersection must hold without it; R12 may find the pairs. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
-import type { Ballot } from "../../types/vote.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, properSubset, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";

@@ -1,9 +1,9 @@
 /** Small things that many strategies need: who the others are, ballots for blocks, and names for ballots. Nothing here acts. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Epoch, ValidatorIndex } from "../../types/ids.ts";
-import { type Ballot, timeoutBallot, type VoteKind } from "../../types/vote.ts";
+import { type Ballot, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
 

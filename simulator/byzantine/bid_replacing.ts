@@ -1,7 +1,7 @@
 /** What strategies of proposers do to the bid that their block stands on, with a header that fits it. */
 
 import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
-import type { Bid } from "../../types/bid.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { UnsignedProposal } from "./strategy.ts";
 

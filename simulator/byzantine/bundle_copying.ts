@@ -1,7 +1,7 @@
 /** As leader, takes the bundle of a bid that it holds into another bid: its own, that of a builder that conspires with it, or the same builder's for
  *  another value or block; or replays a whole bid. A bundle opens under its own label only (B3), and a bid is signed and for one block (B1). */
 
-import { type Bid, bidSigningBytes } from "../../types/bid.ts";
+import { type Bid, bidSigningBytes } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { onBid, withoutTail } from "./bid_replacing.ts";

@@ -2,8 +2,8 @@
  *  disk writes they wait beside the votes of the others, and must push out none of them. */
 
 import { type BlockHash, ValidatorIndex } from "../../types/ids.ts";
-import { FAILED_SHARES_MAX, openingBytesOf, type PositionedOpening, SEEDS_BYTES_MAX } from "../../types/opening_message.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
+import { FAILED_SHARES_MAX, openingBytesOf, type PositionedOpening, SEEDS_BYTES_MAX } from "../../types/sealing/opening_message.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import { othersOf } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";

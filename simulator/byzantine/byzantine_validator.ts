@@ -1,9 +1,9 @@
 /** Runs the strategies of one Byzantine validator at the four hooks. Several strategies of one validator apply one after the other. */
 
-import type { Durable, ReplicaStatus } from "../../replica/interface.ts";
-import type { Proposal } from "../../types/block.ts";
+import type { Durable, ReplicaStatus } from "../../engine/replica/interface.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Ballot, SignedVote } from "../../types/vote.ts";
+import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";

@@ -3,8 +3,8 @@
 
 import { bodyRootOf, listsRootOf } from "../../crypto/hashes.ts";
 import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 export function createCensoringLeader(): Strategy {

@@ -1,9 +1,9 @@
 /** Sends leaders inclusion lists that hide what it holds, name what does not exist, describe wrongly what does, or are not its own. Signed where
  *  it can sign. Lists of others make up for what it leaves out; what it makes up spoils its own list and nothing else. */
 
-import type { ListEntry } from "../../types/envelope.ts";
 import { Height, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
-import { type InclusionList, signList, type UnsignedInclusionList } from "../../types/inclusion_list.ts";
+import type { ListEntry } from "../../types/sealing/envelope.ts";
+import { type InclusionList, signList, type UnsignedInclusionList } from "../../types/sealing/inclusion_list.ts";
 import { unchanged } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createAlbum } from "./memory.ts";

@@ -2,8 +2,8 @@
 
 import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { Signers } from "../../types/validator_set.ts";
-import type { Certificate } from "../../types/vote.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { withKind } from "./ballots.ts";
 import { everybody, inventBlsSignature, inventHash } from "./inventions.ts";
 import type { ByzantineContext } from "./strategy.ts";

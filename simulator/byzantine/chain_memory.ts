@@ -2,9 +2,9 @@
  *  blocks that are right in everything but the one rule that it breaks. Bounded; nothing here acts. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader, Proposal } from "../../types/block.ts";
+import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
-import type { Certificate, VoteKind } from "../../types/vote.ts";
+import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
 import { ballotFor } from "./ballots.ts";

@@ -1,13 +1,13 @@
-/** From what a simulated builder wants to a signed bid, over the documented formats and the suites of the tier. Shares nothing with `builder/`: what
+/** From what a simulated builder wants to a signed bid, over the documented formats and the suites of the tier. Shares nothing with `engine/builder/`: what
  *  Byzantine validators bid comes from here, and it obeys no rule that its draft does not. */
 
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import { type BidContent, bidSigningBytes, bundleBytesOf, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/bid.ts";
-import type { BuilderShare } from "../../types/builder.ts";
-import type { Opportunity } from "../../types/building.ts";
+import { type BidContent, bidSigningBytes, bundleBytesOf, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
+import type { BuilderShare } from "../../types/blocks/builder.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, View, ZERO_HASH } from "../../types/ids.ts";
-import type { KeyId, SealingKey } from "../../types/sealing.ts";
+import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
 import type { World } from "../cluster/world.ts";
 import type { BundleInside } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";

@@ -3,9 +3,9 @@
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { ENVELOPE_AT, entryOf, type ListEntry, sealedEnvelopeCodec } from "../../types/envelope.ts";
-import { signList } from "../../types/inclusion_list.ts";
-import { TAGS } from "../../types/signing.ts";
+import { ENVELOPE_AT, entryOf, type ListEntry, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import { signList } from "../../types/sealing/inclusion_list.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { createAlbum } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";

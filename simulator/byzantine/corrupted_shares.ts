@@ -1,7 +1,7 @@
 /** Sends shares that are none: those of other positions, changed bytes, another one to each validator; and proofs that do not fit. Combinations
  *  fail, disputes find the bad share, and the others open without it. */
 
-import type { PositionedShare, ProofBatch } from "../../types/opening_message.ts";
+import type { PositionedShare, ProofBatch } from "../../types/sealing/opening_message.ts";
 import type { Stream } from "../trace/streams.ts";
 import { unchanged } from "./ballots.ts";
 import { createAlbum } from "./memory.ts";

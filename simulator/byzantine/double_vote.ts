@@ -3,7 +3,7 @@
  *  the pairs into evidence; with a weight of W/3 or more in this strategy, agreement breaks. */
 
 import type { BlockHash } from "../../types/ids.ts";
-import type { Ballot } from "../../types/vote.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import { type ActLedger, createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, isConspiracy, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";

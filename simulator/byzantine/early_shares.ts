@@ -2,7 +2,7 @@
  *  closed; and who gets them early keeps them, within bounds, or not at all. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { PositionedShare } from "../../types/opening_message.ts";
+import type { PositionedShare } from "../../types/sealing/opening_message.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { createSealedParts } from "./sealed_parts.ts";
 import type { Strategy } from "./strategy.ts";

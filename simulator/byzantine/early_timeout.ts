@@ -2,7 +2,7 @@
  *  others' are none, or one validator could end every view. It casts no commit vote there, so that it contradicts itself nowhere. */
 
 import { View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf } from "./ballots.ts";
 import { createShelf } from "./memory.ts";

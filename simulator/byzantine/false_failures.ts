@@ -3,8 +3,8 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import type { PositionedOpening } from "../../types/opening_message.ts";
-import type { ProvenShare } from "../../types/sealing.ts";
+import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
+import type { ProvenShare } from "../../types/sealing/sealing.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { createAlbum, createShelf } from "./memory.ts";
 import { createSealedParts } from "./sealed_parts.ts";

@@ -5,7 +5,7 @@ import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
 
-/** Of an open transaction: where its nonce stands (types/transaction.ts). */
+/** Of an open transaction: where its nonce stands (types/transactions/transaction.ts). */
 const NONCE_AT = 1 + 68 + 64;
 /** Far enough from the nonces in use, and within the window. */
 const NONCE_STEP = 64;

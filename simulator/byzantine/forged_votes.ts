@@ -3,10 +3,10 @@
  *  signatures; R5: a leader's Timeout counts only when it is the leader's. Has no key but its own, so none may ever pass. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { Proposal } from "../../types/block.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
-import { Signers } from "../../types/validator_set.ts";
-import { type Ballot, type SignedVote, timeoutBallot } from "../../types/vote.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import { type Ballot, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { ballotFor, othersOf } from "./ballots.ts";
 import { inventBlsSignature, inventCertificate, inventEd25519Signature, inventHash } from "./inventions.ts";

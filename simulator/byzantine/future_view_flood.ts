@@ -4,7 +4,7 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, Height, type ValidatorIndex, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
-import { type Ballot, timeoutBallot } from "../../types/vote.ts";
+import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf } from "./ballots.ts";

@@ -2,7 +2,7 @@
  *  the aggregate before anything is stored or forwarded; a proposal that came spoilt is its sender's fault. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { forge } from "./certificate_forgery.ts";
 import { type Album, createAlbum } from "./memory.ts";

@@ -2,7 +2,7 @@
 
 import { toHex } from "../../types/bytes.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
 
 const BLS_SIGNATURE_BYTES = 96;

@@ -1,7 +1,7 @@
 /** Cheats in the key generation, in one of these ways for the whole run: deals some validators shares that do not fit, deals nothing, never answers,
  *  complains without reason, copies another's ephemeral point, or deals what is not well-formed. Complaints and proofs bar it; the rest make the key. */
 
-import type { KeyDeal, SealingSuite } from "../../types/sealing.ts";
+import type { KeyDeal, SealingSuite } from "../../types/sealing/sealing.ts";
 import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
 
 const WAYS = ["badShares", "silentDealer", "silentRecipient", "groundless", "copiedEphemeral", "malformed"] as const;

@@ -1,6 +1,6 @@
 /** Bounded memories of strategies: a Byzantine validator must not make the simulator grow. The oldest entry goes first. */
 
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** Keys with their values in order of first insertion. */

@@ -4,7 +4,7 @@
  *  Signs for its own key only. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";

@@ -5,7 +5,7 @@
 import { bytesEqual } from "../../types/bytes.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";

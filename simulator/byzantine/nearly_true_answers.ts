@@ -3,10 +3,10 @@
  *  asked for. R7, failure 7: each single condition of an answer is checked. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { Block, BlockHeader } from "../../types/block.ts";
+import type { Block, BlockHeader } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs } from "../../types/ids.ts";
-import type { PeerStatus, SyncResponse } from "../../types/sync.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";

@@ -1,7 +1,7 @@
 /** Gives whoever asks for blocks the right headers over other bodies, and tells the truth otherwise, so that it goes on being asked. E27, R7: a block is its
  *  body as well. */
 
-import type { Block } from "../../types/block.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
 

@@ -1,7 +1,7 @@
 /** Serves those who catch up with the blocks that they ask for, under signatures and certificates that nobody made. A block's hash covers neither, so whoever
  *  has them from here cannot know, passes them on, and must not be blamed for it (failure 7, R7). */
 
-import type { Block } from "../../types/block.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import type { Stream } from "../trace/streams.ts";
 import { unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventEd25519Signature } from "./inventions.ts";

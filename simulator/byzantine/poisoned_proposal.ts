@@ -3,7 +3,7 @@
  *  who was left out must still get the block from them in a form that it accepts (R7), or the rest is no quorum any more. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 

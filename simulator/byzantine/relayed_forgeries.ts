@@ -3,7 +3,7 @@
  *  before it takes a slot, or it would keep the real one out; R5 the leader's Timeout counts only when it is the leader's. */
 
 import { type ValidatorIndex, View } from "../../types/ids.ts";
-import { type Ballot, timeoutBallot } from "../../types/vote.ts";
+import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
 import { ballotFor, honestOf } from "./ballots.ts";
 import { inventBlsSignature } from "./inventions.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";

@@ -2,7 +2,7 @@
  *  own Timeout is a reason for others to time out, but never after a commit vote; R8: what is final stays in every later chain. */
 
 import type { ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { othersOf, properSubset } from "./ballots.ts";
 import { createShelf } from "./memory.ts";

@@ -2,7 +2,7 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createShelf } from "./memory.ts";
 

@@ -3,7 +3,7 @@
  *  commit vote for such a block back, so that its finality comes late, and supports its own block at once. */
 
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";

@@ -4,9 +4,9 @@
  *  (R2, R4, R8); from W/3 on both halves finalize, which the checkers must see. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
-import { type BlockHeader, PLAIN_BLOCK } from "../../types/block.ts";
+import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, unchanged } from "./ballots.ts";

@@ -3,7 +3,7 @@
  *  drops known ballots before it looks at a signature, and no certificate moves a view backwards (R6). */
 
 import { Height, type ValidatorIndex } from "../../types/ids.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { type Album, createAlbum } from "./memory.ts";

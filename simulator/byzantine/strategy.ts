@@ -1,13 +1,13 @@
 /** A Byzantine validator is an honest one with a strategy at four hooks: before signing, after signing and before sending (for each
  *  recipient), on receiving, on persisting. It holds its own keys and nobody else's. One strategy per file in `strategies/`. */
 
-import type { Durable, ReplicaStatus } from "../../replica/interface.ts";
-import type { KeygenPhase } from "../../sealing/keygen/interface.ts";
-import type { Proposal } from "../../types/block.ts";
+import type { Durable, ReplicaStatus } from "../../engine/replica/interface.ts";
+import type { KeygenPhase } from "../../engine/sealing/keygen/interface.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { AccountId, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
-import type { SigningDomain } from "../../types/signing.ts";
-import type { Ballot, SignedVote } from "../../types/vote.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";

@@ -2,9 +2,9 @@
  *  huge heights in its status. A response is checked against its request and proven by certificates (failure 7, R7); what does
  *  not hold is asked from somebody else; a claimed height is only a hint whom to ask. */
 
-import type { Block } from "../../types/block.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
-import type { PeerStatus, SyncResponse } from "../../types/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";

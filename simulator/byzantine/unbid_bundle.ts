@@ -1,7 +1,7 @@
 /** As leader, puts a bundle on a block that it built itself: the header counts one, with a bid that it does not name, names without carrying, or carries
  *  without naming. B6: SELF brings neither bid nor bundle. */
 
-import { type Bid, NO_BID } from "../../types/bid.ts";
+import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
 import { onBid } from "./bid_replacing.ts";
 import { createAlbum } from "./memory.ts";
 import type { Strategy, UnsignedProposal } from "./strategy.ts";

@@ -2,8 +2,8 @@
  *  when each of its certificates holds. Before its own turn it keeps its vote back, so that the block more often stays without. */
 
 import { View } from "../../types/ids.ts";
-import { Signers } from "../../types/validator_set.ts";
-import type { Certificate } from "../../types/vote.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
 import { ballotFor, honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";

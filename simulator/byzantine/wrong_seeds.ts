@@ -3,7 +3,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash } from "../../types/ids.ts";
-import type { PositionedOpening } from "../../types/opening_message.ts";
+import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { createAlbum } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";

@@ -1,7 +1,7 @@
 /** Ancestry: each final block stands on the final block below it, each certified block on a certified one, and every view skipped
  *  between parent and child has a genuine TC that an honest validator held. R1, R2, R8: this is what makes locks needless. */
 
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

@@ -2,7 +2,7 @@
  *  honest. Two quorums share more than a third, so whatever was broken, its two certificates name them:
  *  CC against CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. R8, R12. */
 
-import type { Ballot } from "../../types/vote.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { describeConflict } from "./agreement.ts";

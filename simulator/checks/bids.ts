@@ -1,10 +1,10 @@
 /** Bids: every block that an honest validator takes as valid either was built by its proposer, and then carries neither bid nor bundle, or stands
  *  on a bid for just this block, signed by the builder that it names, whose tail is the block's open part and whose bundle passes its check. What the
- *  builder may promise is the auditor's to know (`bonds`, in simulator/workload). B1, B3 to B6 of `builder/SPEC.md`. */
+ *  builder may promise is the auditor's to know (`bonds`, in simulator/workload). B1, B3 to B6 of `engine/builder/SPEC.md`. */
 
 import { bidHashOf } from "../../crypto/hashes.ts";
-import { type Bid, bidSigningBytes, bundleLabelOf, NO_BID } from "../../types/bid.ts";
-import type { Block } from "../../types/block.ts";
+import { type Bid, bidSigningBytes, bundleLabelOf, NO_BID } from "../../types/blocks/bid.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";

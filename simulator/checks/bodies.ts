@@ -39,7 +39,7 @@ function subtree(leaves: readonly Uint8Array[], from: number, depth: number): Ui
 }
 
 /** Where a ledger transaction keeps its expiry height: version and offset of the payload, signature, chain, sender, nonce come before
- *  it (types/transaction.ts). */
+ *  it (types/transactions/transaction.ts). */
 const EXPIRY_AT = 1 + 68 + 72;
 
 /** The last height at which a ledger transaction may be ordered; undefined when the bytes are too short to be one. */

@@ -1,8 +1,8 @@
 /** Gives each epoch of a chain checkers of its own, and each fact to those of the epoch that it is of: views come again in the next epoch, and seats are
  *  numbered anew. What happens to processes and links all of them hear, from the beginning of the run. Judges nothing itself. */
 
-import type { Durable } from "../../replica/interface.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createDispatcher } from "./dispatcher.ts";

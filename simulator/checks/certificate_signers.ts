@@ -1,7 +1,7 @@
 /** True signers: every honest validator that a genuine certificate names has signed that very ballot before. Whatever signing bytes, sets and
  *  aggregates have in common, nobody makes a signature of an honest validator out of another one. R3, R13. */
 
-import type { Ballot } from "../../types/vote.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";

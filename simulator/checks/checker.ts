@@ -1,11 +1,11 @@
 /** What every checker is: it hears all facts of a run in order and says what must never be. Checkers know the rules by their
  *  consequences and compute with their own arithmetic, so that a mistake in the product is not repeated here. */
 
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { ChainId } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
-import type { SigningDomain } from "../../types/signing.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Fact, FactType, WireMessage } from "../trace/facts.ts";
 
 export const INVARIANTS = [

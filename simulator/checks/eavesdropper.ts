@@ -2,9 +2,9 @@
  *  Whenever a share of a sealed transaction comes by whose place can still be lost, it makes a seed of what it has, be that as many shares as the
  *  key asks for or fewer, and seals again with it. Secrecy (secrecy.ts) counts shares; this finds also what no count shows, such as a key that fewer open. */
 
-import { bundleLabelOf } from "../../types/bid.ts";
+import { bundleLabelOf } from "../../types/blocks/bid.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingKey, SealingSuite, Share } from "../../types/sealing.ts";
+import type { SealingKey, SealingSuite, Share } from "../../types/sealing/sealing.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { type ReadEnvelope, readEnvelope } from "../workload/envelope_bytes.ts";

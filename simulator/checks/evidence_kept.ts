@@ -2,8 +2,8 @@
  *  against it on disk soon after. R12. Asked only where the machine had to keep both votes: within the views it keeps, over a direct link, both
  *  signatures good, nothing of that signer undecodable before. One proof per offender is enough. */
 
-import { ballotSigningBytes } from "../../types/signing.ts";
-import type { SignedVote, VoteKind } from "../../types/vote.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

@@ -4,8 +4,8 @@
  *
  *  Not judged where builders are: a bundle spends before the tail pays, and nobody reads it first. Clients seal from accounts of their own. */
 
-import { TRANSACTION_CODES } from "../../ledger/result_codes.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";

@@ -2,7 +2,7 @@
  *  contradicts it is `agreement.ts`'s business: the first to name a height is believed here. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Fact, FactType } from "../trace/facts.ts";
 import type { CheckedCluster } from "./checker.ts";
 

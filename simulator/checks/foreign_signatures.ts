@@ -3,10 +3,10 @@
  *  from their writes, less those that the old copy lacks.
  *  A certificate counts from the moment they forward it; a ballot or a proposal, once they have surely dealt with it. */
 
-import type { Durable } from "../../replica/interface.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/signing.ts";
-import type { Ballot } from "../../types/vote.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
+import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import type { Checker, Violation } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";

@@ -1,7 +1,7 @@
 /** Justification: a block that an honest validator stores to vote for it shows the QC of exactly its parent (none over genesis, or over the closing block of the epoch before) and a TC for
  *  exactly the newest views that it skips. What catch-up brings rests on its CC alone and is not asked. R1. */
 
-import type { Block } from "../../types/block.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";

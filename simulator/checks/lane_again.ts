@@ -1,12 +1,12 @@
-/** The sealed lane of a block from its lists and the blocks below it, and the order in which it runs, written from the rules (LN1 to LN8 of sealing/lane.ts
- *  and sealing/lane_draw.ts) by walking the chain for each question instead of keeping what it left over. Slow, and shares nothing with the
+/** The sealed lane of a block from its lists and the blocks below it, and the order in which it runs, written from the rules (LN1 to LN8 of engine/sealing/lane.ts
+ *  and engine/sealing/lane_draw.ts) by walking the chain for each question instead of keeping what it left over. Slow, and shares nothing with the
  *  product but types, limits and hashes. */
 
 import { listsRootOf, sha256 } from "../../crypto/hashes.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
-import type { ListEntry } from "../../types/envelope.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import type { ListEntry } from "../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { SealedBlock } from "./sealed_blocks.ts";
 
 /** As docs and README state them, not taken from the product's tables. */

@@ -1,6 +1,6 @@
 /** Shares of sealed transactions and bundles that honest validators sent to anybody, by transaction, whatever block orders it. Judges nothing. */
 
-import type { PositionedShare } from "../../types/opening_message.ts";
+import type { PositionedShare } from "../../types/sealing/opening_message.ts";
 import type { Fact, WireMessage } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster } from "./checker.ts";

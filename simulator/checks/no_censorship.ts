@@ -2,9 +2,9 @@
  *  view's block, if that block becomes final, unless a block below it ordered it or its expiry height has passed. Lists are taken from what validators
  *  send, not from what the leader says that they sent. */
 
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";

@@ -3,10 +3,10 @@
  *  blocks that it, being honest, cannot have sent. R11 and R12. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { Evidence } from "../../types/evidence.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/signing.ts";
-import type { SignedVote } from "../../types/vote.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { holderOf } from "./sets.ts";

@@ -1,7 +1,7 @@
 /** No progress when cut off: a validator makes a block final only with commit votes that can have reached it. A group that hears less
  *  than a quorum, while it is cut off, gets no further than certificates made of what was signed before. R3, R7. */
 
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

@@ -1,5 +1,5 @@
 /** Quorum arithmetic of the checkers, in exact integers and from the definition alone: a quorum weighs strictly more than two
- *  thirds of everything. Shares no line with types/validator_set.ts, so that a mistake there is not repeated here. */
+ *  thirds of everything. Shares no line with types/votes/validator_set.ts, so that a mistake there is not repeated here. */
 
 export interface Quorum {
   readonly count: number;

@@ -2,8 +2,8 @@
  *  takes anything back; every view it enters by a certificate is on record. An observer, whose store was wiped, signs nothing. R9. */
 
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
-import type { Ballot } from "../../types/vote.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

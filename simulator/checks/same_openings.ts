@@ -2,7 +2,7 @@
  *  honest is ever blamed by an honest validator for an opening or a list. Failures may be shown by different sets of proven shares. */
 
 import { bytesEqual } from "../../types/bytes.ts";
-import type { Opening } from "../../types/sealing.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

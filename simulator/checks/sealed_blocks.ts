@@ -1,8 +1,8 @@
 /** Blocks with what a sealed lane depends on, by hash, as facts show them: shared by the checkers of sealed transactions. Judges nothing. */
 
-import type { Bid } from "../../types/bid.ts";
-import type { Block } from "../../types/block.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";

@@ -2,11 +2,11 @@
  *  too many blocks below it wait to be opened, and has exactly the lane that follows from them, each envelope as its entry says. All honest
  *  validators have the same key, with a threshold of n − f, and each holds its share, wherever it was while the key was made. */
 
-import type { Block } from "../../types/block.ts";
+import type { Block } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
 import { hashToBytes } from "../../types/codec.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
-import { type InclusionList, listSigningBytes } from "../../types/inclusion_list.ts";
+import { type InclusionList, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";

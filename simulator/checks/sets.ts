@@ -2,8 +2,8 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";

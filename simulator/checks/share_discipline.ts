@@ -1,7 +1,7 @@
 /** Share discipline: an honest validator sends its shares of a block only when the block is irrevocable, whatever it signed for it itself; they were on its disk before, byte for byte, also in an earlier life; and of one block it never makes two different sets. */
 
 import { bytesEqual } from "../../types/bytes.ts";
-import type { PositionedShare } from "../../types/opening_message.ts";
+import type { PositionedShare } from "../../types/sealing/opening_message.ts";
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { sentSharesOf } from "./leaked_shares.ts";

@@ -5,8 +5,8 @@
 import { compareBytes } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
-import { ballotSigningBytes } from "../../types/signing.ts";
-import type { Certificate, VoteKind } from "../../types/vote.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";

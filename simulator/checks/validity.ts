@@ -2,11 +2,11 @@
  *  root, which was stored before the block was final. With the ledger, no honest leader orders a transaction twice, nor anybody one
  *  that has expired. R2, R14, R15; execution lag as in docs/decisions/0005. */
 
-import type { Block, BlockHeader } from "../../types/block.ts";
+import type { Block, BlockHeader } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import { proposalSigningBytes } from "../../types/signing.ts";
+import { proposalSigningBytes } from "../../types/votes/signing.ts";
 import type { Protocol } from "../scenario/manifest.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";

@@ -2,7 +2,7 @@
  *  than 2 s ahead of its own clock, unless its parent leaves it no earlier one. Its own blocks are dated by its clock. R2, R4, R14. A clock
  *  that a fault touches is followed on the safe side (clock_bounds.ts). */
 
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

@@ -1,6 +1,6 @@
 /** Where a message goes that reached a running validator: to the machine's queue, to ingress, or to the exchange of requests. */
 
-import type { ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Sender } from "../../types/sender.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Effects } from "./effects.ts";

@@ -1,11 +1,11 @@
 /** From a simulated disk to a machine that can run, as node/machine/machine.ts builds it from a store. */
 
+import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
+import type { Durable, Replica } from "../../engine/replica/interface.ts";
+import { createReplica } from "../../engine/replica/replica.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { replayStore } from "../../node/machine/recovery_start.ts";
-import type { ReplicaConfig } from "../../replica/context.ts";
-import { storedAccusations } from "../../replica/epochs/report_flow.ts";
-import type { Durable, Replica } from "../../replica/interface.ts";
-import { createReplica } from "../../replica/replica.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";

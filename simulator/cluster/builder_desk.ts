@@ -2,10 +2,10 @@
  *  to leaders over the node's links. Honest ones are the shipped builder; Byzantine validators bid by `builder_drafts.ts`. What it has in memory dies with
  *  its node's life. */
 
-import { RANDOMNESS_BYTES } from "../../builder/make_bid.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import type { BuildingMaterial, Opportunity } from "../../types/building.ts";
+import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";

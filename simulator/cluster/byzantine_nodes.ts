@@ -1,7 +1,7 @@
 /** Connects Byzantine validators with the cluster. Strategies think in seats, links are between nodes: a strategy knows the holders of its epoch's seats by
  *  the numbers of these, and all other nodes by the numbers after them. */
 
-import type { ReplicaStatus } from "../../replica/interface.ts";
+import type { ReplicaStatus } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { type ByzantineMachine, createByzantineValidator } from "../byzantine/byzantine_validator.ts";

@@ -1,7 +1,7 @@
 /** E25: checkpoints as an operator gets them from a node that he trusts. */
 
-import type { Checkpoint } from "../../replica/joining/interface.ts";
-import { followStoredSets } from "../../replica/joining/stored_sets.ts";
+import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
+import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
 import type { Store } from "../../storage/interface.ts";
 import { Height } from "../../types/ids.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";

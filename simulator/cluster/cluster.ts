@@ -1,10 +1,10 @@
 /** A simulated cluster: validators, links between them, and the facts that its observers hear. It decides nothing: faults come from
  *  faults.ts, phases from run.ts. */
 
-import type { ReplicaConfig } from "../../replica/context.ts";
-import type { Durable, ReplicaInput } from "../../replica/interface.ts";
+import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
-import type { Opportunity } from "../../types/building.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";

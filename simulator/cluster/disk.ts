@@ -1,12 +1,12 @@
 /** A simulated disk: the log of everything that was saved, with the store's in-memory twin as its index. A crash during a write keeps,
  *  loses or tears it; damage is found at the next start, as the file store finds it by its checksums and its counter. */
 
-import type { Durable, ReplicaSnapshot } from "../../replica/interface.ts";
+import type { Durable, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { assert } from "../../types/assert.ts";
 import { Height, type StoreId } from "../../types/ids.ts";
-import { STORE_ID_BYTES } from "../../types/members.ts";
+import { STORE_ID_BYTES } from "../../types/members/members.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 
 export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };

@@ -6,7 +6,7 @@
 import type { AeadInput, Group } from "../../crypto/sealing/group.ts";
 import { createSealingSuite } from "../../crypto/sealing/suite.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { SEALING_SIZES, SEALING_SUITES, type SealingSuite } from "../../types/sealing.ts";
+import { SEALING_SIZES, SEALING_SUITES, type SealingSuite } from "../../types/sealing/sealing.ts";
 
 export function createFastSealing(): SealingSuite {
   return createSealingSuite(fastGroup);

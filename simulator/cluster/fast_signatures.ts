@@ -7,7 +7,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
-import { createSlabs } from "../../types/slab.ts";
+import { createSlabs } from "../../types/collections/slab.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 
 const SIGNATURE_BYTES = 96;

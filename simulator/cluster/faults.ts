@@ -2,7 +2,7 @@
  *  the core phase where they touch its members, or with the heal phase. What is lost for good stays lost: a wiped validator comes back as an
  *  observer, a damaged or outdated store stays down. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";

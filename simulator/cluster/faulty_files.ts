@@ -6,7 +6,7 @@
  *
  *  A failed sync behaves as on Linux: the new bytes can still be read, and no later sync writes them unless they are written again. */
 
-import type { FileLock, FileRange, Files, OpenFile } from "../../storage/files.ts";
+import type { FileLock, FileRange, Files, OpenFile } from "../../storage/files/files.ts";
 
 export type CrashMode = "kill" | "powerLost" | "contentLost" | { readonly torn: number };
 

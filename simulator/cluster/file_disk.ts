@@ -1,8 +1,8 @@
 /** A simulated disk under the store that ships: its logs, journal and pruning run on files in memory, which lose and tear what was not synced. That store
  *  answers with promises. So whoever runs the scheduler awaits `settle` whenever `isBusy`, and no simulated time passes meanwhile. */
 
-import { messageOf } from "../../command/failure.ts";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { StoreLimits } from "../../storage/limits.ts";

@@ -1,6 +1,6 @@
 /** What a simulated validator needs of the cluster around it. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { Fact, WireMessage } from "../trace/facts.ts";

@@ -1,8 +1,8 @@
-/** Beginning with a snapshot of others in simulated time (E30): the shipped joiner, driven as node/joining/joining.ts does it. It hears what reaches its validator,
+/** Beginning with a snapshot of others in simulated time (E30): the shipped joiner, driven as node/state_sync/joining.ts does it. It hears what reaches its validator,
  *  sends its own requests, and restarts the validator on the store that has begun anew. */
 
-import { isBodyUnderRoot } from "../../replica/blocks/block_flow.ts";
-import type { ReplicaConfig } from "../../replica/context.ts";
+import { isBodyUnderRoot } from "../../engine/replica/blocks/block_flow.ts";
+import type { ReplicaConfig } from "../../engine/replica/context.ts";
 import {
   isAdoptable,
   type Joiner,
@@ -10,10 +10,10 @@ import {
   type JoinerInput,
   type LoadedHistory,
   type OwnChain,
-} from "../../replica/joining/interface.ts";
-import { createJoiner } from "../../replica/joining/joiner.ts";
-import { followStoredSets } from "../../replica/joining/stored_sets.ts";
-import { blockCodec } from "../../types/block.ts";
+} from "../../engine/replica/state_sync/interface.ts";
+import { createJoiner } from "../../engine/replica/state_sync/joiner.ts";
+import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
+import { blockCodec } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { WireMessage } from "../trace/facts.ts";

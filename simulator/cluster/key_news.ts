@@ -1,6 +1,6 @@
 /** Tells the run of each sealing key that becomes live at one validator, once. */
 
-import type { LiveSealingKey } from "../../sealing/keygen/interface.ts";
+import type { LiveSealingKey } from "../../engine/sealing/keygen/interface.ts";
 import { isShareRevealed } from "./assembly.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";

@@ -1,10 +1,10 @@
 /** The asking side of sync in simulated time: one candidate after the other within one deadline, and exactly one `response` or
  *  `requestFailed` at the end, as node/network/sync_client.ts does it. */
 
+import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createSlicedSyncServer, type SyncServerOptions } from "../../node/network/sync_server.ts";
-import type { ReplicaEffect, ReplicaInput } from "../../replica/interface.ts";
 import { COMMON_HEIGHTS_APART, RANGE_BYTES_MAX } from "../../types/limits.ts";
-import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync.ts";
+import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync/sync.ts";
 import type { Host } from "./host.ts";
 
 type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>;

@@ -1,13 +1,13 @@
-/** The shipped builder (`builder/`) on a simulated node, asked at the moments at which `node/builder/agent.ts` asks it. What its bundles hold is heard at
+/** The shipped builder (`engine/builder/`) on a simulated node, asked at the moments at which `node/builder/agent.ts` asks it. What its bundles hold is heard at
  *  the moment of sealing, for the checkers: nobody else can tell. */
 
-import { BUILDER_LIMITS, createBuilder } from "../../builder/builder.ts";
-import type { ConsiderRequest, FinalOutcome } from "../../builder/interface.ts";
-import { STRATEGIES } from "../../builder/strategies.ts";
-import { decodeBundle, type OfferedBid } from "../../types/bid.ts";
-import type { Opportunity } from "../../types/building.ts";
+import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
+import type { ConsiderRequest, FinalOutcome } from "../../engine/builder/interface.ts";
+import { STRATEGIES } from "../../engine/builder/strategies.ts";
+import { decodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
-import type { KeyId, SealingSuite } from "../../types/sealing.ts";
+import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
 import type { BundleInside } from "../trace/facts.ts";
 import type { SearcherGroup } from "./builder_desk.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";

@@ -1,10 +1,10 @@
 /** Signs with one validator's own keys. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { Proposal } from "../../types/block.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/signing.ts";
-import type { Ballot, SignedVote } from "../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import type { World } from "./world.ts";
 
 /** The seat that a node signs for. Left out: that of its own number, in the first epoch. */

@@ -1,10 +1,10 @@
 /** What the cluster and its faults do with one simulated validator. */
 
-import type { Replica, ReplicaInput } from "../../replica/interface.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { LocalClock } from "./local_clock.ts";

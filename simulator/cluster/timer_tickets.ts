@@ -1,7 +1,7 @@
 /** Which setting of a timer counts, as in node/driver/timers.ts: an expiry of an earlier setting is worthless. */
 
+import type { ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { TimerTicket } from "../../node/driver/timers.ts";
-import type { ReplicaTimer } from "../../replica/interface.ts";
 
 export interface TimerTickets {
   /** The machine decided to set or cancel this timer: what was armed before no longer counts. */

@@ -1,10 +1,10 @@
 /** Parsing and checks of signatures and seals, done once for the whole cluster: what the worker threads of a validator find out
  *  depends on the bytes alone. Whether a validator has the key for a seal check depends on the validator. */
 
-import { createParser } from "../../replica/blocks/parse.ts";
+import { createParser } from "../../engine/replica/blocks/parse.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import type { SealingKey } from "../../types/sealing.ts";
+import type { SealingKey } from "../../types/sealing/sealing.ts";
 import type { World } from "./world.ts";
 
 type Parsed = Extract<ParseResult, { ok: true }>;

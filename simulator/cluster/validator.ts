@@ -3,17 +3,17 @@
  *  performed (R9, SIM3). Between any two of these points a fault may stop it. There is no second guard around its signatures, as
  *  node/driver/signer.ts is one: what the machine decides is what gets signed. */
 
+import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { mergeDurable } from "../../node/driver/durable_batch.ts";
 import type { InputQueue, QueuedInput } from "../../node/driver/input_queue.ts";
 import { createLatestMessages } from "../../node/driver/latest_messages.ts";
-import type { ReplicaConfig } from "../../replica/context.ts";
-import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../replica/interface.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { Opportunity } from "../../types/building.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { PeerStatus } from "../../types/sync.ts";
+import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";

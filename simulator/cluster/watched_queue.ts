@@ -1,8 +1,8 @@
 /** The input queue of a simulated validator: as it ships, and the run is told what it drops. */
 
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { createInputQueue, type InputQueue } from "../../node/driver/input_queue.ts";
 import { INPUT_QUEUE_LIMITS } from "../../node/limits.ts";
-import type { ReplicaInput } from "../../replica/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { Host } from "./host.ts";
 

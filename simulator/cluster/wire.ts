@@ -1,12 +1,12 @@
 /** What the simulator knows of a message without opening it: its kind, its view, roughly its size; and its passage through the codecs. */
 
 import { assert } from "../../types/assert.ts";
-import type { Proposal } from "../../types/block.ts";
-import { LIST_ENTRY_BYTES } from "../../types/inclusion_list.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
-import { openingBytesOf } from "../../types/opening_message.ts";
-import { syncResponseCodec } from "../../types/sync.ts";
-import { syncRequestCodec } from "../../types/sync_request.ts";
+import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
+import { openingBytesOf } from "../../types/sealing/opening_message.ts";
+import { syncResponseCodec } from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 

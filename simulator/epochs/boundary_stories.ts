@@ -1,13 +1,13 @@
 /** Stories in which one rule alone gets the chain over its boundary: whatever else could help is lost, or somebody lies. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { TimestampMs, ZERO_HASH } from "../../types/ids.ts";
-import { Signers } from "../../types/validator_set.ts";
-import type { Ballot } from "../../types/vote.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { FIRST_REQUEST_ID } from "../cluster/joining.ts";
 import { signVote } from "../cluster/signing.ts";

@@ -2,7 +2,7 @@
  *  without a gap. */
 
 import type { StoreId } from "../../types/ids.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { changeOf } from "../workload/key_change.ts";
 import { accuse, demand, memberOf, nodeOf, rotate, type Script, type Seen, scripted, signsIn, treasonOf } from "./conduct.ts";
 import type { EpochStory, Stage } from "./story.ts";

@@ -2,10 +2,10 @@
  *  node signs no two things of one view and epoch. Written from the rules, without the product's code for them. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
-import { ANY_STORE } from "../../types/members.ts";
-import type { Validator } from "../../types/validator_set.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 import type { Violation } from "../checks/checker.ts";
 import type { Fact } from "../trace/facts.ts";
 

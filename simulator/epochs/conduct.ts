@@ -2,13 +2,13 @@
 
 import type { Ledger } from "../../ledger/ledger.ts";
 import { assert } from "../../types/assert.ts";
-import type { Evidence } from "../../types/evidence.ts";
 import { type AccountId, type BlockHash, type StoreId, View } from "../../types/ids.ts";
-import { reportCodec, reportSigningBytes } from "../../types/member_report.ts";
-import { keyProofBytes } from "../../types/member_request.ts";
-import { ANY_STORE, type Member } from "../../types/members.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
-import type { SignedVote } from "../../types/vote.ts";
+import { reportCodec, reportSigningBytes } from "../../types/members/member_report.ts";
+import { keyProofBytes } from "../../types/members/member_request.ts";
+import { ANY_STORE, type Member } from "../../types/members/members.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
 import { emptyDisk } from "../cluster/assembly.ts";
 import type { SimulatedDisk } from "../cluster/disk.ts";
 import { signVote } from "../cluster/signing.ts";

@@ -1,10 +1,10 @@
 /** Stories of Byzantine validators, lost and doubled stores, bonds and absence (E14, E21 to E24). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import { keyProofBytes } from "../../types/member_request.ts";
-import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transaction.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
-import type { SignedVote } from "../../types/vote.ts";
+import { keyProofBytes } from "../../types/members/member_request.ts";
+import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
 import { changeOf } from "../workload/key_change.ts";
 import {
   accuse,

@@ -2,14 +2,14 @@
  *  answers that node's state sync with what it has forged. Everything else it does honestly. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import { followStoredSets } from "../../replica/joining/stored_sets.ts";
+import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
 import { assert } from "../../types/assert.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
-import { domainOf } from "../../types/signing.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import { Signers, type ValidatorSetContext } from "../../types/validator_set.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import { domainOf } from "../../types/votes/signing.ts";
+import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import { FIRST_REQUEST_ID } from "../cluster/joining.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";

@@ -2,7 +2,7 @@
  *  to open a message that is sealed to the present key, with each earlier sharing. Written without the product's count of holders. */
 
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingKey, SealingSuite } from "../../types/sealing.ts";
+import type { SealingKey, SealingSuite } from "../../types/sealing/sealing.ts";
 import { demand } from "./conduct.ts";
 import type { Stage } from "./story.ts";
 

@@ -1,6 +1,6 @@
 /** Scenarios about the links that a newcomer needs before it proves readiness (E2). */
 
-import { signedSeatAnswerCodec } from "../../types/member_request.ts";
+import { signedSeatAnswerCodec } from "../../types/members/member_request.ts";
 import type { EpochStory, Stage } from "./story.ts";
 
 const NEWCOMER = 4;

@@ -2,8 +2,8 @@
  *  so on to after the last: by a kill, a power cut that takes unsynced content and keeps removals, and one that tears sectors. Each has to start again with a whole history, and to catch up from
  *  the others. The validator set changes before and after. */
 
-import { messageOf } from "../../command/failure.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "../../consensus/leader_schedule.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
 import { Height } from "../../types/ids.ts";
 import type { CrashMode } from "../cluster/faulty_files.ts";

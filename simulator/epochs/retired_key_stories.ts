@@ -1,9 +1,9 @@
 /** E25, E27: state sync against a Byzantine validator that holds three of the four keys of genesis, after the chain has retired them. */
 
-import type { Checkpoint } from "../../replica/joining/interface.ts";
+import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import { checkpointAt } from "../cluster/checkpoints.ts";
 import { demand, nodeOf, rotate, type Script, scripted } from "./conduct.ts";
 import { type Attack, attack, type FalseChain, FORGER_KEYS, forgeChain, graft, RETIRED } from "./forger.ts";

@@ -3,8 +3,8 @@
 
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
-import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import { buildTransaction, OPERATION_KINDS } from "../../types/transaction.ts";
+import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/members/member_request.ts";
+import { buildTransaction, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
 import { createWorld, type World } from "../cluster/world.ts";

@@ -1,6 +1,6 @@
 /** What must hold of the sealing key whatever becomes of the validator sets. Written from the rules, without the product's code for them. */
 
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Stage } from "./story.ts";
 

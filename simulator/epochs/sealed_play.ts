@@ -3,12 +3,12 @@
 
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
-import type { Opportunity } from "../../types/building.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
-import { buildEnvelope, encodeContent } from "../../types/envelope.ts";
 import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { buildTransaction, type Operation } from "../../types/transaction.ts";
+import { buildEnvelope, encodeContent } from "../../types/sealing/envelope.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { type BuilderDesk, createBuilderDesk } from "../cluster/builder_desk.ts";
 import { createFastEd25519 } from "../cluster/fast_signatures.ts";

@@ -1,6 +1,6 @@
 /** Stories in which the sealing key follows the set (E3, E17 to E19). */
 
-import type { KeygenStatus } from "../../sealing/keygen/interface.ts";
+import type { KeygenStatus } from "../../engine/sealing/keygen/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { changeOf } from "../workload/key_change.ts";

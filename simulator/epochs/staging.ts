@@ -1,7 +1,7 @@
 /** What several stories do: the usual change of seats, leaders that propose other blocks than their machines built, and what must have happened. */
 
 import { createSigner, type Signer } from "../../node/driver/signer.ts";
-import type { BlockHeader, Proposal } from "../../types/block.ts";
+import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { signProposal } from "../cluster/signing.ts";
 import type { Stage } from "./story.ts";
 

@@ -1,8 +1,8 @@
 /** The stories that are known, by what they are about. Letters name the schedule that a story was made for (README.md). */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Epoch, Height } from "../../types/ids.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { BOUNDARY_STORIES } from "./boundary_stories.ts";

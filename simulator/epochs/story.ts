@@ -1,9 +1,9 @@
 /** A story of changing validator sets: who is there, who asks for what and when, what goes wrong, and how far the chain has to come. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import type { AccountId } from "../../types/ids.ts";
-import type { MemberOperation } from "../../types/member_request.ts";
-import type { MembersParameters } from "../../types/members.ts";
+import type { MemberOperation } from "../../types/members/member_request.ts";
+import type { MembersParameters } from "../../types/members/members.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Hooks } from "../cluster/hooks.ts";
 import type { Fact } from "../trace/facts.ts";

@@ -1,6 +1,6 @@
 /** What a single story looks for, beside the checks of all stories. */
 
-import { offenceOf } from "../../types/evidence.ts";
+import { offenceOf } from "../../types/votes/evidence.ts";
 import type { Violation } from "../checks/checker.ts";
 import type { Fact } from "../trace/facts.ts";
 import type { EpochStory, Stage } from "./story.ts";

@@ -1,7 +1,7 @@
 /** What holds in the markets after every block, in the model: MC1 what subaccounts hold of an asset is what was deposited and not withdrawn, and the ledger has
  *  it; MC2 what is reserved is what open orders need; MC3 the book is not crossed, and nobody holds less than nothing. */
 
-import { MARKETS_ACCOUNT } from "../../types/markets.ts";
+import { MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
 import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_money.ts";

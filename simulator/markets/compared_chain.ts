@@ -5,9 +5,9 @@ import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../types/market_operation.ts";
-import type { MarketParameters } from "../../types/markets.ts";
-import { OPERATION_KINDS, type Operation } from "../../types/transaction.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
+import { OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 
 const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 export const VENUE = personOf("venue");

@@ -1,8 +1,8 @@
 /** The markets as a part of the ledger's model: its accounts, what moves between them, and what a block does there. */
 
 import type { ChainParameters } from "../../types/genesis.ts";
-import type { MarketParameters } from "../../types/markets.ts";
-import type { Operation } from "../../types/transaction.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { isFunded, type ModelAccount, type ModelReceipt, type Parties } from "../workload/ledger_model_records.ts";
 import { MarketsModel } from "./model.ts";
 import { ModelHistory } from "./model_history.ts";

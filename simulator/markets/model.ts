@@ -3,8 +3,8 @@
  *  do themselves stands in model_operations.ts. */
 
 import { assert } from "../../types/assert.ts";
-import type { GoneReason, MarketEvent } from "../../types/market_event.ts";
-import type { MarketParameters, Side } from "../../types/markets.ts";
+import type { GoneReason, MarketEvent } from "../../types/markets/market_event.ts";
+import type { MarketParameters, Side } from "../../types/markets/markets.ts";
 import { type MatchingGround, matchMarket, type Parties } from "./model_matching.ts";
 import { feeOf, ModelMoney } from "./model_money.ts";
 import type {

@@ -2,7 +2,7 @@
  *  with `ledger/`. */
 
 import { fromHex, toHex } from "../../types/bytes.ts";
-import { OPERATION_BYTES, type Operation } from "../../types/transaction.ts";
+import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 
 /** Where a field begins, and its bytes. */
 export type ModelField = readonly [at: number, length: number];

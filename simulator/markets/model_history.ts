@@ -2,7 +2,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
-import { encodeMarketEvent, type MarketEvent } from "../../types/market_event.ts";
+import { encodeMarketEvent, type MarketEvent } from "../../types/markets/market_event.ts";
 import type { ModelReceipt } from "../workload/ledger_model_records.ts";
 
 const EVENTS_DEPTH = 24;

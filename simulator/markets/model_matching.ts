@@ -1,8 +1,8 @@
 /** What the orders of one market do when the last transaction of a block has run: rules X22 to X26, by full scans over all orders. Never moves money
  *  itself. Shares nothing with `ledger/`. */
 
-import type { GoneReason } from "../../types/market_event.ts";
-import type { MarketState, Side } from "../../types/markets.ts";
+import type { GoneReason } from "../../types/markets/market_event.ts";
+import type { MarketState, Side } from "../../types/markets/markets.ts";
 import type { ModelOrder } from "./model_records.ts";
 
 /** What matching needs of the model. */

@@ -1,7 +1,7 @@
 /** Who holds how much in the markets, what orders reserve, and what a trade costs: rules X1 to X4 and X27 in BigInt. Shares nothing with `ledger/`. */
 
 import { assert } from "../../types/assert.ts";
-import type { FeeLevel } from "../../types/markets.ts";
+import type { FeeLevel } from "../../types/markets/markets.ts";
 import type { ModelHolding, ModelMarket, ModelMarketAsset, ModelOrder, ModelSubaccount } from "./model_records.ts";
 import type { ModelRows, ModelSlots } from "./model_rows.ts";
 

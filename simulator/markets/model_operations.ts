@@ -2,9 +2,9 @@
  *  `ledger/` but the numbers of the result codes. */
 
 import { MARKET_CODES as CODES } from "../../ledger/markets/market_codes.ts";
-import { OPERATION_CODES as OP } from "../../ledger/result_codes.ts";
-import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../types/markets.ts";
-import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
+import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../types/markets/markets.ts";
+import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
 import type { Acting, MarketsLedger } from "./model_judge.ts";

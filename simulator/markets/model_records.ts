@@ -1,6 +1,6 @@
 /** What the model of the markets keeps, row by row. Shares nothing with `ledger/`. */
 
-import type { AgentRights, MarketState, Side } from "../../types/markets.ts";
+import type { AgentRights, MarketState, Side } from "../../types/markets/markets.ts";
 
 /** Bounds that all validators have alike. */
 export interface ModelMarketLimits {

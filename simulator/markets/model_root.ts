@@ -5,7 +5,7 @@ import { ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
 import { toHex } from "../../types/bytes.ts";
 import { marketParametersCodec } from "../../types/genesis.ts";
-import { MARKET_STATES } from "../../types/markets.ts";
+import { MARKET_STATES } from "../../types/markets/markets.ts";
 import { type Field, layOut, leaf, record } from "../workload/ledger_model_root.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelOrder } from "./model_records.ts";

@@ -1,7 +1,7 @@
 /** Random operations on markets, from one stream: mostly such that succeed on the model's state, the others wrong in every way. */
 
 import type { AccountId } from "../../types/ids.ts";
-import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../types/market_operation.ts";
+import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../types/markets/market_operation.ts";
 import {
   type AgentRights,
   ALL_MARKETS,
@@ -10,8 +10,8 @@ import {
   ORDER_ID_MAX,
   QUOTE_LAYERS,
   type Side,
-} from "../../types/markets.ts";
-import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transaction.ts";
+} from "../../types/markets/markets.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** What traders look at before they act: the model's state, or what they remember of their own doings. */

@@ -2,7 +2,7 @@
 
 import type { StateSnapshot } from "../../types/application.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import type { MarketsModel } from "./model.ts";
 import { recordsOfMarkets } from "./model_root.ts";
 

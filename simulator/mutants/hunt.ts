@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { messageOf } from "../../command/failure.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import { type AppliedMutant, applyMutant } from "./apply.ts";
 import { MutantDoesNotFit } from "./mutant.ts";
 import type { Finding, HuntEvent, HuntOrder } from "./protocol.ts";

@@ -1,7 +1,7 @@
 /** Command line of the hunt for planted bugs. Every mistake is named with what is allowed. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../../command/options.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
 import type { Mutant } from "./mutant.ts";
 import { findMutant, MUTANTS } from "./table.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const END = "replica/epochs/epoch_end.ts";
-const FLOW = "replica/epochs/epoch_flow.ts";
+const END = "engine/replica/epochs/epoch_end.ts";
+const FLOW = "engine/replica/epochs/epoch_flow.ts";
 const TELL = 'else if (from.type === "validator") tellBoundary(';
 
 export const BOUNDARY_MUTANTS: readonly Mutant[] = [
@@ -71,7 +71,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "certificates-by-first-set",
     rule: "E11",
     class: "epochs",
-    file: "replica/create_context.ts",
+    file: "engine/replica/create_context.ts",
     find: "context.place.isCertificateValid(certificate)",
     replace: "place.isCertificateValid(certificate)",
     what: "Whoever catches up checks certificates with the set that it started in.",
@@ -81,7 +81,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "newcomers-by-old-set",
     rule: "E15",
     class: "epochs",
-    file: "replica/epochs/choose_set.ts",
+    file: "engine/replica/epochs/choose_set.ts",
     find: "<= faultsOf(weightOf(set))",
     replace: "<= faultsOf(weightOf(present))",
     what: "Newcomers are bounded by what the old set can lose, so a set of three never grows.",
@@ -91,7 +91,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "first-end-wins",
     rule: "E25",
     class: "epochs",
-    file: "replica/joining/followed_sets.ts",
+    file: "engine/replica/state_sync/followed_sets.ts",
     find: "if (known.blockHash !== end.blockHash) return { epoch, blocks: [known.blockHash, end.blockHash] };",
     replace: 'if (known.blockHash !== end.blockHash) return "right";',
     what: "Of two certified ends of an epoch a newcomer believes the one that came first.",
@@ -101,7 +101,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     name: "members-before-the-switch",
     rule: "E38",
     class: "epochs",
-    file: "replica/blocks/body_flow.ts",
+    file: "engine/replica/blocks/body_flow.ts",
     find: "body.transactions, body.proposal.header.height)",
     replace: "[], body.proposal.header.height)",
     what: "Below the switch, voters take blocks with requests of members, which other nodes cannot read.",

@@ -2,12 +2,12 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const BIDS = "replica/builders/bid_flow.ts";
-const RULES = "builder/bid_rules.ts";
-const BUNDLE = "replica/builders/bundle.ts";
-const APPLY = "replica/blocks/apply_block.ts";
+const BIDS = "engine/replica/builders/bid_flow.ts";
+const RULES = "engine/builder/bid_rules.ts";
+const BUNDLE = "engine/replica/builders/bundle.ts";
+const APPLY = "engine/replica/blocks/apply_block.ts";
 const SETTLING = "ledger/builder_executor.ts";
-const GROUPS = "ledger/group_executor.ts";
+const GROUPS = "ledger/transactions/group_executor.ts";
 
 export const BUILDER_MUTANTS: readonly Mutant[] = [
   {
@@ -47,7 +47,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     name: "bundle-label-without-builder",
     rule: "B3",
     class: "builders",
-    file: "types/bid.ts",
+    file: "types/blocks/bid.ts",
     find: "    builder: hashToBytes(builder),\n    height,\n    parentHash: hashToBytes(parentHash),\n    sequence,\n    value,\n  };\n  labelType",
     replace:
       "    builder: new Uint8Array(builder.length / 2),\n    height,\n    parentHash: hashToBytes(parentHash),\n    sequence,\n    value,\n  };\n  labelType",
@@ -219,7 +219,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     name: "all-of-a-fee-comes-back",
     rule: "L25",
     class: "builders",
-    file: "ledger/transaction_executor.ts",
+    file: "ledger/transactions/transaction_executor.ts",
     find: "    if (payee !== this.#feeSlot) this.#burn();\n",
     replace: "",
     what: "Whoever builds, proposes and sends alike pays nothing.",
@@ -229,7 +229,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     name: "proposal-waits-for-bids",
     rule: "B9",
     class: "builders",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "  const open = built?.tail ?? ",
     replace: "  if (built === undefined && (context.builders?.auction.count ?? 0) > 0) return;\n  const open = built?.tail ?? ",
     what: "A leader that holds bids and can use none of them proposes nothing.",

@@ -2,9 +2,9 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const HEADERS = "replica/blocks/header_flow.ts";
-const BLOCKS = "replica/blocks/block_flow.ts";
-const RESPONSES = "replica/blocks/responses.ts";
+const HEADERS = "engine/replica/blocks/header_flow.ts";
+const BLOCKS = "engine/replica/blocks/block_flow.ts";
+const RESPONSES = "engine/replica/blocks/responses.ts";
 const LIAR = "A Byzantine validator that answers requests with what nobody certified.";
 
 export const CATCH_UP_MUTANTS: readonly Mutant[] = [
@@ -68,7 +68,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     name: "greatest-claim-asked-alone",
     rule: "R7",
     class: "catchUp",
-    file: "replica/blocks/sync_peers.ts",
+    file: "engine/replica/blocks/sync_peers.ts",
     find: "holders.sort(([, left], [, right]) => left.failures - right.failures || left.turn - right.turn);",
     replace: "holders.sort(([, left], [, right]) => right.status.finalHeight - left.status.finalHeight);",
     what: "Whoever is behind asks those first who claim the greatest height, each time again.",
@@ -79,7 +79,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     name: "served-block-without-lane",
     rule: "SL5",
     class: "catchUp",
-    file: "replica/blocks/final_flow.ts",
+    file: "engine/replica/blocks/final_flow.ts",
     find: "    noteContent(context, blockHash, proposal);\n",
     replace: "",
     what: "The lanes do not know of a block that came without its openings.",
@@ -101,7 +101,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     name: "unfinished-chain-not-paced",
     rule: "R5",
     class: "bounds",
-    file: "replica/blocks/pending_work.ts",
+    file: "engine/replica/blocks/pending_work.ts",
     find: "      if (behind > EXECUTION_LAG_MAX) return false;\n",
     replace: "",
     what: "Transactions that no block may carry drive one empty block after the other.",
@@ -174,7 +174,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     name: "lane-over-headers-alone",
     rule: "SL2",
     class: "catchUp",
-    file: "replica/blocks/body_flow.ts",
+    file: "engine/replica/blocks/body_flow.ts",
     find: " && !isBranchKnown(context, header.parentHash);",
     replace: " && header.height < 0;",
     what: "A lane is judged over blocks of which only the headers have come, as if they had ordered nothing.",
@@ -182,7 +182,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     scenario: "sealed_headers_first",
     also: [
       {
-        file: "replica/sealing/lanes.ts",
+        file: "engine/replica/sealing/lanes.ts",
         find: '      assert(parentHash === base || nodes.has(parentHash), "a lane is told of a block whose ancestors are known");\n',
         replace: "",
       },

@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const SET = "types/validator_set.ts";
+const SET = "types/votes/validator_set.ts";
 const CHECK = "consensus/certificate_check.ts";
 const COLLECTOR = "consensus/vote_collector.ts";
 const FLOW = "consensus/certificate_flow.ts";
@@ -129,7 +129,7 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     name: "kind-not-in-signed-bytes",
     rule: "R13",
     class: "certificates",
-    file: "types/signing.ts",
+    file: "types/votes/signing.ts",
     find: "vote: TAGS.vote, commit: TAGS.commit,",
     replace: "vote: TAGS.vote, commit: TAGS.vote,",
     what: "The signature of a vote is one of a commit vote too.",
@@ -140,7 +140,7 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     name: "view-not-in-signed-bytes",
     rule: "R13",
     class: "certificates",
-    file: "types/signing.ts",
+    file: "types/votes/signing.ts",
     find: "  putUint64(bytes, PREFIX_BYTES - 8, fields.view);\n",
     replace: "",
     what: "A signature holds in any view, and with it a timeout certificate.",

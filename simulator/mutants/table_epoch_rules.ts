@@ -2,10 +2,10 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const MACHINE = "replica/epochs/epoch_machine.ts";
-const CHOICE = "replica/epochs/choose_set.ts";
-const CUSTODY = "sealing/keygen/custody.ts";
-const HOLDERS = "sealing/keygen/key_holders.ts";
+const MACHINE = "engine/replica/epochs/epoch_machine.ts";
+const CHOICE = "engine/replica/epochs/choose_set.ts";
+const CUSTODY = "engine/sealing/keygen/custody.ts";
+const HOLDERS = "engine/sealing/keygen/key_holders.ts";
 
 export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
   {
@@ -66,7 +66,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     find: "lostTurns > 0",
     replace: "lostTurns < 0",
     what: "A convicted validator is removed without proofs although the others that lead are no quorum.",
-    test: "test/replica/epochs/epoch_rules.test.ts",
+    test: "test/engine/replica/epochs/epoch_rules.test.ts",
   },
   {
     name: "next-set-needs-no-quorum",
@@ -82,7 +82,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     name: "stopped-store-proves-readiness",
     rule: "E42",
     class: "epochs",
-    file: "replica/epochs/answer_flow.ts",
+    file: "engine/replica/epochs/answer_flow.ts",
     find: "  if (isStaying && context.consensus.status.hasStoppedSigning) return;\n",
     replace: "",
     what: "A validator that cannot sign counts towards the quorum of the next set.",
@@ -132,7 +132,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     name: "old-key-survives-the-switch",
     rule: "E41",
     class: "epochs",
-    file: "replica/epochs/epoch_rules.ts",
+    file: "engine/replica/epochs/epoch_rules.ts",
     find: "given.isSealing && hasSelected ? undefined : NO_KEY_HOLDERS",
     replace: "NO_KEY_HOLDERS",
     what: "Holders that left under epoch rules 1 keep opening what is sealed after the switch.",

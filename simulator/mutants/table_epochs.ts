@@ -2,8 +2,8 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const END = "replica/epochs/epoch_end.ts";
-const CHOICE = "replica/epochs/choose_set.ts";
+const END = "engine/replica/epochs/epoch_end.ts";
+const CHOICE = "engine/replica/epochs/choose_set.ts";
 const SEEDS = "test/simulator/epochs/seeds.test.ts";
 const TWINS = "test/simulator/twins/boundary.test.ts";
 
@@ -12,7 +12,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: "tail-with-content",
     rule: "E5",
     class: "epochs",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "const isEmpty = isTail || ",
     replace: "const isEmpty = ",
     also: [{ file: "consensus/proposal_check.ts", find: '  if (isTail(header) && hasContent) return "tailContent";\n', replace: "" }],
@@ -23,7 +23,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: "closes-twice",
     rule: "E5",
     class: "epochs",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "if (parent?.end !== undefined && ",
     replace: "if (parent?.end === null && ",
     also: [{ file: "consensus/proposal_check.ts", find: "return isEndUnder(header, parent) ?", replace: "return header.epoch >= 0 ?" }],
@@ -44,7 +44,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: "tail-caught-up-with",
     rule: "E6",
     class: "epochs",
-    file: "replica/blocks/header_flow.ts",
+    file: "engine/replica/blocks/header_flow.ts",
     find: " && !isTail(lowest.header)",
     replace: "",
     what: "Who catches up takes a tail block under a valid certificate for the successor of the closing block.",
@@ -126,7 +126,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: "epoch-keeps-its-age",
     rule: "E1",
     class: "epochs",
-    file: "replica/epochs/epoch_machine.ts",
+    file: "engine/replica/epochs/epoch_machine.ts",
     find: "startView: view, startMs: timeMs, ",
     replace: "startView: view, ",
     what: "Only the first epoch lasts its least time.",

@@ -27,7 +27,7 @@ export const HEARING_MUTANTS: readonly Mutant[] = [
     name: "stop-forgotten-in-restart",
     rule: "R17",
     class: "persistence",
-    file: "replica/blocks/recovery.ts",
+    file: "engine/replica/blocks/recovery.ts",
     find: "      stop: source.stop,\n",
     replace: "      stop: undefined,\n",
     what: "A validator that had stopped signing begins again with its next start.",

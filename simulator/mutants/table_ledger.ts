@@ -3,10 +3,10 @@
 import type { Mutant } from "./mutant.ts";
 
 const LEDGER = "ledger/ledger.ts";
-const TRANSACTIONS = "ledger/transaction_executor.ts";
-const OPERATIONS = "ledger/operation_executor.ts";
-const STORAGE = "ledger/storage_executor.ts";
-const POOL = "mempool/open_pool.ts";
+const TRANSACTIONS = "ledger/transactions/transaction_executor.ts";
+const OPERATIONS = "ledger/transactions/operation_executor.ts";
+const STORAGE = "ledger/bank/storage_executor.ts";
+const POOL = "engine/mempool/open_pool.ts";
 
 export const LEDGER_MUTANTS: readonly Mutant[] = [
   {
@@ -22,7 +22,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     name: "transfer-debits-half",
     rule: "L1",
     class: "conservation",
-    file: "ledger/account_store.ts",
+    file: "ledger/bank/account_store.ts",
     find: "return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && ",
     replace: "return this.#add(payer, ACCOUNT.debitsPosted, amount.slice(from, from + 4).map((word) => word >>> 1), 0) && ",
     what: "What is credited was debited by half only, and the ledger's own check of it is missing.",
@@ -54,7 +54,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     name: "pending-funds-spendable",
     rule: "L7",
     class: "conservation",
-    file: "ledger/amounts.ts",
+    file: "ledger/bank/amounts.ts",
     find: "      (words[pending + word] as number) -\n",
     replace: "",
     what: "What is pending can be spent once more.",
@@ -199,7 +199,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     name: "restore-forgets-expiries",
     rule: "L12",
     class: "operations",
-    file: "ledger/pending_store.ts",
+    file: "ledger/bank/pending_store.ts",
     find: "      if (state === PENDING_STATES.pending && expiresAtMs !== 0) this.#expiries.insert(slot, expiresAtMs);\n",
     replace: "      void expiresAtMs;\n",
     what: "A ledger that was restored from a snapshot never lets the pending transfers in it expire.",

@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const QUORUM = "replica/epochs/linked_quorum.ts";
+const QUORUM = "engine/replica/epochs/linked_quorum.ts";
 
 export const LINK_MUTANTS: readonly Mutant[] = [
   {
@@ -29,7 +29,7 @@ export const LINK_MUTANTS: readonly Mutant[] = [
     name: "silent-candidates-count-against-links",
     rule: "E2",
     class: "epochs",
-    file: "replica/epochs/answer_flow.ts",
+    file: "engine/replica/epochs/answer_flow.ts",
     find: "withoutUnlinkedNewcomers(set, epochs);",
     replace: "set.validators;",
     what: "A newcomer needs links with a quorum of a set that silent candidates have made larger, so they keep it out.",
@@ -39,7 +39,7 @@ export const LINK_MUTANTS: readonly Mutant[] = [
     name: "ready-a-block-after-the-link",
     rule: "E2",
     class: "epochs",
-    file: "replica/replica.ts",
+    file: "engine/replica/replica.ts",
     find: "context.epochs.machine.next === undefined ? undefined : tendAnswers(context)",
     replace: "undefined",
     what: "A newcomer looks at its links only after a block, which on an idle chain costs it a heartbeat.",

@@ -2,14 +2,14 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const FLOW = "replica/sealing/opening_flow.ts";
-const JUDGE = "sealing/opening/judge.ts";
-const WORK = "sealing/opening/work.ts";
-const OPENING = "sealing/opening/openings.ts";
+const FLOW = "engine/replica/sealing/opening_flow.ts";
+const JUDGE = "engine/sealing/opening/judge.ts";
+const WORK = "engine/sealing/opening/work.ts";
+const OPENING = "engine/sealing/opening/openings.ts";
 
 const OUR_LIST = '  if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);';
 const OPENING_IMPORT = {
-  file: "replica/replica.ts",
+  file: "engine/replica/replica.ts",
   find: "import { acceptOpeningMessage, onOpeningTimer, tendOpenings }",
   replace: "import { acceptOpeningMessage, onOpeningTimer, openFinalBlock, tendOpenings }",
 };
@@ -24,7 +24,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     name: "shares-with-vote",
     rule: "SL3",
     class: "sealing",
-    file: "replica/replica.ts",
+    file: "engine/replica/replica.ts",
     find: OUR_LIST,
     replace: releasedWith("vote"),
     also: [OPENING_IMPORT],
@@ -35,7 +35,7 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     name: "shares-with-commit-vote",
     rule: "SL3",
     class: "sealing",
-    file: "replica/replica.ts",
+    file: "engine/replica/replica.ts",
     find: OUR_LIST,
     replace: releasedWith("commit"),
     also: [OPENING_IMPORT],

@@ -2,9 +2,9 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const BODY_FLOW = "replica/blocks/body_flow.ts";
-const FINAL_FLOW = "replica/blocks/final_flow.ts";
-const PROMISES = "replica/builders/promises.ts";
+const BODY_FLOW = "engine/replica/blocks/body_flow.ts";
+const FINAL_FLOW = "engine/replica/blocks/final_flow.ts";
+const PROMISES = "engine/replica/builders/promises.ts";
 const INPUT_QUEUE = "node/driver/input_queue.ts";
 
 export const REPLICA_MUTANTS: readonly Mutant[] = [
@@ -41,7 +41,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     needs: "A leader that sends different lists under one header.",
     also: [
       {
-        file: "replica/blocks/bodies.ts",
+        file: "engine/replica/blocks/bodies.ts",
         find: "if (body.hashes.size !== named.length || bodyRootOf(named) !== proposal.header.bodyRoot) {",
         replace: "if (body.hashes.size !== named.length) {",
       },
@@ -52,7 +52,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "carried-transactions-repeated",
     rule: "R1",
     class: "bodies",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "if (carried.has(hash) || ",
     replace: "if (carried.size < 0 || ",
     what: "A leader repeats transactions that an unfinished ancestor carries.",
@@ -80,7 +80,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "final-transaction-admitted-again",
     rule: "M2",
     class: "replay",
-    file: "replica/admission.ts",
+    file: "engine/replica/admission.ts",
     find: "  if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;\n",
     replace: "",
     what: "A transaction that is final is admitted to the pool again, and the null application has no word against it.",
@@ -150,7 +150,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "deposits-before-fees-forgotten",
     rule: "M6",
     class: "pool",
-    file: "ledger/transaction_cost.ts",
+    file: "ledger/transactions/transaction_cost.ts",
     find: "return isFeeAsset ? 2n * accountDeposit : accountDeposit;",
     replace: "return 0n;",
     what: "A block is built as if accounts were opened for nothing in front of a transaction.",
@@ -161,7 +161,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "full-pool-takes-no-offer",
     rule: "M5",
     class: "pool",
-    file: "mempool/open_pool.ts",
+    file: "engine/mempool/open_pool.ts",
     find: "if (offer <= fee || ",
     replace: "if (offer >= 0n || ",
     what: "A full pool refuses newcomers whatever they offer.",
@@ -183,7 +183,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: "refusal-not-answered",
     rule: "M1",
     class: "finality",
-    file: "replica/admission.ts",
+    file: "engine/replica/admission.ts",
     find: '    context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });\n',
     replace: '    if (refusal === undefined) context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });\n',
     what: "A client whose transaction is refused gets no answer.",

@@ -2,15 +2,15 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const KEYGEN = "sealing/keygen/keygen.ts";
-const CUSTODY = "sealing/keygen/custody.ts";
+const KEYGEN = "engine/sealing/keygen/keygen.ts";
+const CUSTODY = "engine/sealing/keygen/custody.ts";
 
 export const RESHARING_MUTANTS: readonly Mutant[] = [
   {
     name: "ready-when-settled",
     rule: "E3",
     class: "epochs",
-    file: "replica/epochs/epoch_machine.ts",
+    file: "engine/replica/epochs/epoch_machine.ts",
     find: "Height.plus(height, UNOPENED_BLOCKS_MAX)",
     replace: "height",
     what: "R = q: an epoch closes while its last sealed lanes are not open.",
@@ -20,7 +20,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     name: "lane-never-paused",
     rule: "E3",
     class: "epochs",
-    file: "replica/sealing/sealing.ts",
+    file: "engine/replica/sealing/sealing.ts",
     find: "  if (isLanePaused(sealing, executedHeight)) return NO_KEY;\n",
     replace: "",
     what: "Sealed transactions are ordered up to the closing block.",
@@ -30,7 +30,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     name: "old-epochs-share-used",
     rule: "E17",
     class: "epochs",
-    file: "replica/sealing/opening_flow.ts",
+    file: "engine/replica/sealing/opening_flow.ts",
     find: " && ownShare.epoch === keygen.live?.handed?.epoch",
     replace: "",
     what: "A share that was computed ahead in one epoch is sent in the next.",
@@ -90,7 +90,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     name: "bids-go-to-seat-numbers",
     rule: "E12",
     class: "epochs",
-    file: "replica/epochs/border.ts",
+    file: "engine/replica/epochs/border.ts",
     find: "linkOfSeat(context, effect.opportunity.leader)",
     replace: "effect.opportunity.leader",
     what: "A builder takes the leader's seat for the number of its link.",
@@ -100,7 +100,7 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     name: "simulation-changes-members",
     rule: "L22",
     class: "epochs",
-    file: "ledger/transaction_executor.ts",
+    file: "ledger/transactions/transaction_executor.ts",
     find: "this.#state.undo.isOpen ? CODES.ok : ",
     replace: "",
     what: "A builder that tries a member's request changes its own table of members.",

@@ -2,11 +2,11 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const SEALING = "replica/sealing/sealing.ts";
-const INCLUSION = "sealing/inclusion_lists.ts";
-const LANE = "sealing/lane.ts";
-const LANES = "replica/sealing/lanes.ts";
-const KEYGEN = "sealing/keygen/keygen.ts";
+const SEALING = "engine/replica/sealing/sealing.ts";
+const INCLUSION = "engine/sealing/inclusion_lists.ts";
+const LANE = "engine/sealing/lane.ts";
+const LANES = "engine/replica/sealing/lanes.ts";
+const KEYGEN = "engine/sealing/keygen/keygen.ts";
 const LEDGER = "ledger/ledger.ts";
 
 export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
@@ -180,7 +180,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     name: "reveal-not-checked",
     rule: "KG7",
     class: "sealing",
-    file: "sealing/keygen/session.ts",
+    file: "engine/sealing/keygen/session.ts",
     find: "suite.isDealtShare({ deal, recipient, share: shares[place] as Uint8Array })",
     replace: "suite.isDealtShare({ deal, recipient, share: shares[place] as Uint8Array }) || recipient >= 0",
     what: "Whatever a dealer reveals is taken for the share of whoever was away.",
@@ -212,7 +212,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     name: "runs-by-id",
     rule: "LN8",
     class: "sealing",
-    file: "sealing/lane_draw.ts",
+    file: "engine/sealing/lane_draw.ts",
     find: "draw: drawOf(lot, id)",
     replace: "draw: id.slice(0, lot.length)",
     what: "Among equals the smaller id runs first, which a sender finds by sealing again and again.",
@@ -243,7 +243,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     name: "failed-is-refunded",
     rule: "L14",
     class: "sealing",
-    file: "ledger/transaction_executor.ts",
+    file: "ledger/transactions/transaction_executor.ts",
     find: "    if (!opened.ok) return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    this.#reader.load(transaction);\n",
     replace:
       "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#judgeEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    }\n",

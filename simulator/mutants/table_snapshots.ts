@@ -2,10 +2,10 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const LOADING = "replica/joining/loading.ts";
-const JOINER = "replica/joining/joiner.ts";
-const SETS = "replica/joining/followed_sets.ts";
-const KNOWN = "replica/joining/known_blocks.ts";
+const LOADING = "engine/replica/state_sync/loading.ts";
+const JOINER = "engine/replica/state_sync/joiner.ts";
+const SETS = "engine/replica/state_sync/followed_sets.ts";
+const KNOWN = "engine/replica/state_sync/known_blocks.ts";
 const RETIRED = "A Byzantine validator that holds a quorum of retired keys.";
 const LIAR = "A server that answers with lies, and somebody who loads a snapshot.";
 
@@ -36,7 +36,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "common-height-skipped",
     rule: "E26",
     class: "proposals",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "Height.of(Math.min(final.height, nameable))",
     replace: "Height.of(Math.min(final.height, nameable + final.height))",
     what: "A leader names the newest height that it has executed, though a common one lies before it.",
@@ -54,7 +54,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     name: "skipped-root-is-wrong",
     rule: "E31",
     class: "catchUp",
-    file: "replica/blocks/body_flow.ts",
+    file: "engine/replica/blocks/body_flow.ts",
     find: '< ROOTS_KEPT ? "skipped" : "invalid";',
     replace: '< 0 ? "skipped" : "invalid";',
     what: "A node that began with a snapshot calls a block invalid that names a root below it, and stops as diverged when it is certified.",

@@ -92,7 +92,7 @@ export const PROPOSAL_MUTANTS: readonly Mutant[] = [
     name: "lagging-block-carries-transactions",
     rule: "R2",
     class: "proposals",
-    file: "replica/builders/build_flow.ts",
+    file: "engine/replica/builders/build_flow.ts",
     find: "const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, effect, lane.transactions));",
     replace: "const open = built?.tail ?? selectTransactions(context, effect, lane.transactions);",
     what: "A leader puts transactions into a block that is too far ahead of execution.",

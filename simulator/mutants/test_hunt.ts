@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { MUTANT_VARIABLE } from "./apply.ts";
 import type { Mutant } from "./mutant.ts";
 

@@ -1,13 +1,13 @@
 /** Every fact of a run in plain words: who did what, with heights, views and the first digits of hashes. No time: that is beside it. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
-import type { Evidence } from "../../types/evidence.ts";
-import type { SealingMessage } from "../../types/opening_message.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
+import type { SealingMessage } from "../../types/sealing/opening_message.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Ballot, Certificate, VoteKind } from "../../types/vote.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { Ballot, Certificate, VoteKind } from "../../types/votes/vote.ts";
 import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
 import { describeFault } from "./describe_fault.ts";
 import { counted, describeDelay, joined, nameOf, namesOf, shortHash } from "./words.ts";

@@ -1,15 +1,15 @@
 /** Facts as NDJSON: one compact line each, for scripts and for `grep`. Hashes and ids are cut to 12 digits and bodies are left out, so
  *  a line says what happened and cannot be read back as a fact. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
-import { NO_BID } from "../../types/bid.ts";
-import type { BlockHeader, Proposal } from "../../types/block.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
-import type { BundleGroup } from "../../types/building.ts";
-import type { Evidence } from "../../types/evidence.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Ballot, Certificate, SignedVote } from "../../types/vote.ts";
+import { NO_BID } from "../../types/blocks/bid.ts";
+import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
+import type { BundleGroup } from "../../types/blocks/building.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { BundleInside, Fact, WireMessage } from "../trace/facts.ts";
 import { CERTIFICATE_NAMES } from "./describe_fact.ts";
 import { shortHash } from "./words.ts";

@@ -1,6 +1,6 @@
 /** What a scenario file may leave out, and what then holds. Part of the format: a value that changes here changes the meaning of files. */
 
-import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import type { BuilderPlan, MarketPlan, Phases, Protocol, SealedKind, SealingPlan, Topology, Workload, WorkloadKind } from "./manifest.ts";
 
 export const DEFAULT_NAME = "unnamed";

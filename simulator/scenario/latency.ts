@@ -2,7 +2,7 @@
  *  with `matrix[i][j]` from `regions[i]` to `regions[j]`. Never opens a file: text comes from whoever may read. */
 
 import * as z from "zod";
-import { readJson } from "../../node/operator/json_text.ts";
+import { readJson } from "../../node/config/json_text.ts";
 import type { LatencyMatrix } from "./manifest.ts";
 import { SMALL_MATRIX, SMALL_MATRIX_NAME } from "./small_matrix.ts";
 

@@ -1,7 +1,7 @@
 /** A scenario: topology, workload, faults, Byzantine validators and what must come of it, as plain data. Drivers read it and never add to it.
  *  All times are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
 
-import type { MembersParameters } from "../../types/members.ts";
+import type { MembersParameters } from "../../types/members/members.ts";
 
 export const MESSAGE_KINDS = [
   "proposal",

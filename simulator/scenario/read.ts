@@ -1,7 +1,7 @@
 /** Scenario files as text: YAML or JSON, one schema. Never opens a file by itself; a matrix that the scenario names is asked for. */
 
 import { CST, Lexer, LineCounter, Parser, parseDocument } from "yaml";
-import { DEPTH_MAX, readJson } from "../../node/operator/json_text.ts";
+import { DEPTH_MAX, readJson } from "../../node/config/json_text.ts";
 import type { Mistake } from "./check.ts";
 import type { TextReader } from "./latency.ts";
 import { type ParsedScenario, parseScenario } from "./schema.ts";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type DecodedText, decodeText } from "../../node/operator/text_file.ts";
+import { type DecodedText, decodeText } from "../../node/config/text_file.ts";
 import type { Scenario } from "./manifest.ts";
 import { formatOf, mistakesText, readScenario } from "./read.ts";
 

@@ -2,7 +2,7 @@
  *  (defaults.ts). Each mistake names its path and what is allowed there. How fields go together is judged in check.ts. */
 
 import * as z from "zod";
-import { pathText } from "../../node/operator/json_file.ts";
+import { pathText } from "../../node/config/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
 import {

@@ -1,6 +1,6 @@
 /** Does what a trigger waits for happen here? Of triggers by time nobody asks. */
 
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { Fact } from "../trace/facts.ts";

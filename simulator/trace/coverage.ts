@@ -2,9 +2,9 @@
  *  a few numbers for each validator and for each view. */
 
 import { unreachable } from "../../types/assert.ts";
-import type { Evidence } from "../../types/evidence.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
-import type { SyncResponse } from "../../types/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
 import { createBuilderCoverage } from "./coverage_builders.ts";
 import { COVERAGE_POINTS, type CoveragePoint } from "./coverage_points.ts";
 import { createSealingCoverage } from "./coverage_sealing.ts";

@@ -2,7 +2,7 @@
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
-import { signedKeygenMessageCodec } from "../../types/keygen.ts";
+import { signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { Count } from "./coverage_validator.ts";
 import type { Fact, FactOf } from "./facts.ts";
 

@@ -2,10 +2,10 @@
  *  Bounded: of views it remembers the latest. */
 
 import { unreachable } from "../../types/assert.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
-import type { SignedVote, VoteKind } from "../../types/vote.ts";
+import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
 import type { CoveragePoint } from "./coverage_points.ts";
 import type { Fact, FactOf } from "./facts.ts";
 import { RecentMap } from "./recent_map.ts";

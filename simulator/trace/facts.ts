@@ -1,18 +1,18 @@
 /** What a run tells its observers: checkers, coverage, trace hash, report. Facts come in order and are never changed afterwards;
  *  an observer must not change what it is given. Times are whole microseconds of simulated time since the start of the run. */
 
-import type { Durable, FinalizedBlock, OrderedBlock, ReplicaInput } from "../../replica/interface.ts";
+import type { Durable, FinalizedBlock, OrderedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Refusal } from "../../types/application.ts";
-import type { OfferedBid } from "../../types/bid.ts";
-import type { Proposal } from "../../types/block.ts";
-import type { Evidence } from "../../types/evidence.ts";
+import type { OfferedBid } from "../../types/blocks/bid.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
-import type { SealingKey } from "../../types/sealing.ts";
+import type { SealingKey } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
-import type { SigningDomain } from "../../types/signing.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Certificate, SignedVote } from "../../types/vote.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { Fault, MessageKind } from "../scenario/manifest.ts";
 
 /** What travels between validators. `bytes`: a raw frame, which the receiver has to decode. */

@@ -1,6 +1,6 @@
 /** What builders say, folded into a trace: bids, alone or with the hashes that their tail's root is over. */
 
-import type { Bid, OfferedBid } from "../../types/bid.ts";
+import type { Bid, OfferedBid } from "../../types/blocks/bid.ts";
 import type { Fold } from "./fold.ts";
 
 const TWO_32 = 2n ** 32n;

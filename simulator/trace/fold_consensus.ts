@@ -1,8 +1,8 @@
 /** What consensus signs and shows, folded into a trace: each field in order. */
 
-import type { BlockHeader, Justification, Proposal } from "../../types/block.ts";
-import type { HeldSignatures } from "../../types/held_signatures.ts";
-import type { Ballot, Certificate, SignedVote } from "../../types/vote.ts";
+import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
+import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
+import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { Fold } from "./fold.ts";
 import { foldOptionalBid } from "./fold_bid.ts";
 import { foldLists } from "./fold_sealing.ts";

@@ -1,8 +1,8 @@
 /** What the sealed mempool says and stores, folded into a trace: lists, shares, openings, disputes. */
 
-import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { PositionedShare, SealingMessage } from "../../types/opening_message.ts";
-import type { Opening } from "../../types/sealing.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
+import type { PositionedShare, SealingMessage } from "../../types/sealing/opening_message.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
 import type { Fold } from "./fold.ts";
 
 export function foldLists(fold: Fold, lists: readonly InclusionList[]): void {

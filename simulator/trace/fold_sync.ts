@@ -1,9 +1,9 @@
 /** What peers tell and answer each other, folded into a trace: status, requests, answers, and the blocks in them. */
 
 import { unreachable } from "../../types/assert.ts";
-import type { Block } from "../../types/block.ts";
-import { type BoundaryProof, boundaryCodec } from "../../types/boundary.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import { type BoundaryProof, boundaryCodec } from "../../types/blocks/boundary.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import type { Fold } from "./fold.ts";
 import { foldOptionalBid } from "./fold_bid.ts";
 import { foldCertificate, foldHashes, foldHeader, foldJustification, foldOptionalCertificate } from "./fold_consensus.ts";

@@ -1,11 +1,11 @@
 /** One number for a whole run: folds every fact, in order, into 128 bits. Two runs with one trace hash did the same. It is no
  *  cryptographic hash, uses integers only, and is the same on every runtime. It never keeps a fact and builds no text. */
 
-import type { Durable, FinalizedBlock } from "../../replica/interface.ts";
+import type { Durable, FinalizedBlock } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
-import type { Evidence } from "../../types/evidence.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
 import type { Sender } from "../../types/sender.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Fact, FactOf, WireMessage } from "./facts.ts";
 import { createFold, type Fold } from "./fold.ts";
 import { foldOffered } from "./fold_bid.ts";

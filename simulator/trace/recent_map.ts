@@ -1,5 +1,5 @@
 /** What observers remember of a run: the last `countMax` entries that were set or read at least, and at most twice as many. In two generations, since every
- *  fact touches dozens of these: keeping each in order of use (types/bounded_map.ts) would cost a twentieth of a run. */
+ *  fact touches dozens of these: keeping each in order of use (types/collections/bounded_map.ts) would cost a twentieth of a run. */
 
 export class RecentMap<Key extends string | number, Value extends {}> {
   readonly #countMax: number;

@@ -6,7 +6,7 @@
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { Violation } from "../checks/checker.ts";
 import { instanceCountOf, instanceName, seatsOf, type TwinsScenario, validatorOf } from "./scenario.ts";
 

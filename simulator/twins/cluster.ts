@@ -10,10 +10,10 @@
 import type { ConsensusEffect, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import { isClosing, type Proposal } from "../../types/block.ts";
+import { isClosing, type Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 import { RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import { createTwinsChecker, finalBlocksOf, type TwinsChecker } from "./checker.ts";
 import { GENESIS_TIME, SLOT_MS, type TwinsFixture } from "./fixture.ts";
 import { type Build, connect, createInstances, enterNextEpoch, headerOf, type Instance, type Synced } from "./instance.ts";

@@ -3,7 +3,7 @@
 
 import type { ConsensusConfig, ConsensusHarness, ConsensusOptions, FinalHead, RecoveredConsensus } from "../../consensus/interface.ts";
 import { bodyRootOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
-import { type BlockHeader, PLAIN_BLOCK } from "../../types/block.ts";
+import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import {
   type BlockHash,
@@ -18,9 +18,9 @@ import {
 } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/signing.ts";
-import type { ValidatorSetContext } from "../../types/validator_set.ts";
-import type { Ballot, SignedVote } from "../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import { seatsOf } from "./scenario.ts";
 import { blsPublicKeyOf, createRememberedSignatures, ed25519PublicKeyOf } from "./signatures.ts";
 

@@ -2,9 +2,9 @@
 
 import { createConsensus } from "../../consensus/core.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusTimer, FinalHead } from "../../consensus/interface.ts";
-import type { BlockHeader, EpochEnd, Proposal } from "../../types/block.ts";
+import type { BlockHeader, EpochEnd, Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
-import type { Certificate } from "../../types/vote.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
 import type { TwinsFixture } from "./fixture.ts";
 import { instanceCountOf, seatsOf, type TwinsScenario, validatorOf } from "./scenario.ts";
 

@@ -1,7 +1,7 @@
 /** Command line of Twins. Every mistake is named with what is allowed; nothing is guessed. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import { helpOf, integerOf, type OptionValues, readOptions } from "../../command/options.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
 import { INSTANCES_MAX, type SpaceShape } from "./space.ts";
 
 /** sample: so many scenarios in an order that the seed decides, each at most once. exhaustive: all of them. index: the one of this

@@ -1,7 +1,7 @@
 /** What a Twins run says at its end: the verdict in plain words with the scenario's file and the command that replays it, the one
  *  line for scripts, and the exit code. Knows nothing of how it was run. */
 
-import { EXIT_CODES } from "../../command/failure.ts";
+import { EXIT_CODES } from "../../node/command/failure.ts";
 import { formatScenario } from "./scenario.ts";
 import type { SpaceShape } from "./space.ts";
 import { type BoundaryTallies, FAILURES_MAX, type Failure, type SweepResult } from "./sweep.ts";

@@ -6,7 +6,7 @@ import { fromHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
-import type { TransactionPayload } from "../../types/transaction.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import { sinceStart } from "../checks/violations.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";

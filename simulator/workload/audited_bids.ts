@@ -2,9 +2,9 @@
  *  when a bundle is open. */
 
 import { bidHashOf, hashTransaction } from "../../crypto/hashes.ts";
-import { type Bid, NO_BID } from "../../types/bid.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, BidHash } from "../../types/ids.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";

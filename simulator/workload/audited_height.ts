@@ -1,9 +1,9 @@
 /** One height as the auditor sees it: what the model expects of its block, and how a report differs from that. */
 
-import { describeCode } from "../../ledger/result_codes.ts";
-import type { OperationEntry } from "../../replica/interface.ts";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { describeCode } from "../../ledger/transactions/result_codes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
 import { type AuditedBlock, KEYGEN_CODE, type Prediction } from "./predictors.ts";

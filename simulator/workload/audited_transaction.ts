@@ -1,10 +1,10 @@
 /** What the auditor makes of one transaction: what the model judges, and what it executes. */
 
-import { TRANSACTION_CODES } from "../../ledger/result_codes.ts";
+import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
-import { keygenSigningBytes, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import type { TransactionPayload } from "../../types/transaction.ts";
+import { keygenSigningBytes, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { Submitted } from "./answers.ts";
 import type { ReadEnvelope } from "./envelope_bytes.ts";

@@ -14,7 +14,7 @@
  *  So a transaction that was accepted and forgotten, that nobody answered, or that was refused although nothing is wrong with it, is a violation,
  *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
 
-import { describeCode } from "../../ledger/result_codes.ts";
+import { describeCode } from "../../ledger/transactions/result_codes.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";

@@ -1,6 +1,6 @@
 /** What the auditor is given, and what it hears. */
 
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster } from "../checks/checker.ts";

@@ -1,6 +1,6 @@
 /** What builders may promise, held against every block that honest validators take as valid: the builder was active at the block's height in the state
  *  after the header's executed height, and its bond there covers the bid together with its bids in ancestors above that height. B2 of
- *  `builder/SPEC.md`, L18, L20: by the ledger's model, never by what validators say. */
+ *  `engine/builder/SPEC.md`, L18, L20: by the ledger's model, never by what validators say. */
 
 import type { FactOf } from "../trace/facts.ts";
 import type { LedgerModel } from "./ledger_model.ts";

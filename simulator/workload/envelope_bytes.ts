@@ -1,10 +1,10 @@
-/** Sealed envelopes read from their bytes by the documented layout (types/envelope.ts), sharing no code with the parser that validators use.
+/** Sealed envelopes read from their bytes by the documented layout (types/sealing/envelope.ts), sharing no code with the parser that validators use.
  *  Reads the clear part only and never judges what it means. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import { TAGS } from "../../types/signing.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 
 export interface ReadEnvelope {
   readonly chainId: ChainId;

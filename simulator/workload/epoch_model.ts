@@ -1,15 +1,15 @@
-/** The change of epochs again, from E1 to E4, E15, E16, E19 and E41 to E44, for seats of equal weight. Shares no code with `replica/epochs/`. Whether the next set has its
+/** The change of epochs again, from E1 to E4, E15, E16, E19 and E41 to E44, for seats of equal weight. Shares no code with `engine/replica/epochs/`. Whether the next set has its
  *  shares it asks a key generation of its own, which is the shipped one. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { EpochState } from "../../replica/epochs/epoch_machine.ts";
-import type { Custody, Keygen } from "../../sealing/keygen/interface.ts";
-import { type BlockHeader, isClosing } from "../../types/block.ts";
+import type { EpochState } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { Custody, Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { type BlockHeader, isClosing } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
-import type { SignedSeatAnswer } from "../../types/member_request.ts";
-import type { Member, MembersParameters, Voice } from "../../types/members.ts";
-import { seatOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../types/validator_set.ts";
+import type { SignedSeatAnswer } from "../../types/members/member_request.ts";
+import type { Member, MembersParameters, Voice } from "../../types/members/members.ts";
+import { seatOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { KeyModel } from "./key_model.ts";
 
 type Seats = readonly Validator[];

@@ -3,8 +3,8 @@
  *  the header's body root, and clients' submissions hold their bytes. Judges nothing: forks are the agreement checker's business. */
 
 import { bodyRootOf, hashTransaction } from "../../crypto/hashes.ts";
-import type { FinalizedBlock } from "../../replica/interface.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { FinalizedBlock } from "../../engine/replica/interface.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BlockHash, TransactionHash } from "../../types/ids.ts";
 import type { FactOf } from "../trace/facts.ts";
 

@@ -3,9 +3,9 @@
  *  assetTableFull, accountTableFull and pendingTableFull need millions of records, and no transaction of this size reaches them. No
  *  simulated chain takes builders, so of their codes only buildersOff is reached. */
 
-import type { OperationCodeName, TransactionCodeName } from "../../ledger/result_codes.ts";
+import type { OperationCodeName, TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transaction.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import type { Outcome } from "./courier.ts";
 import { type Actor, type Client, FEE_ASSET, feeOf, RARE_ASSET, SECOND_ASSET, WHALE_AMOUNT } from "./genesis.ts";
 import { compose, copy, linked, operation, payeeOf, send, type Traffic, transferTo, ZERO_ACCOUNT } from "./traffic.ts";

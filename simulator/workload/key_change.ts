@@ -1,7 +1,7 @@
 /** What an owner shows to give a seat to one of the simulated nodes (E13). */
 
 import type { AccountId, StoreId } from "../../types/ids.ts";
-import { keyProofBytes, type MemberOperation } from "../../types/member_request.ts";
+import { keyProofBytes, type MemberOperation } from "../../types/members/member_request.ts";
 import type { World } from "../cluster/world.ts";
 
 /** Keys of a node with its store or another one, and the proof that they belong to the owner. */

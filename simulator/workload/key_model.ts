@@ -1,10 +1,10 @@
-/** E44 again: who has held a share of the sealing key, and when the next set gets a fresh one. Shares no code with `sealing/keygen/key_holders.ts`. It keeps
+/** E44 again: who has held a share of the sealing key, and when the next set gets a fresh one. Shares no code with `engine/sealing/keygen/key_holders.ts`. It keeps
  *  every sharing by itself and counts when it is asked. */
 
-import type { KeygenStatus } from "../../sealing/keygen/interface.ts";
-import type { KeyHolders } from "../../sealing/keygen/key_holders.ts";
+import type { KeygenStatus } from "../../engine/sealing/keygen/interface.ts";
+import type { KeyHolders } from "../../engine/sealing/keygen/key_holders.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Validator } from "../../types/validator_set.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 
 type Seats = readonly Validator[];
 

@@ -1,8 +1,8 @@
 /** In which order the sealed lane of a final block runs, by the seeds that clients sealed with (LN8). */
 
-import type { Proposal } from "../../types/block.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import { turnsAgain } from "../checks/lane_again.ts";
 import { faultyMax } from "../checks/sealed_blocks.ts";
 import type { Sets } from "../checks/sets.ts";

@@ -2,11 +2,11 @@
  *  code with `ledger/` but the numbers of the result codes. Where the ledger checks conditions in a fixed order, the model collects
  *  all that fail and takes the lowest number. Its root is computed by @chainsafe/ssz (`ledger_model_root.ts`). */
 
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transaction.ts";
+import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { type BlockHashes, MarketsSide } from "../markets/ledger_side.ts";
 import { ModelBuilders } from "./ledger_model_builders.ts";
 import {

@@ -1,9 +1,9 @@
 /** Builders in the ledger's model: what they register and owe, from rules L17 to L20 alone. Like the rest of the model it collects all
  *  conditions that fail. Shares nothing with `ledger/` but the numbers of the result codes. */
 
-import { OPERATION_CODES as OP } from "../../ledger/result_codes.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
-import { BUILDER_BOND_ACCOUNT, type Operation } from "../../types/transaction.ts";
+import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
+import { BUILDER_BOND_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
 import { isFunded, type ModelAccount, type ModelBuilder, type Parties } from "./ledger_model_records.ts";
 
 const RANGE = 2n ** 128n;

@@ -7,7 +7,7 @@ import {
   type Operation,
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
-} from "../../types/transaction.ts";
+} from "../../types/transactions/transaction.ts";
 import type { ModelMarketLimits } from "../markets/model_records.ts";
 
 export interface ModelLimits {

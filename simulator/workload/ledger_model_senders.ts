@@ -1,7 +1,7 @@
 /** Nonces in the ledger's model: which each sender has used, and what is wrong with another one. Shares nothing with `ledger/` but the numbers of
  *  the result codes. */
 
-import { TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
+import { TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { ModelAccount, ModelSender, Terms } from "./ledger_model_records.ts";
 
 export class ModelSenders {

@@ -1,9 +1,9 @@
 /** Accounts and assets in the ledger's model: how they come and go, and the deposits that lie for them, from rules L23 and L24 alone. Collects all
  *  conditions that fail. Shares nothing with `ledger/` but the numbers of the result codes. */
 
-import { OPERATION_CODES as OP } from "../../ledger/result_codes.ts";
+import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
-import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
+import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import {
   isFunded,
   type ModelAccount,

@@ -3,7 +3,7 @@
 
 import { concatBytes } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
-import { OPERATION_BYTES } from "../../types/transaction.ts";
+import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { Client } from "./genesis.ts";
 import { compose, copy, payeeOf, type Traffic, transferTo } from "./traffic.ts";

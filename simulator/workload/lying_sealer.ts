@@ -4,7 +4,7 @@
 import type { Group } from "../../crypto/sealing/group.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "../../crypto/sealing/transcript.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 
 /** hidden: U is that of the seed, c hides another one. exponent: c hides the seed, U is not that of the seed. Nobody finds a seed for
  *  either. body: the seed fits, the body is rubbish. */

@@ -3,9 +3,9 @@
 
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { decodeMarketOperation } from "../../types/market_operation.ts";
-import { MARKETS_ACCOUNT } from "../../types/markets.ts";
-import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
+import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
+import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 
 export interface MarketMoney {
   /** Undefined: it concerns no markets. */

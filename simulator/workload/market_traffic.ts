@@ -2,8 +2,8 @@
  *  on what they remember of their own doings, and predict nothing. */
 
 import { type AccountId, Height } from "../../types/ids.ts";
-import { decodeMarketOperation, encodeMarketOperation } from "../../types/market_operation.ts";
-import type { Operation } from "../../types/transaction.ts";
+import { decodeMarketOperation, encodeMarketOperation } from "../../types/markets/market_operation.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { type MarketsView, randomOperations, type ViewedAgent, type ViewedOrder } from "../markets/random_operations.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";

@@ -1,15 +1,14 @@
 /** The table of members again, from E13, E14 and E21 to E23, for what scenarios ask: seats by votes, true proofs of keys, a table with room. Shares no code
  *  with `ledger/` but the numbers of the result codes. */
 
-import { OPERATION_CODES as OP } from "../../ledger/result_codes.ts";
+import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
 import { assert } from "../../types/assert.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import { offenceOf } from "../../types/evidence.ts";
 import { type AccountId, TimestampMs } from "../../types/ids.ts";
-import type { Accusation, Report } from "../../types/member_report.ts";
-import type { KeyChange, MemberRequest } from "../../types/member_request.ts";
-import type { Conviction, LiableSet, MemberTable } from "../../types/member_table.ts";
+import type { Accusation, Report } from "../../types/members/member_report.ts";
+import type { KeyChange, MemberRequest } from "../../types/members/member_request.ts";
+import type { Conviction, LiableSet, MemberTable } from "../../types/members/member_table.ts";
 import {
   ANY_STORE,
   FIRST_STANDING,
@@ -18,8 +17,9 @@ import {
   type MembersParameters,
   sharesKey,
   type Voice,
-} from "../../types/members.ts";
-import { seatOf, type Validator, type ValidatorSetContext } from "../../types/validator_set.ts";
+} from "../../types/members/members.ts";
+import { offenceOf } from "../../types/votes/evidence.ts";
+import { seatOf, type Validator, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 
 type Row = { -readonly [Field in keyof Member]: Member[Field] };
 

@@ -2,8 +2,8 @@
  *  table of members `member_model.ts` says. */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import type { Operation, TransactionPayload } from "../../types/transaction.ts";
+import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/members/member_request.ts";
+import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
 import { operation } from "./traffic.ts";
 
 /** Of no kind that the model knows. */

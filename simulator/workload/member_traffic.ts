@@ -3,8 +3,13 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { Height, type StoreId } from "../../types/ids.ts";
-import { type KeyChange, type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/member_request.ts";
-import { ANY_STORE } from "../../types/members.ts";
+import {
+  type KeyChange,
+  type MemberOperation,
+  memberRequestSigningBytes,
+  signedMemberRequestCodec,
+} from "../../types/members/member_request.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
 import { lastingHonest } from "../scenario/check.ts";
 import type { MemberChange, Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";

@@ -3,18 +3,18 @@
 
 import { judgeEvidence } from "../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../crypto/hashes.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/result_codes.ts";
-import { epochStateCodec } from "../../replica/epochs/epoch_state.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import { epochStateCodec } from "../../engine/replica/epochs/epoch_state.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
-import { reportCodec } from "../../types/member_report.ts";
-import { signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
-import { memberTableCodec } from "../../types/member_table.ts";
-import { domainOf } from "../../types/signing.ts";
+import { reportCodec } from "../../types/members/member_report.ts";
+import { signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { memberTableCodec } from "../../types/members/member_table.ts";
+import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
+import { domainOf } from "../../types/votes/signing.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { MembersPlan } from "../scenario/manifest.ts";
 import { EpochModel } from "./epoch_model.ts";

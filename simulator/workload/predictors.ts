@@ -4,12 +4,12 @@
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import type { BlockHeader } from "../../types/block.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
-import type { TransactionPayload } from "../../types/transaction.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import { flawOfMarkets } from "../markets/checks.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";

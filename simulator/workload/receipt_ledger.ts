@@ -4,7 +4,7 @@
 
 import type { TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import {
   BUILDER_BOND_ACCOUNT,
@@ -13,7 +13,7 @@ import {
   type Operation,
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
-} from "../../types/transaction.ts";
+} from "../../types/transactions/transaction.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { createMarketMoney, type MarketMoney } from "./market_money.ts";

@@ -3,11 +3,11 @@
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import { buildEnvelope, ENVELOPE_AT, type EnvelopeFields, encodeContent, messageBytesOf } from "../../types/envelope.ts";
 import { type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
-import type { KeyId, SealingKey, SealingSuite } from "../../types/sealing.ts";
-import { TAGS } from "../../types/signing.ts";
-import type { Operation } from "../../types/transaction.ts";
+import { buildEnvelope, ENVELOPE_AT, type EnvelopeFields, encodeContent, messageBytesOf } from "../../types/sealing/envelope.ts";
+import type { KeyId, SealingKey, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 import type { SealedKind } from "../scenario/manifest.ts";
 import type { Stream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET, feeOf, SECOND_ASSET, type Sealer } from "./genesis.ts";

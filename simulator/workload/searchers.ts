@@ -5,7 +5,7 @@
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { Height } from "../../types/ids.ts";
-import type { Operation } from "../../types/transaction.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Order } from "./courier.ts";

@@ -2,7 +2,7 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { type AccountId, type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
-import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation, type OperationKind } from "../../types/transaction.ts";
+import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation, type OperationKind } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { Courier, Outcome } from "./courier.ts";
 import { type Actor, type Cast, type Client, FEE_ASSET, feeOf, SECOND_ASSET } from "./genesis.ts";

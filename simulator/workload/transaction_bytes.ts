@@ -1,4 +1,4 @@
-/** Ledger transactions to and from bytes, for clients and auditor: written from the documented layout (types/transaction.ts) with
+/** Ledger transactions to and from bytes, for clients and auditor: written from the documented layout (types/transactions/transaction.ts) with
  *  DataView, an order of magnitude faster than the general codec, and sharing no code with the parser that validators use. Tests
  *  hold both directions to the codec. Never judges what a transaction means. */
 
@@ -6,8 +6,8 @@ import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
-import { TAGS } from "../../types/signing.ts";
-import { OPERATION_BYTES, type Operation, type TransactionPayload } from "../../types/transaction.ts";
+import { OPERATION_BYTES, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 
 export const SIGNATURE_AT = 5;
 const VERSION = 1;

@@ -2,7 +2,7 @@
  *  Predicts nothing: the auditor does. */
 
 import type { AccountId } from "../../types/ids.ts";
-import type { Operation } from "../../types/transaction.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Outcome } from "./courier.ts";
 import { type Actor, type Client, FEE_ASSET, FUNDS, SECOND_ASSET } from "./genesis.ts";
 import { type Composed, compose, copy, linked, operation, partnerOf, payeeOf, send, type Traffic, transferTo } from "./traffic.ts";

@@ -7,12 +7,12 @@ import { type AccountProofFlaw, verifyAccount } from "../../client/account_proof
 import { accountStatusOf, type CertifiedAccount } from "../../client/answers.ts";
 import { validatorsOf } from "../../client/genesis.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
-import { verifyAccountProof } from "../../ledger/account_proof.ts";
 import { createLedger } from "../../ledger/ledger.ts";
-import { blockHeaderCodec } from "../../types/block.ts";
+import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
+import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { holds } from "../support/property.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 

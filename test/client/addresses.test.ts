@@ -12,7 +12,7 @@ import {
   followEvents,
   Height,
 } from "../../client/index.ts";
-import { startRpcServer } from "../../node/rpc/server.ts";
+import { startRpcServer } from "../../node/rpc/http/server.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { growing } from "../node/rpc/growing_node.ts";
 

@@ -3,7 +3,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { AccountStatus, KeyProof } from "../../client/answers.ts";
 import type { ChainTrust } from "../../client/certified_header.ts";
-import type { Operation } from "../../types/transaction.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 
 export interface BareTask {
   readonly trust: ChainTrust;

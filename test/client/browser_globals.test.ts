@@ -10,9 +10,9 @@ import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
-import { blockHeaderCodec } from "../../types/block.ts";
+import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import type { BareResult, BareTask } from "./bare_client.ts";
 import { certify, FEE_ASSET, genesisWith, header, keyProof } from "./fake_node.ts";
 

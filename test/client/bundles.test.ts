@@ -2,7 +2,6 @@
  *  value. The node's own handlers answer, with the builder's own pool and the ledger behind them. */
 
 import t from "tap";
-import { readBundle } from "../../builder/bundle.ts";
 import { acceptedBundleOf, bundleStatusOf, type NotIncludedReason } from "../../client/bundle_answers.ts";
 import { type BundleContents, type BundleFlaw, type PreparedBundle, prepareBundle, tipTransfer } from "../../client/bundles.ts";
 import type { RpcFailure } from "../../client/http.ts";
@@ -12,12 +11,13 @@ import { transfer } from "../../client/operations.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { sealTransaction } from "../../client/seal.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { describeCode } from "../../ledger/result_codes.ts";
-import { bundleStatusJson } from "../../node/rpc/bundle_json.ts";
+import { readBundle } from "../../engine/builder/bundle.ts";
+import { describeCode } from "../../ledger/transactions/result_codes.ts";
+import { bundleStatusJson } from "../../node/rpc/routes/bundle_json.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/envelope.ts";
 import { type BlockHash, type BundleId, Height, type TransactionHash } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
+import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
 import { BOND, VALUE } from "./fake_builder.ts";
 import { createFakeNode, type FakeNode, FEE_ASSET, json, sealingKey } from "./fake_node.ts";
 

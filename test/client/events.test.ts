@@ -2,7 +2,7 @@
 
 import t, { type Test } from "tap";
 import { type ChainEvent, type FollowEventsOptions, followEvents } from "../../client/index.ts";
-import { type RpcServer, startRpcServer } from "../../node/rpc/server.ts";
+import { type RpcServer, startRpcServer } from "../../node/rpc/http/server.ts";
 import { Height } from "../../types/ids.ts";
 import { growing, PAYEE, sender } from "../node/rpc/growing_node.ts";
 

@@ -2,14 +2,14 @@
  *  waiting bundle after the first makes a block: what the ledger's simulation takes is offered in one and included in the next, and
  *  what fails twice is over. */
 
-import { failureOf } from "../../builder/bundle.ts";
-import { type BundlePool, createBundlePool } from "../../builder/bundle_pool.ts";
 import type { Account } from "../../client/keys.ts";
 import { signOpen } from "../../client/open.ts";
 import { builderRegister } from "../../client/operations.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { groupChecksOf } from "../../crypto/group.ts";
 import { sha256 } from "../../crypto/hashes.ts";
+import { failureOf } from "../../engine/builder/bundle.ts";
+import { type BundlePool, createBundlePool } from "../../engine/builder/bundle_pool.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { BundleRequest, SubmitBundleResult } from "../../node/ingress/bundle_ingress.ts";
 import type { BuilderCore, LanePlace } from "../../node/rpc/core.ts";

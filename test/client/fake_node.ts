@@ -10,10 +10,10 @@ import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
-import { genesisToJson } from "../../node/operator/genesis_file.ts";
+import { genesisToJson } from "../../node/config/genesis_file.ts";
 import type { LanePlace } from "../../node/rpc/core.ts";
 import type { ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
-import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/block.ts";
+import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
@@ -30,10 +30,10 @@ import {
 } from "../../types/ids.ts";
 import { transactionBatchCodec } from "../../types/message.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import type { OpenResult, SealingKey } from "../../types/sealing.ts";
-import { ballotSigningBytes } from "../../types/signing.ts";
-import { Signers, type Validator, type ValidatorSetContext } from "../../types/validator_set.ts";
-import { type Ballot, type Certificate, certificateCodec } from "../../types/vote.ts";
+import type { OpenResult, SealingKey } from "../../types/sealing/sealing.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import { Signers, type Validator, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { type Ballot, type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { freshKey, noble, sharesOf } from "../crypto/sealing/support.ts";
 import { createFakeBuilder, type FakeBuilder } from "./fake_builder.ts";
 

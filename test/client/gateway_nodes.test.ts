@@ -4,13 +4,13 @@
 import t from "tap";
 import { createGateway } from "../../client/gateway.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, Height, TimestampMs, ZERO_HASH } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { certify, FEE_ASSET, keyProof } from "./fake_node.ts";
 import * as shown from "./shown_chain.ts";
 

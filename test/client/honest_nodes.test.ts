@@ -4,10 +4,10 @@ import t from "tap";
 import { createLightClient } from "../../client/light_client.ts";
 import { createRpc } from "../../client/rpc.ts";
 import { hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, ZERO_HASH } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
 import { certify, FEE_ASSET } from "./fake_node.ts";
 import * as shown from "./shown_chain.ts";
 

@@ -7,12 +7,12 @@ import { genesisAnswerOf, genesisOf, validatorsOf } from "../../client/genesis.t
 import { type KeyProofFlaw, verifyKeyProof } from "../../client/key_proof.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
-import { genesisToJson } from "../../node/operator/genesis_file.ts";
+import { genesisToJson } from "../../node/config/genesis_file.ts";
 import { type AccountId, type BidHash, type BlockHash, type ChainId, Epoch, Height, View } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
-import type { KeyId, SealingKey } from "../../types/sealing.ts";
-import { Signers } from "../../types/validator_set.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { certify, genesisWith, header, keyProof, sealingKey, suite } from "./fake_node.ts";
 
 const genesis = genesisWith(["0a".repeat(32) as AccountId]);

@@ -4,9 +4,9 @@ import t from "tap";
 import { createLightClient, type LightClientOptions, type LightFlaw } from "../../client/light_client.ts";
 import { bodyRootOf, chainIdOf, hashHeader } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
-import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
+import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
 import { type AccountId, type ChainId, Height, TimestampMs, type TransactionHash } from "../../types/ids.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
 const HOLDER = "5a".repeat(32) as AccountId;

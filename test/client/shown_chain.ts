@@ -6,13 +6,13 @@ import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
 import { bodyRootOf, chainIdOf, hashHeader, sha256 } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
-import { genesisToJson } from "../../node/operator/genesis_file.ts";
-import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
+import { genesisToJson } from "../../node/config/genesis_file.ts";
+import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { Height, type StateRoot, TimestampMs, View } from "../../types/ids.ts";
-import { CONTAINER_DEPTH, HISTORY_DEPTH, RECEIPTS_DEPTH, receiptProofCodec, STATE_FIELDS } from "../../types/market_proof.ts";
-import type { ValidatorSetContext } from "../../types/validator_set.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { CONTAINER_DEPTH, HISTORY_DEPTH, RECEIPTS_DEPTH, receiptProofCodec, STATE_FIELDS } from "../../types/markets/market_proof.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
 export type Json = Readonly<Record<string, unknown>>;

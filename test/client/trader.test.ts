@@ -14,10 +14,10 @@ import {
 } from "../../client/index.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
-import { sealedEnvelopeCodec } from "../../types/envelope.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { Epoch, ZERO_HASH } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { certify, createFakeNode, header, keyProof } from "./fake_node.ts";
 
 const account = accountFromSeed(new Uint8Array(32).fill(3));

@@ -23,12 +23,12 @@ import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { bytesEqual } from "../../types/bytes.ts";
-import { decodeContent, envelopeBytesOf } from "../../types/envelope.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { signedTransactionCodec } from "../../types/transaction.ts";
+import { decodeContent, envelopeBytesOf } from "../../types/sealing/envelope.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { FEE_ASSET, genesisWith, openSealed, sealingKey, suite } from "./fake_node.ts";
 
 const seedOf = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);

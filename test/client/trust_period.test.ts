@@ -13,13 +13,13 @@ import {
 } from "../../client/index.ts";
 import { createValidatorSets } from "../../client/validator_sets.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../../types/block.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, Height, TimestampMs, ZERO_HASH } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { certificateCodec } from "../../types/vote.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { certificateCodec } from "../../types/votes/vote.ts";
 import { certify, genesisWith, header, keyProof } from "./fake_node.ts";
 import { payer } from "./shown_chain.ts";
 

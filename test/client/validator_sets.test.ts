@@ -5,10 +5,10 @@ import type { ChainTrust } from "../../client/certified_header.ts";
 import { verifyKeyProof } from "../../client/key_proof.ts";
 import { type Checkpoint, createValidatorSets } from "../../client/validator_sets.ts";
 import { chainIdOf, hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { Epoch, Height, TimestampMs, ZERO_HASH } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { certify, genesisWith, header, keyProof } from "./fake_node.ts";
 
 const genesis = genesisWith([]);

@@ -13,7 +13,7 @@ import { Hono } from "hono";
 import t, { type Test } from "tap";
 import type { Fetch } from "../../client/http.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { startRpcServer } from "../../node/rpc/server.ts";
+import { startRpcServer } from "../../node/rpc/http/server.ts";
 import { growing } from "../node/rpc/growing_node.ts";
 import { needs } from "../testnet/export/programs.ts";
 import { createFakeNode, FEE_ASSET } from "./fake_node.ts";

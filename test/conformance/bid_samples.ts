@@ -1,12 +1,12 @@
 /** Bids, bundles and built blocks behind the golden vectors, computed from their position like those of samples.ts. */
 
 import { bidHashOf } from "../../crypto/hashes.ts";
-import { type Bid, type BundleContent, bundleBytesOf, type OfferedBid } from "../../types/bid.ts";
-import type { Block, Proposal } from "../../types/block.ts";
+import { type Bid, type BundleContent, bundleBytesOf, type OfferedBid } from "../../types/blocks/bid.ts";
+import type { Block, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type BodyRoot, Height, type TransactionHash, View, ZERO_HASH } from "../../types/ids.ts";
 import { TAIL_BYTES_MAX, TAIL_OPERATIONS_MAX, TAIL_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import { block, counting, header, proposal } from "./samples.ts";
 
 const hash = <T extends string>(first: number): T => toHex<T>(counting(32, first));

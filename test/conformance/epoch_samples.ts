@@ -1,10 +1,8 @@
 /** Sample values of what the change of validator sets brings: headers that end an epoch, proofs of that, sets with members, and what members ask for. */
 
-import type { Block, BlockHeader, Proposal } from "../../types/block.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { Block, BlockHeader, Proposal } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Evidence } from "../../types/evidence.ts";
-import type { HeldSignatures } from "../../types/held_signatures.ts";
 import {
   type AccountId,
   type BlockHash,
@@ -16,13 +14,15 @@ import {
   type ValidatorSetHash,
   ZERO_HASH,
 } from "../../types/ids.ts";
-import type { Report } from "../../types/member_report.ts";
-import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from "../../types/member_request.ts";
-import type { MemberTable } from "../../types/member_table.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members.ts";
+import type { Report } from "../../types/members/member_report.ts";
+import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from "../../types/members/member_request.ts";
+import type { MemberTable } from "../../types/members/member_table.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members/members.ts";
 import type { Message } from "../../types/message.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { ValidatorSet } from "../../types/validator_set.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import * as samples from "./samples.ts";
 
 const hex = <T extends string>(from: number, length = 32): T => toHex<T>(samples.counting(length, from));

@@ -10,7 +10,7 @@ import * as edSodium from "../../crypto/ed25519_sodium.ts";
 import { openKeyFile } from "../../crypto/key_file.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { decodeMessage } from "../../types/message.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import { CODECS } from "../support/wire_types.ts";
 import { boundariesRequest, endingResponses } from "./epoch_samples.ts";
 import { GOLDEN_CODECS, GOLDEN_MESSAGES, goldenFiles, KEY_FILE_PASSPHRASE, toJson } from "./golden.ts";

@@ -15,14 +15,11 @@ import {
   validatorSetContext,
 } from "../../crypto/hashes.ts";
 import { publicKeysOf, sealKeyFile } from "../../crypto/key_file.ts";
-import { batchCodec } from "../../types/batch.ts";
-import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/bid.ts";
-import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/block.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
+import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
-import { envelopeSigningBytes, feeClassOf, labelOf, sealedContentCodec, sealedEnvelopeCodec } from "../../types/envelope.ts";
-import { evidenceCodec } from "../../types/evidence.ts";
 import {
   firstGenesisCodec,
   laterGenesisCodec,
@@ -31,22 +28,22 @@ import {
   membersGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
-import { heldSignaturesCodec } from "../../types/held_signatures.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/inclusion_list.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
+import { reportCodec } from "../../types/members/member_report.ts";
+import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { memberTableCodec } from "../../types/members/member_table.ts";
+import { membersCodec } from "../../types/members/members.ts";
+import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
+import { envelopeSigningBytes, feeClassOf, labelOf, sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
 import {
   handoverMessageCodec,
   type KeygenMessage,
   keygenMessageCodec,
   keygenSigningBytes,
   signedKeygenMessageCodec,
-} from "../../types/keygen.ts";
-import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
-import { reportCodec } from "../../types/member_report.ts";
-import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
-import { memberTableCodec } from "../../types/member_table.ts";
-import { membersCodec } from "../../types/members.ts";
-import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
+} from "../../types/sealing/keygen.ts";
 import {
   openingRequestCodec,
   openingsCodec,
@@ -55,14 +52,17 @@ import {
   seedsMessageCodec,
   sharesMessageCodec,
   storedSharesCodec,
-} from "../../types/opening_message.ts";
-import { safetyRecordCodec } from "../../types/safety_record.ts";
-import { ballotSigningBytes, proposalSigningBytes, TAGS, transactionSigningBytes } from "../../types/signing.ts";
-import { syncResponseCodec } from "../../types/sync.ts";
-import { syncRequestCodec } from "../../types/sync_request.ts";
-import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transaction.ts";
-import { validatorSetCodec } from "../../types/validator_set.ts";
-import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
+} from "../../types/sealing/opening_message.ts";
+import { syncResponseCodec } from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { batchCodec } from "../../types/transactions/batch.ts";
+import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { evidenceCodec } from "../../types/votes/evidence.ts";
+import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
+import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
+import { ballotSigningBytes, proposalSigningBytes, TAGS, transactionSigningBytes } from "../../types/votes/signing.ts";
+import { validatorSetCodec } from "../../types/votes/validator_set.ts";
+import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as building from "./bid_samples.ts";
 import * as epochs from "./epoch_samples.ts";
 import { handoverMessage, keygenMessages } from "./keygen_samples.ts";

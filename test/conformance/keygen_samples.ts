@@ -2,8 +2,8 @@
 
 import { toHex } from "../../types/bytes.ts";
 import { Epoch, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
-import type { HandoverMessage, KeygenMessage } from "../../types/keygen.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { HandoverMessage, KeygenMessage } from "../../types/sealing/keygen.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import { CHAIN_ID, counting } from "./samples.ts";
 
 const head = {

@@ -10,7 +10,7 @@ import type { TransactionReceipt } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";
-import type { Operation } from "../../types/transaction.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import {
   ALICE,
   BOB,

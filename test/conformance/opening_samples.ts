@@ -10,8 +10,8 @@ import type {
   ProofsMessage,
   SeedsMessage,
   SharesMessage,
-} from "../../types/opening_message.ts";
-import type { Opening } from "../../types/sealing.ts";
+} from "../../types/sealing/opening_message.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
 import { counting } from "./samples.ts";
 
 const blockHash = toHex<BlockHash>(counting(32, 0x60));

@@ -2,13 +2,11 @@
  *  vectors, which is a change of the protocol's published encoding unless a type was extended on purpose. */
 
 import type { ChunkName } from "../../types/application.ts";
-import { NO_BID } from "../../types/bid.ts";
-import type { Block, BlockHeader, Proposal } from "../../types/block.ts";
+import { NO_BID } from "../../types/blocks/bid.ts";
+import type { Block, BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Evidence } from "../../types/evidence.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
-import type { HeldSignatures } from "../../types/held_signatures.ts";
 import type { BidHash, ListsRoot } from "../../types/ids.ts";
 import {
   type AccountId,
@@ -36,17 +34,24 @@ import {
   type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
-} from "../../types/market_proof.ts";
-import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets.ts";
+} from "../../types/markets/market_proof.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/markets.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../../types/safety_record.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import type { SigningDomain } from "../../types/signing.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type SignedTransaction, type TransactionPayload } from "../../types/transaction.ts";
-import { Signers, type Validator, type ValidatorSet } from "../../types/validator_set.ts";
-import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/vote.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import {
+  OPERATION_FLAG_LINKED,
+  OPERATION_KINDS,
+  type SignedTransaction,
+  type TransactionPayload,
+} from "../../types/transactions/transaction.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import { Signers, type Validator, type ValidatorSet } from "../../types/votes/validator_set.ts";
+import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
 
 /** `length` bytes counting up from `first`: every position differs from its neighbours, so a swapped field shows. */
 export const counting = (length: number, first: number): Uint8Array => Uint8Array.from({ length }, (_, index) => (first + index) & 255);

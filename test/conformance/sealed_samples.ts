@@ -1,10 +1,16 @@
 /** The values of the sealed mempool behind the golden vectors, written out or computed from their position like those of samples.ts. */
 
 import { toHex } from "../../types/bytes.ts";
-import { FEE_CLASS_MAX, type ListEntry, SEALED_SIZE_CLASS_MAX, type SealedContent, type SealedEnvelope } from "../../types/envelope.ts";
 import { type AccountId, Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import {
+  FEE_CLASS_MAX,
+  type ListEntry,
+  SEALED_SIZE_CLASS_MAX,
+  type SealedContent,
+  type SealedEnvelope,
+} from "../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import { CHAIN_ID, counting, payload } from "./samples.ts";
 
 const hash = <T extends string>(first: number): T => toHex<T>(counting(32, first));

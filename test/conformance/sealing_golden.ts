@@ -11,7 +11,7 @@ import { createSealingSuite } from "../../crypto/sealing/suite.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes } from "../../types/bytes.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import { type Json, toJson } from "./golden.ts";
 
 export const SEALING_GOLDEN_FILE = path.join(import.meta.dirname, "sealing.json");

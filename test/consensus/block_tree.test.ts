@@ -5,7 +5,7 @@ import { BLOCKS_MAX, type BlockTree, createBlockTree, ORPHANS_MAX, type TreeBloc
 import { insertBlock } from "../../consensus/proposal_flow.ts";
 import { createMachine, start } from "../../consensus/recovery.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { TimestampMs, View } from "../../types/ids.ts";
 import {
   ballotOf,

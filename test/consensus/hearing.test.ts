@@ -3,7 +3,7 @@
 
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import { ballotOf, CONFIG, directly, headerOver, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { type CoreDriver, createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
 

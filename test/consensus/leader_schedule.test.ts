@@ -10,7 +10,7 @@ import {
   scheduleHeight,
 } from "../../consensus/leader_schedule.ts";
 import { Height, View } from "../../types/ids.ts";
-import { isQuorum } from "../../types/validator_set.ts";
+import { isQuorum } from "../../types/votes/validator_set.ts";
 import { createFixture } from "../support/consensus_fixture.ts";
 import { fc } from "../support/seeded.ts";
 

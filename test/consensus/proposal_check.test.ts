@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { faultOfHeader } from "../../consensus/proposal_check.ts";
-import { type BlockHeader, PLAIN_BLOCK } from "../../types/block.ts";
+import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import {
   type BidHash,
   type BlockHash,

@@ -4,7 +4,7 @@ import t from "tap";
 import { createRecords } from "../../consensus/records.ts";
 import { AssertionError } from "../../types/assert.ts";
 import { type BlockHash, Epoch, Height, View } from "../../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/safety_record.ts";
+import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { createFixture, timeoutOf } from "../support/consensus_fixture.ts";
 import { fc } from "../support/seeded.ts";
 

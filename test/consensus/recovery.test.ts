@@ -3,7 +3,7 @@
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { Epoch, View } from "../../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../../types/safety_record.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
 import { ballotOf, directly, GENESIS_STATE, headerOver, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { type CoreDriver, createDriver, feedBack, of, quorumOf, signed } from "../support/core_driver.ts";
 

@@ -3,7 +3,7 @@
 import t from "tap";
 import { judgeCommit, judgePropose, judgeTimeout, judgeVote, type SigningState } from "../../consensus/safety_rules.ts";
 import { type BlockHash, Epoch, Height, View } from "../../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../../types/safety_record.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
 
 const A = "aa".repeat(32) as BlockHash;
 const B = "bb".repeat(32) as BlockHash;

@@ -11,8 +11,8 @@ import { onVote } from "../../consensus/vote_flow.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
-import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/safety_record.ts";
-import { type SignedVote, timeoutBallot } from "../../types/vote.ts";
+import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/votes/safety_record.ts";
+import { type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
 import { type ClusterNode, createCluster, keepBusy } from "../support/cluster.ts";
 import {
   ballotOf,
@@ -84,7 +84,7 @@ t.test("failure 2: a restart replays the highest record, not the last, and recor
 });
 
 // Guards: `bytes[0] !== version` in defineCodec (types/codec.ts): without it versions 0, 2 and 255 decode; `hasTimedOut > 1` in
-// safetyRecordCodec (types/safety_record.ts): without it the value 2 decodes as "not timed out".
+// safetyRecordCodec (types/votes/safety_record.ts): without it the value 2 decodes as "not timed out".
 t.test(
   "failure 3: a record of an unknown version, or one that lacks a field, is refused instead of being read with defaults",
   async (t) => {

@@ -5,7 +5,7 @@ import { backedOffDeltaMs, deltaMsOf, measureDelay, NO_ESTIMATE } from "../../co
 import { createPacemaker, RESEND_BACK_OFF_MAX } from "../../consensus/pacemaker.ts";
 import { RESENT_COMMITS_MAX } from "../../consensus/resend.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/block.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height, TimestampMs, type TransactionHash, View } from "../../types/ids.ts";
 import { ballotOf, CONFIG, directly, GENESIS_TIME, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, quorumOf, signed } from "../support/core_driver.ts";

@@ -6,7 +6,7 @@ import { groupChecksOf, groupHashOf } from "../../crypto/group.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { SignatureCheck } from "../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex } from "../../types/bytes.ts";
-import { TAGS, transactionSigningBytes } from "../../types/signing.ts";
+import { TAGS, transactionSigningBytes } from "../../types/votes/signing.ts";
 import { holds } from "../support/property.ts";
 
 const checkOf = (payload: Uint8Array): SignatureCheck => ({

@@ -14,15 +14,15 @@ import {
   useHashPairs,
   validatorSetContext,
 } from "../../crypto/hashes.ts";
-import { nativePairHasher } from "../../ledger/pair_hasher_native.ts";
+import { nativePairHasher } from "../../ledger/tables/pair_hasher_native.ts";
 import { AssertionError } from "../../types/assert.ts";
-import { blockHeaderCodec } from "../../types/block.ts";
+import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { genesisCodec } from "../../types/genesis.ts";
 import { type ChainId, Epoch, type TransactionHash } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import { TAGS } from "../../types/signing.ts";
-import { validatorSetCodec } from "../../types/validator_set.ts";
+import { TAGS } from "../../types/votes/signing.ts";
+import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import { blockHeaders, firstGenesisFiles, hashes, validatorSets } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 

@@ -2,10 +2,10 @@
 
 import { Buffer } from "node:buffer";
 import t from "tap";
-import { decodeJournalFrame, encodeJournalFrame } from "../../storage/journal_codec.ts";
-import { decodeOperation, encodeOperation } from "../../storage/operation_codec.ts";
+import { decodeJournalFrame, encodeJournalFrame } from "../../storage/logs/journal_codec.ts";
+import { decodeOperation, encodeOperation } from "../../storage/logs/operation_codec.ts";
 import { Height } from "../../types/ids.ts";
-import { FEE_ACCOUNT } from "../../types/transaction.ts";
+import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { stateTargets } from "./state_targets.ts";
 import { storeTargets } from "./store_targets.ts";
 import type { Sample } from "./target.ts";

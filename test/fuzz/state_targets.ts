@@ -1,25 +1,25 @@
 /** Fuzz targets for the contents of snapshots, which peers send: manifests, pages, key generation, epochs, and the events of markets. */
 
+import { epochStateCodec } from "../../engine/replica/epochs/epoch_state.ts";
+import { custodyStateCodec } from "../../engine/sealing/keygen/custody_state.ts";
+import { decodeState, encodeState } from "../../engine/sealing/keygen/state.ts";
 import { LedgerState } from "../../ledger/ledger_state.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
-import { RECORD_BYTES } from "../../ledger/record_layout.ts";
-import { PAGE_RECORDS } from "../../ledger/record_table.ts";
 import { restoreState, takeSnapshot } from "../../ledger/snapshot.ts";
-import { epochStateCodec } from "../../replica/epochs/epoch_state.ts";
-import { custodyStateCodec } from "../../sealing/keygen/custody_state.ts";
-import { decodeState, encodeState } from "../../sealing/keygen/state.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
+import { RECORD_BYTES } from "../../ledger/tables/record_layout.ts";
+import { PAGE_RECORDS } from "../../ledger/tables/record_table.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
 import { type StateRoot, ValidatorIndex } from "../../types/ids.ts";
-import { decodeMarketEvents, encodeMarketEvent, type MarketEvent } from "../../types/market_event.ts";
+import { decodeMarketEvents, encodeMarketEvent, type MarketEvent } from "../../types/markets/market_event.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { domain, header, validatorSet } from "../conformance/samples.ts";
+import { createNetwork, dueOf } from "../engine/sealing/keygen/network.ts";
 import { ALICE, BOB } from "../ledger/ledger_world.ts";
 import { cancel, MarketWorld, PARAMETERS, rests, takes } from "../ledger/markets/market_world.ts";
-import { createNetwork, dueOf } from "../sealing/keygen/network.ts";
 import { binaryTarget, roundTrip, type Sample, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
 

@@ -5,7 +5,9 @@ import { createHash } from "node:crypto";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import { nameOf } from "../../storage/files.ts";
+import { nameOf } from "../../storage/files/files.ts";
+import { writeIdentity } from "../../storage/files/identity_file.ts";
+import type { Store } from "../../storage/interface.ts";
 import {
   checksumIn,
   decodeFrame,
@@ -15,13 +17,17 @@ import {
   type FrameType,
   frameHead,
   frameHeader,
-} from "../../storage/frame.ts";
-import { writeIdentity } from "../../storage/identity_file.ts";
-import type { Store } from "../../storage/interface.ts";
-import { Journal } from "../../storage/journal.ts";
-import { decodeFinality, decodeJournalFrame, encodeFinality, encodeJournalFrame, type JournalFrame } from "../../storage/journal_codec.ts";
-import { decodeOperation, encodeOperation } from "../../storage/operation_codec.ts";
-import { SegmentedLog } from "../../storage/segmented_log.ts";
+} from "../../storage/logs/frame.ts";
+import { Journal } from "../../storage/logs/journal.ts";
+import {
+  decodeFinality,
+  decodeJournalFrame,
+  encodeFinality,
+  encodeJournalFrame,
+  type JournalFrame,
+} from "../../storage/logs/journal_codec.ts";
+import { decodeOperation, encodeOperation } from "../../storage/logs/operation_codec.ts";
+import { SegmentedLog } from "../../storage/logs/segmented_log.ts";
 import { assert } from "../../types/assert.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";

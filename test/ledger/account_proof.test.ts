@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { accountProofCodec, verifyAccountProof } from "../../ledger/account_proof.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
+import { accountProofCodec, verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { holds } from "../support/property.ts";

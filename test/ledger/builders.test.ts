@@ -2,14 +2,14 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { verifyAccountProof } from "../../ledger/account_proof.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 import {
   ALICE,

@@ -2,13 +2,13 @@
  *  roots must agree after every block, money is conserved, and a restored ledger goes on like the original. */
 
 import t from "tap";
-import { verifyAccountProof } from "../../ledger/account_proof.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/result_codes.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
-import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transaction.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerWorld, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_world.ts";

@@ -4,8 +4,8 @@ import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import type { LedgerLimits } from "../../ledger/limits.ts";
 import { MARKET_LIMITS } from "../../ledger/markets/market_limits.ts";
-import type { PairHasher } from "../../ledger/pair_hasher.ts";
-import type { OperationCodeName } from "../../ledger/result_codes.ts";
+import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
+import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
 import type {
   ExecutableBlock,
   ExecutionResult,
@@ -14,15 +14,21 @@ import type {
   StateSnapshot,
   TransactionReceipt,
 } from "../../types/application.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
-import { buildEnvelope, encodeContent } from "../../types/envelope.ts";
 import type { Genesis, GenesisAsset, GenesisBalance } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import { type KeyId, type OpenResult, SEALING_SIZES, SEALING_SUITES } from "../../types/sealing.ts";
-import { buildTransaction, OPERATION_KINDS, type Operation, type OperationKind, type TransactionPayload } from "../../types/transaction.ts";
-import type { Validator } from "../../types/validator_set.ts";
+import { buildEnvelope, encodeContent } from "../../types/sealing/envelope.ts";
+import { type KeyId, type OpenResult, SEALING_SIZES, SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import {
+  buildTransaction,
+  OPERATION_KINDS,
+  type Operation,
+  type OperationKind,
+  type TransactionPayload,
+} from "../../types/transactions/transaction.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 import { LedgerModel, type ModelSealed } from "../support/ledger_model.ts";
 
 export const ZERO_ACCOUNT = "0".repeat(64) as AccountId;

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { Height, TimestampMs } from "../../types/ids.ts";
-import { MEMBER_BOND_ACCOUNT } from "../../types/transaction.ts";
+import { MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { FIGURES, FUNDS, idOf, MemberChain } from "./member_chain.ts";
 
 const bondMin = 1_000n;

@@ -1,10 +1,10 @@
 /** E21 to E23 in blocks that a faulty leader may have filled: nothing here has passed admission. */
 
 import t from "tap";
-import { areMessagesFew } from "../../replica/blocks/bodies.ts";
+import { areMessagesFew } from "../../engine/replica/blocks/bodies.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { FEE_ACCOUNT } from "../../types/transaction.ts";
+import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { reports } from "../conformance/epoch_samples.ts";
 import { FIGURES, idOf, MemberChain } from "./member_chain.ts";
 

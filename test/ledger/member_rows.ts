@@ -1,11 +1,11 @@
 /** How each result code of members comes about, for the test of codes and for that of members. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { OperationCodeName } from "../../ledger/result_codes.ts";
+import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
 import type { SeatNews } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, type StoreId, ValidatorIndex, View } from "../../types/ids.ts";
-import type { KeyChange, MemberOperation } from "../../types/member_request.ts";
+import type { KeyChange, MemberOperation } from "../../types/members/member_request.ts";
 import { ALICE, BOB, CAROL, VALIDATOR_ACCOUNT } from "./ledger_world.ts";
 
 /** Signatures whose first byte is 1 are right. */

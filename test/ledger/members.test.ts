@@ -3,11 +3,11 @@
 import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
-import { OPERATION_CODES } from "../../ledger/result_codes.ts";
+import { OPERATION_CODES } from "../../ledger/transactions/result_codes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
-import { type MemberOperation, signedMemberRequestCodec } from "../../types/member_request.ts";
-import { DEFAULT_MEMBERS_PARAMETERS, MEMBERS_MAX, type MembersParameters } from "../../types/members.ts";
+import { type MemberOperation, signedMemberRequestCodec } from "../../types/members/member_request.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, MEMBERS_MAX, type MembersParameters } from "../../types/members/members.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, GENESIS_TIME_MS, testGenesis, VALIDATOR_ACCOUNT } from "./ledger_world.ts";
 import { approve, changeOf, MEMBER_ROWS, register, seatNewsOf } from "./member_rows.ts";
 

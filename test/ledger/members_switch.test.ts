@@ -5,7 +5,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { MembersSwitch } from "../../ledger/members_switch.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
-import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members.ts";
+import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { GENESIS_TIME_MS, testGenesis } from "./ledger_world.ts";
 import { seatNewsOf } from "./member_rows.ts";
 

@@ -9,9 +9,9 @@ import {
   TRANSACTION_CODE_DESCRIPTIONS,
   TRANSACTION_CODES,
   type TransactionCodeName,
-} from "../../ledger/result_codes.ts";
+} from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transaction.ts";
+import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { BUILDER_ROWS } from "./builder_rows.ts";
 import {
   ALICE,

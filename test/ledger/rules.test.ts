@@ -4,12 +4,12 @@ import t from "tap";
 import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../types/markets.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
 import {
   ALICE,
   BOB,

@@ -5,10 +5,12 @@ import fc from "fast-check";
 import t from "tap";
 import { chainIdOf, hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
-import { CONTENT_AT, contentCountOf, parseSealedTransaction } from "../../ledger/sealed_bytes.ts";
-import { PAYLOAD } from "../../ledger/transaction_bytes.ts";
-import { TransactionReader } from "../../ledger/transaction_reader.ts";
+import { CONTENT_AT, contentCountOf, parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.ts";
+import { PAYLOAD } from "../../ledger/transactions/transaction_bytes.ts";
+import { TransactionReader } from "../../ledger/transactions/transaction_reader.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
+import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
+import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import {
   decodeContent,
   ENVELOPE_AT,
@@ -17,11 +19,9 @@ import {
   labelOf,
   type SealedEnvelope,
   sealedEnvelopeCodec,
-} from "../../types/envelope.ts";
-import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import { type KeyId, SEALING_SIZES } from "../../types/sealing.ts";
-import type { Operation } from "../../types/transaction.ts";
+} from "../../types/sealing/envelope.ts";
+import { type KeyId, SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, testGenesis, transfer } from "./ledger_world.ts";
 

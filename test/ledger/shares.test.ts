@@ -2,7 +2,7 @@
  *  in bundles.test.ts. */
 
 import t from "tap";
-import type { BuiltBlock } from "../../types/builder.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { builtBy, bundleWorld, openAccount } from "./bundle_world.ts";
 import { ALICE, account, BOB, CAROL, ISSUER, type LedgerWorld, operation, transfer, VALIDATOR_ACCOUNT } from "./ledger_world.ts";
 

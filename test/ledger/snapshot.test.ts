@@ -5,9 +5,9 @@ import t from "tap";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { StateSnapshot } from "../../types/application.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
 import { Height, type StateRoot } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, account, BOB, FEE_ASSET, LedgerWorld, operation, testGenesis, transfer } from "./ledger_world.ts";
 

@@ -3,13 +3,13 @@
 import { ByteVectorType, ListCompositeType } from "@chainsafe/ssz";
 import fc from "fast-check";
 import t from "tap";
-import { HashBatch } from "../../ledger/hash_batch.ts";
-import type { PairHasher } from "../../ledger/pair_hasher.ts";
-import { nativePairHasher } from "../../ledger/pair_hasher_native.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
-import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/record_table.ts";
+import { HashBatch } from "../../ledger/tables/hash_batch.ts";
+import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
+import { nativePairHasher } from "../../ledger/tables/pair_hasher_native.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
+import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/tables/record_table.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
-import { bytesOfChunk, type DeferredChunk } from "../../types/chunk.ts";
+import { bytesOfChunk, type DeferredChunk } from "../../types/sync/chunk.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, operation, transfer } from "./ledger_world.ts";
 

@@ -3,17 +3,17 @@
 
 import t from "tap";
 import { sha256 } from "../../crypto/hashes.ts";
-import { accountProofCodec, verifyAccountProof } from "../../ledger/account_proof.ts";
 import { findGenesisFlaw } from "../../ledger/genesis_state.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import { ZERO_ROOTS } from "../../ledger/pair_hasher.ts";
-import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/result_codes.ts";
-import { depthOf, recordRoot } from "../../ledger/state_root.ts";
-import type { BuiltBlock } from "../../types/builder.ts";
+import { accountProofCodec, verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
+import { depthOf, recordRoot } from "../../ledger/proofs/state_root.ts";
+import { ZERO_ROOTS } from "../../ledger/tables/pair_hasher.ts";
+import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { concatBytes } from "../../types/bytes.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transaction.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import {
   ALICE,
   account,

@@ -12,13 +12,13 @@ import {
   subtractAmount,
   writeAmount,
   writeInteger,
-} from "../../ledger/amounts.ts";
-import { ExpiryQueue } from "../../ledger/expiry_queue.ts";
-import { HashBatch } from "../../ledger/hash_batch.ts";
-import { KeyOrder } from "../../ledger/key_order.ts";
-import { wasmPairHasher } from "../../ledger/pair_hasher_wasm.ts";
-import { RecordIndex } from "../../ledger/record_index.ts";
-import { RecordTable, recordOffset } from "../../ledger/record_table.ts";
+} from "../../ledger/bank/amounts.ts";
+import { ExpiryQueue } from "../../ledger/bank/expiry_queue.ts";
+import { HashBatch } from "../../ledger/tables/hash_batch.ts";
+import { KeyOrder } from "../../ledger/tables/key_order.ts";
+import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
+import { RecordIndex } from "../../ledger/tables/record_index.ts";
+import { RecordTable, recordOffset } from "../../ledger/tables/record_table.ts";
 import { toHex } from "../../types/bytes.ts";
 import { holds } from "../support/property.ts";
 

@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { OPERATION, PAYLOAD, parseTransaction } from "../../ledger/transaction_bytes.ts";
-import { TransactionReader } from "../../ledger/transaction_reader.ts";
+import { OPERATION, PAYLOAD, parseTransaction } from "../../ledger/transactions/transaction_bytes.ts";
+import { TransactionReader } from "../../ledger/transactions/transaction_reader.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
@@ -14,7 +14,7 @@ import {
   signedTransactionCodec,
   signingMessageOf,
   type TransactionPayload,
-} from "../../types/transaction.ts";
+} from "../../types/transactions/transaction.ts";
 import { holds } from "../support/property.ts";
 
 const id = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => toHex<AccountId>(bytes));

@@ -16,9 +16,9 @@ import { transfer } from "../../client/operations.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { type SealOptions, sealTransaction } from "../../client/seal.ts";
 import { assert } from "../../types/assert.ts";
-import { ENVELOPE_AT } from "../../types/envelope.ts";
 import { type AccountId, type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
-import type { KeyId, SealingKey } from "../../types/sealing.ts";
+import { ENVELOPE_AT } from "../../types/sealing/envelope.ts";
+import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
 import { runValidatorScript as run } from "./validator_script.ts";
 
 t.setTimeout(300_000);

@@ -3,7 +3,7 @@
 import t from "tap";
 import { createClock } from "../../node/driver/clock.ts";
 import { createTransactionTracker } from "../../node/ingress/transaction_tracker.ts";
-import { createHistogram, HISTOGRAM_BOUNDS_MS, quantileMs } from "../../node/rpc/histogram.ts";
+import { createHistogram, HISTOGRAM_BOUNDS_MS, quantileMs } from "../../node/rpc/readers/histogram.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 
 const hash = (text: string) => text as TransactionHash;

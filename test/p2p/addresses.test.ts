@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import t, { type Test } from "tap";
-import { createDialer } from "../../p2p/dialer.ts";
+import { createDialer } from "../../p2p/peers/dialer.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { startNode, stopAll, TEST_LIMITS, type TestNode, until, unusedAddresses, validatorsOf } from "./support.ts";
 

@@ -2,10 +2,10 @@
 
 import type { Stream } from "@libp2p/interface";
 import t from "tap";
-import { createBatchQueue } from "../../p2p/batch_queue.ts";
-import { createFrameParser } from "../../p2p/frame_parser.ts";
+import { createBatchQueue } from "../../p2p/links/batch_queue.ts";
+import { createFrameParser } from "../../p2p/links/frame_parser.ts";
 import { batchBytesMax, batchFrame } from "../../p2p/wire.ts";
-import { batchCodec } from "../../types/batch.ts";
+import { batchCodec } from "../../types/transactions/batch.ts";
 
 const limits = { batchQueueBytesMax: 100, writeBytesMax: 20, streamBufferBytesMax: 1_000 };
 

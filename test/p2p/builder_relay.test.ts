@@ -1,14 +1,14 @@
 /** What a validator passes on to its builders: to whom, when, how often; over fake links and a clock of the test's own. */
 
 import t from "tap";
-import { createAccountPace } from "../../p2p/account_pace.ts";
-import { createBuilderRelay } from "../../p2p/builder_relay.ts";
-import type { LinkRole } from "../../p2p/link_roles.ts";
-import type { Peer } from "../../p2p/peer_table.ts";
+import { createBuilderRelay } from "../../p2p/links/builder_relay.ts";
+import type { LinkRole } from "../../p2p/links/link_roles.ts";
+import { createAccountPace } from "../../p2p/peers/account_pace.ts";
+import type { Peer } from "../../p2p/peers/peer_table.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";
-import { Signers } from "../../types/validator_set.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
 import { builderAccount, until } from "./support.ts";
 
 const [ZERO, ONE] = [ValidatorIndex.of(0), ValidatorIndex.of(1)];

@@ -2,13 +2,13 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
+import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
-import type { Bid } from "../../types/bid.ts";
+import type { Bid } from "../../types/blocks/bid.ts";
 import { type BlockHash, type BodyRoot, Height, View, ZERO_HASH } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import { builderAccount, builderSeed, hostOptions, type TestNode, until, validatorsOf, voteMessage } from "./support.ts";
 
 export const blockHash = "44".repeat(32) as BlockHash;

@@ -1,7 +1,7 @@
 /** Links of builders, over real networks on loopback: who gets one, and what goes over it. */
 
 import t from "tap";
-import { isAccepted, isCarried, linkRoleOf } from "../../p2p/link_roles.ts";
+import { isAccepted, isCarried, linkRoleOf } from "../../p2p/links/link_roles.ts";
 import { frameBytesMax, topicOf } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";

@@ -3,12 +3,12 @@
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
+import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
-import { TAGS } from "../../types/signing.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 import { bidMessage, blockHash, certificateMessage, countOf, has, hasBid, OWN, rawLink, shakeHandsAsBuilder } from "./builder_support.ts";
 import {
   builderAccount,

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import { addressesOf, areLinked, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 const hasTransaction = ({ messages }: TestNode, mark: number): boolean =>

@@ -4,12 +4,12 @@ import { createHash } from "node:crypto";
 import { multiaddr } from "@multiformats/multiaddr";
 import { encode } from "it-length-prefixed";
 import t from "tap";
-import { sendVerdict, shakeHandsAsDialer, shakeHandsAsListener } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
+import { sendVerdict, shakeHandsAsDialer, shakeHandsAsListener } from "../../p2p/peers/handshake.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CHAIN_PROTOCOL, CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, SYNC_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import { RESPONSE_BYTES_MAX } from "../../types/limits.ts";
-import type { SyncRequest } from "../../types/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync.ts";
 import {
   addressesOf,
   areLinked,
@@ -205,7 +205,7 @@ t.test("request: wrong type, malformed, oversize, refused and late answers, a co
   const status: SyncRequest = { type: "status" };
   const scoreNow = () => node.network.peers[0]?.score ?? 0;
 
-  const { syncResponseCodec } = await import("../../types/sync.ts");
+  const { syncResponseCodec } = await import("../../types/sync/sync.ts");
   const framed = (bytes: Uint8Array) => encode.single(bytes).subarray();
   const oversize = new Uint8Array([...varint(RESPONSE_BYTES_MAX + 1), 0]);
   const cases: readonly { readonly name: string; readonly bytes: Uint8Array; readonly isPenalized: boolean }[] = [

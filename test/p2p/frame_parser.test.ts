@@ -1,7 +1,7 @@
 /** Frames out of arbitrary chunks, against the simplest second version: join everything, then cut. */
 
 import t from "tap";
-import { createFrameParser } from "../../p2p/frame_parser.ts";
+import { createFrameParser } from "../../p2p/links/frame_parser.ts";
 import { CONTROL_PING, CONTROL_PONG, controlFrame, FRAME_HEADER_BYTES, frameBytesMax, lengthPrefixed, tokenBytes } from "../../p2p/wire.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { encodeMessage } from "../../types/message.ts";

@@ -2,10 +2,10 @@
 
 import type { Stream } from "@libp2p/interface";
 import t from "tap";
-import { createDirectLink } from "../../p2p/direct_link.ts";
-import { createFrameParser } from "../../p2p/frame_parser.ts";
-import { createFrameQueue, type FrameKind } from "../../p2p/frame_queue.ts";
-import { createTurnEnd } from "../../p2p/turn_end.ts";
+import { createDirectLink } from "../../p2p/links/direct_link.ts";
+import { createFrameParser } from "../../p2p/links/frame_parser.ts";
+import { createFrameQueue, type FrameKind } from "../../p2p/links/frame_queue.ts";
+import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { lengthPrefixed } from "../../p2p/wire.ts";
 import { encodeMessage } from "../../types/message.ts";
 import { fc } from "../support/seeded.ts";

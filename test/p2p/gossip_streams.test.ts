@@ -3,7 +3,7 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
-import { createHost } from "../../p2p/host.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { addressesOf, hostOptions, nodeSeed, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
 

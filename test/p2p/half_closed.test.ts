@@ -3,7 +3,7 @@
 import { StreamStateError } from "@libp2p/interface";
 import { yamux } from "@libp2p/yamux";
 import t from "tap";
-import { leanMuxer } from "../../p2p/internals.ts";
+import { leanMuxer } from "../../p2p/transport/internals.ts";
 
 type Transport = Parameters<ReturnType<ReturnType<typeof yamux>>["createStreamMuxer"]>[0];
 

@@ -2,8 +2,8 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
-import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
+import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { addressesOf, hostOptions, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";

@@ -5,8 +5,8 @@ import type { Connection } from "@libp2p/interface";
 import fc from "fast-check";
 import t from "tap";
 import { Uint8ArrayList } from "uint8arraylist";
-import { corkSocketPerTurn, cutFramesQuietly } from "../../p2p/internals.ts";
-import { createTurnEnd } from "../../p2p/turn_end.ts";
+import { createTurnEnd } from "../../p2p/links/turn_end.ts";
+import { corkSocketPerTurn, cutFramesQuietly } from "../../p2p/transport/internals.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { holds } from "../support/property.ts";
 

@@ -2,13 +2,13 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
-import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
-import { PENALTY_WEIGHTS } from "../../p2p/scores.ts";
+import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
+import { PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
-import type { SeedsMessage } from "../../types/opening_message.ts";
+import type { SeedsMessage } from "../../types/sealing/opening_message.ts";
 import {
   areLinked,
   hostOptions,

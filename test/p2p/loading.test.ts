@@ -1,8 +1,8 @@
 /** A full node that loads a snapshot: its gossip, and the size and window of its answers. Real networks on loopback. */
 
 import t from "tap";
-import { createHost } from "../../p2p/host.ts";
-import { widenWindow } from "../../p2p/internals.ts";
+import { createHost } from "../../p2p/transport/host.ts";
+import { widenWindow } from "../../p2p/transport/internals.ts";
 import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";

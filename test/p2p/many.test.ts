@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import { addressesOf, areLinked, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 t.test("gossip: twelve nodes on one address, every transaction reaches everybody", async (t) => {

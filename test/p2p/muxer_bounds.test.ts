@@ -2,9 +2,9 @@
 
 import type { Connection } from "@libp2p/interface";
 import t, { type Test } from "tap";
-import { createHost } from "../../p2p/host.ts";
 import type { NetworkLimits } from "../../p2p/limits.ts";
-import { allowValidatorRate } from "../../p2p/muxer_bounds.ts";
+import { createHost } from "../../p2p/transport/host.ts";
+import { allowValidatorRate } from "../../p2p/transport/muxer_bounds.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { connectStranger, type Stranger, YAMUX, yamuxHeader } from "../support/hostile/stranger.ts";
 import { hostOptions, TEST_LIMITS, until } from "./support.ts";

@@ -1,7 +1,7 @@
 /** E29: how fast, and for how many, a node serves snapshots. The clock stands still here. */
 
 import t from "tap";
-import { createPartTurns, rateWhenBusy } from "../../p2p/part_turns.ts";
+import { createPartTurns, rateWhenBusy } from "../../p2p/requests/part_turns.ts";
 
 function turnsOfOneMiB() {
   const waitsMs: number[] = [];

@@ -2,9 +2,9 @@
 
 import type { Connection } from "@libp2p/interface";
 import t from "tap";
-import type { DirectLink } from "../../p2p/direct_link.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
-import { createPeer, createPeerTable } from "../../p2p/peer_table.ts";
+import type { DirectLink } from "../../p2p/links/direct_link.ts";
+import { createPeer, createPeerTable } from "../../p2p/peers/peer_table.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 

@@ -1,19 +1,19 @@
 /** Pure rules of the network: scores, gaps between links, batches of transactions, rates, answers, wire forms. */
 
 import t from "tap";
-import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../p2p/handshake.ts";
+import { createTransactionBatcher } from "../../p2p/gossip/transaction_batcher.ts";
+import { createLasting, hasOwnGap, type LinkView, peersWithGap } from "../../p2p/links/relay.ts";
+import { createTurnEnd } from "../../p2p/links/turn_end.ts";
+import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../p2p/peers/handshake.ts";
+import { createScoreTable, PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
-import { createLasting, hasOwnGap, type LinkView, peersWithGap } from "../../p2p/relay.ts";
-import { isAnswerTo } from "../../p2p/requests.ts";
-import { createScoreTable, PENALTY_WEIGHTS } from "../../p2p/scores.ts";
-import { createTransactionBatcher } from "../../p2p/transaction_batcher.ts";
-import { createTurnEnd } from "../../p2p/turn_end.ts";
+import { isAnswerTo } from "../../p2p/requests/requests.ts";
 import { type HandshakeMessage, handshakeCodec, type LinkStatus, linkStatusCodec } from "../../p2p/wire.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, ValidatorIndex, type ValidatorSetHash, View } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { Signers } from "../../types/validator_set.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import { fc } from "../support/seeded.ts";
 import { CHAIN, OTHER_CHAIN, statusAt, TEST_LIMITS, until } from "./support.ts";
 

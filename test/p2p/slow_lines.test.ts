@@ -3,7 +3,7 @@
 import t, { type Test } from "tap";
 import type { NetworkError } from "../../p2p/errors.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SyncRequest } from "../../types/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync.ts";
 import { startThrottledProxy } from "../support/throttled_proxy.ts";
 import { startNode, statusAt, stopAll, TEST_LIMITS, until, validatorsOf } from "./support.ts";
 

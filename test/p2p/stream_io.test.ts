@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
-import { orAborted } from "../../p2p/stream_io.ts";
+import { orAborted } from "../../p2p/requests/stream_io.ts";
 
 t.test("orAborted: aborted before the wait, the reason is given and the work's failure is not left unhandled", async (t) => {
   const reason = new Error("given up");

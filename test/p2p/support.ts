@@ -12,9 +12,9 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type ChainId, Epoch, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { ValidatorSetContext } from "../../types/validator_set.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 
 export const CHAIN = "11".repeat(32) as ChainId;
 export const OTHER_CHAIN = "22".repeat(32) as ChainId;

@@ -1,10 +1,10 @@
 /** Which way a batch of transactions takes: direct links while they reach everybody, gossip as soon as they do not; never both. */
 
 import t from "tap";
-import { createFrameQueue, type FrameQueue } from "../../p2p/frame_queue.ts";
-import type { Gossip } from "../../p2p/gossip.ts";
-import type { Peer, PeerTable } from "../../p2p/peer_table.ts";
-import { createTransactionSpread } from "../../p2p/transaction_spread.ts";
+import type { Gossip } from "../../p2p/gossip/gossip.ts";
+import { createTransactionSpread } from "../../p2p/gossip/transaction_spread.ts";
+import { createFrameQueue, type FrameQueue } from "../../p2p/links/frame_queue.ts";
+import type { Peer, PeerTable } from "../../p2p/peers/peer_table.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 
 const QUEUE_BYTES_MAX = 8_000;

@@ -3,8 +3,8 @@
 import { multiaddr } from "@multiformats/multiaddr";
 import type { Test } from "tap";
 import t from "tap";
-import { shakeHandsAsDialer } from "../../p2p/handshake.ts";
-import { createHost } from "../../p2p/host.ts";
+import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
+import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";

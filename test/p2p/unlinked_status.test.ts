@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
-import { createStatusExchange } from "../../p2p/status_exchange.ts";
+import { createStatusExchange } from "../../p2p/peers/status_exchange.ts";
 
 const link = (isUp: boolean) => ({ isUp, queueStatus: () => undefined, queuePing: () => undefined });
 const PEERS = {

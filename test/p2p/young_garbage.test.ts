@@ -3,7 +3,7 @@
 import { getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
 import t from "tap";
-import { createGarbageCount } from "../../p2p/young_garbage.ts";
+import { createGarbageCount } from "../../p2p/requests/young_garbage.ts";
 
 const MIB = 1024 * 1024;
 

@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { readConfig } from "../../node/config/config.ts";
+import { genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { readConfig } from "../../node/operator/config.ts";
-import { genesisToJson, readGenesis } from "../../node/operator/genesis_file.ts";
 import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
 import { said } from "./local_nodes.ts";

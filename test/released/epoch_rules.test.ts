@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { readConfig } from "../../node/operator/config.ts";
+import { readConfig } from "../../node/config/config.ts";
 import { successorOf } from "../../node/operator/successor.ts";
 import { unpack } from "./archive.ts";
 

@@ -8,10 +8,10 @@ import pino from "pino";
 import type { Test } from "tap";
 import { createRpc, type Rpc } from "../../client/index.ts";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import { readConfig } from "../../node/config/config.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { readConfig } from "../../node/operator/config.ts";
 import { RELEASED_PASSPHRASE } from "./released_network.ts";
 
 process.env.SEALSTONE_PASSPHRASE = RELEASED_PASSPHRASE;

@@ -4,8 +4,8 @@
 import process from "node:process";
 import t from "tap";
 import { runBuilderCommandLine } from "../../node/builder/command_line.ts";
+import { readConfig } from "../../node/config/config.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { readConfig } from "../../node/operator/config.ts";
 import { createRpcApp } from "../../node/rpc/app.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
 import { runRegistration } from "../../scripts/builder_registration.ts";

@@ -3,13 +3,13 @@
 import process from "node:process";
 import { Hono } from "hono";
 import t from "tap";
-import { messageOf } from "../../command/failure.ts";
 import { hashHeader, sha256 } from "../../crypto/hashes.ts";
-import { startRpcServer } from "../../node/rpc/server.ts";
+import { messageOf } from "../../node/command/failure.ts";
+import { startRpcServer } from "../../node/rpc/http/server.ts";
 import { runMemberCommand } from "../../scripts/sealstone/members.ts";
 import { baseUrlOf } from "../../scripts/sealstone/node_option.ts";
 import { runProgram } from "../../scripts/sealstone/program.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 

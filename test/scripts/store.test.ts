@@ -4,7 +4,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import t from "tap";
-import { exitCodeOf } from "../../command/failure.ts";
+import { exitCodeOf } from "../../node/command/failure.ts";
 import { runProgram } from "../../scripts/sealstone/program.ts";
 import { copyStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";

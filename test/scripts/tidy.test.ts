@@ -172,7 +172,7 @@ check([
   { title: "a file name in camel case is refused", files: { "types/blockHeader.ts": "" }, findings: ["types/blockHeader.ts:1 file-name"] },
   {
     title: "snake case, tests and declarations are fine",
-    files: { "types/block_header.ts": "", "test/a/b_c.test.ts": "", "types/d.d.ts": "" },
+    files: { "types/blocks/block_header.ts": "", "test/a/b_c.test.ts": "", "types/d.d.ts": "" },
     findings: [],
   },
   {

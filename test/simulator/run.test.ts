@@ -1,7 +1,7 @@
 /** Whole runs: what each expectation comes to, that a run is a function of its scenario, and that hearing it changes nothing. */
 
 import t from "tap";
-import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { AccountHistory } from "../../storage/account_history.ts";
+import { AccountHistory } from "../../storage/indexes/account_history.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
 import { type AccountId, type BlockHash, Height } from "../../types/ids.ts";
 

@@ -5,10 +5,10 @@ import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files
 import { openFileStore } from "../../storage/file_store.ts";
 import type { AdoptedHistory, Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
-import { nameOfBytes } from "../../storage/snapshots.ts";
-import { blockCodec } from "../../types/block.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { nameOfBytes } from "../../storage/snapshots/snapshots.ts";
+import { blockCodec } from "../../types/blocks/block.ts";
 import { Epoch, Height } from "../../types/ids.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import {
   blockHashOf,

@@ -8,7 +8,7 @@ import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import { MarketEvents } from "../../storage/market_events.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { EMPTY, IDENTITY, scriptedSaves, snapshotOf, votedRecord } from "./fixtures.ts";
 

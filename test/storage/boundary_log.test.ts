@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
-import { BOUNDARY_FILE, BoundaryLog } from "../../storage/boundary_log.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import { BOUNDARY_FILE, BoundaryLog } from "../../storage/logs/boundary_log.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Epoch } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 

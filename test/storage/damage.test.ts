@@ -2,17 +2,17 @@
  *  refuses to open, or to be read, with a StoreError; nothing ever comes back different from what was saved. */
 
 import t from "tap";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import { type Files, nameOf, type OpenFile } from "../../storage/files.ts";
-import { CHECKSUM_BYTES, FRAME_TYPES, frameHeader } from "../../storage/frame.ts";
+import { type Files, nameOf, type OpenFile } from "../../storage/files/files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
+import { CHECKSUM_BYTES, FRAME_TYPES, frameHeader } from "../../storage/logs/frame.ts";
+import { segmentsAmong } from "../../storage/logs/segment_header.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
-import { segmentsAmong } from "../../storage/segment_header.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import {

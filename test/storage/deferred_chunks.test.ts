@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import t from "tap";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
-import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { nameOfBytes, Snapshots } from "../../storage/snapshots/snapshots.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { snapshotOf } from "./fixtures.ts";
 
 t.test("E28: save: deferred chunks go through one buffer, each once, and those that are there already are not read", async (t) => {

@@ -5,9 +5,9 @@ import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
-import { type Evidence, offenceOf } from "../../types/evidence.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
+import { type Evidence, offenceOf } from "../../types/votes/evidence.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { blockOf, EMPTY, evidenceOf, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 

@@ -1,10 +1,10 @@
 /** R12, E12: a bounded number of proofs against each seat of an epoch. */
 
 import t from "tap";
-import { EvidenceSet } from "../../storage/evidence_log.ts";
-import type { Evidence } from "../../types/evidence.ts";
+import { EvidenceSet } from "../../storage/logs/evidence_log.ts";
 import { Epoch, Height, ValidatorIndex, View } from "../../types/ids.ts";
-import type { SignedVote } from "../../types/vote.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
 
 function evidenceIn(epoch: number, view: number): Evidence {
   const voteFor = (byte: string): SignedVote => ({

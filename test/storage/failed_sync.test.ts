@@ -2,11 +2,11 @@
  *  after one of the next saves or at the end. Whatever the restarted store read or acknowledged must then be on the device. */
 
 import t from "tap";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { BoundaryProof } from "../../types/boundary.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Height } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 import { describeStore, EMPTY, IDENTITY, scriptedSaves } from "./fixtures.ts";

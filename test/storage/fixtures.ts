@@ -2,12 +2,11 @@
  *  that a validator would make on the way. Everything is a function of its numbers. */
 
 import { createHash } from "node:crypto";
-import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../../replica/interface.ts";
+import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../../engine/replica/interface.ts";
 import type { Recovered, Store, StoreIdentity } from "../../storage/interface.ts";
 import type { ChunkName, TransactionReceipt } from "../../types/application.ts";
-import { type Block, blockCodec, PLAIN_BLOCK } from "../../types/block.ts";
+import { type Block, blockCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Evidence } from "../../types/evidence.ts";
 import {
   type BlockHash,
   type BodyRoot,
@@ -20,9 +19,10 @@ import {
   ValidatorIndex,
   View,
 } from "../../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../../types/safety_record.ts";
-import type { Opening } from "../../types/sealing.ts";
-import { type Certificate, timeoutBallot, type VoteKind } from "../../types/vote.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
+import { type Certificate, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
 
 export const CHAIN_ID = hashOf<ChainId>("chain");
 export const IDENTITY: StoreIdentity = { chainId: CHAIN_ID, validatorKey: hashOf("validator") };

@@ -1,16 +1,22 @@
 /** Framing: a frame proves itself against any single change; a scan proves order; a torn tail is told from damage. */
 
 import t from "tap";
-import { checksumIn, containsFrame, decodeFrame, FRAME_PAYLOAD_BYTES_MAX, FRAME_TYPES, frameHeader } from "../../storage/frame.ts";
-import { decodeFinality, decodeJournalFrame, encodeFinality, encodeJournalFrame, FINALITY_BYTES } from "../../storage/journal_codec.ts";
 import { BLOCK_SHARES_BYTES_MAX } from "../../storage/limits.ts";
-import { decodeOperation, encodeOperation, operationsEqual } from "../../storage/operation_codec.ts";
+import { checksumIn, containsFrame, decodeFrame, FRAME_PAYLOAD_BYTES_MAX, FRAME_TYPES, frameHeader } from "../../storage/logs/frame.ts";
+import {
+  decodeFinality,
+  decodeJournalFrame,
+  encodeFinality,
+  encodeJournalFrame,
+  FINALITY_BYTES,
+} from "../../storage/logs/journal_codec.ts";
+import { decodeOperation, encodeOperation, operationsEqual } from "../../storage/logs/operation_codec.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_OPENINGS_MAX } from "../../types/limits.ts";
-import { FAILED_SHARES_MAX } from "../../types/opening_message.ts";
-import type { Opening } from "../../types/sealing.ts";
-import type { StopChange } from "../../types/signing_stop.ts";
+import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
+import type { Opening } from "../../types/sealing/sealing.ts";
+import type { StopChange } from "../../types/votes/signing_stop.ts";
 import { fc } from "../support/seeded.ts";
 import * as fixtures from "./fixtures.ts";
 

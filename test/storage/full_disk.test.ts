@@ -6,9 +6,9 @@ import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { writeError } from "../../storage/errors.ts";
-import { fullDiskOf } from "../../storage/full_disk.ts";
+import { fullDiskOf } from "../../storage/files/full_disk.ts";
+import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
 import { MarketEvents } from "../../storage/market_events.ts";
-import { sqliteSettings } from "../../storage/sqlite.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { CHAIN_ID } from "./fixtures.ts";
 

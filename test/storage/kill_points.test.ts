@@ -11,7 +11,7 @@
  */
 
 import t from "tap";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import { type CrashMode, FaultyDisk, randomOf } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";

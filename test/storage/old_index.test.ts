@@ -5,8 +5,8 @@ import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { openFileStore } from "../../storage/file_store.ts";
+import { receiptPlaces } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
-import { receiptPlaces } from "../../storage/receipt_places.ts";
 import { Height } from "../../types/ids.ts";
 import { IDENTITY, scriptedSaves } from "./fixtures.ts";
 

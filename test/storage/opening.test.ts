@@ -4,10 +4,10 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import t from "tap";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import type { Files, OpenFile } from "../../storage/files.ts";
+import type { Files, OpenFile } from "../../storage/files/files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
 import { FIRST_LAZY_FRAMES } from "../../storage/limits.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
 import { Height } from "../../types/ids.ts";
 import { blockHashOf, blockOf, EMPTY, finalityOf, IDENTITY, scriptedSaves } from "./fixtures.ts";
 

@@ -6,7 +6,7 @@
  *  operations above the final head. */
 
 import t from "tap";
-import type { Durable, OperationEntry } from "../../replica/interface.ts";
+import type { Durable, OperationEntry } from "../../engine/replica/interface.ts";
 import { type CrashMode, FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";

@@ -1,7 +1,7 @@
 /** What the packs of a store in `directory` hold, as somebody sees it who reads the disk; and harm to it. */
 
-import type { Files } from "../../storage/files.ts";
-import { PACK_NAME, type PackEntry, readEntries } from "../../storage/pack_file.ts";
+import type { Files } from "../../storage/files/files.ts";
+import { PACK_NAME, type PackEntry, readEntries } from "../../storage/snapshots/pack_file.ts";
 
 /** Every copy, the oldest first. */
 export function packedParts(files: Files, directory: string): readonly (PackEntry & { readonly path: string })[] {

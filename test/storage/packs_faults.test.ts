@@ -1,13 +1,13 @@
 /** E28: packs on a disk that is nearly full, that cannot read some of its sectors, or that holds a part twice. */
 
 import t, { type Test } from "tap";
-import type { ReplicaSnapshot } from "../../replica/interface.ts";
+import type { ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import type { FileRange, Files } from "../../storage/files.ts";
+import type { FileRange, Files } from "../../storage/files/files.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
+import { nameOfBytes, Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { bytesOf, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 import { damagePart, packedParts } from "./pack_contents.ts";
 

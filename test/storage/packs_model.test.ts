@@ -3,10 +3,10 @@
 
 import t from "tap";
 import { type CrashMode, FaultyDisk, randomOf } from "../../simulator/cluster/faulty_files.ts";
-import { type Files, hookFiles } from "../../storage/files.ts";
+import { type Files, hookFiles } from "../../storage/files/files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { PACK_ENTRY_BYTES, PACK_HEAD_BYTES } from "../../storage/pack_file.ts";
-import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
+import { PACK_ENTRY_BYTES, PACK_HEAD_BYTES } from "../../storage/snapshots/pack_file.ts";
+import { nameOfBytes, Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { assert } from "../../types/assert.ts";
 import { fc } from "../support/seeded.ts";
 import { bytesOf, snapshotOf } from "./fixtures.ts";

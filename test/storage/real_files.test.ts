@@ -4,7 +4,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import t from "tap";
-import { createRealFiles } from "../../storage/real_files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 
 t.test("readRange: a length or position beyond the file's end allocates no more than the file holds", async (t) => {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-files-"));

@@ -6,16 +6,16 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import t, { type Test } from "tap";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import type { StoreErrorCode } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { FileStoreOptions } from "../../storage/file_store_options.ts";
-import { checksumIn, FRAME_TYPES, frameHeader, STORE_FORMAT } from "../../storage/frame.ts";
-import { FrameScanner } from "../../storage/frame_scanner.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
+import { checksumIn, FRAME_TYPES, frameHeader, STORE_FORMAT } from "../../storage/logs/frame.ts";
+import { FrameScanner } from "../../storage/logs/frame_scanner.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
 import { type ChainId, View } from "../../types/ids.ts";
-import { safetyRecordCodec } from "../../types/safety_record.ts";
+import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { EMPTY, hashOf, IDENTITY, scriptedSaves, timedOutRecord, votedRecord } from "./fixtures.ts";
 
 interface Place {

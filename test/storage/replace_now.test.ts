@@ -4,8 +4,8 @@ import fs from "node:fs";
 import os from "node:os";
 import process from "node:process";
 import t, { type Test } from "tap";
-import { hookFiles, replaceNow } from "../../storage/files.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
+import { hookFiles, replaceNow } from "../../storage/files/files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 
 function withFile(t: Test) {
   const directory = fs.mkdtempSync(`${os.tmpdir()}/sealstone-replace-`);

@@ -1,7 +1,7 @@
 /** Our shares: on the device before they are sent, live until their height is final, bounded, never changed. Store and twin alike. */
 
 import t from "tap";
-import type { Durable, StoredShares } from "../../replica/interface.ts";
+import type { Durable, StoredShares } from "../../engine/replica/interface.ts";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";

@@ -4,11 +4,11 @@ import { randomBytes } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
 import { FaultyDisk } from "../../simulator/cluster/faulty_files.ts";
-import type { Files } from "../../storage/files.ts";
+import type { Files } from "../../storage/files/files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
-import { packBytesOf } from "../../storage/snapshot_packs.ts";
-import { nameOfBytes, Snapshots } from "../../storage/snapshots.ts";
-import { bytesOfChunk } from "../../types/chunk.ts";
+import { packBytesOf } from "../../storage/snapshots/snapshot_packs.ts";
+import { nameOfBytes, Snapshots } from "../../storage/snapshots/snapshots.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { snapshotOf } from "./fixtures.ts";
 import { damageByte, packedParts } from "./pack_contents.ts";
 

@@ -3,11 +3,11 @@
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import type { OperationEntry } from "../../replica/interface.ts";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { PageFilters } from "../../storage/indexes/page_filters.ts";
+import { PendingRun } from "../../storage/indexes/pending_run.ts";
+import { RUNS_SCHEMA, TransactionRuns } from "../../storage/indexes/transaction_runs.ts";
 import type { TransactionLocation } from "../../storage/interface.ts";
-import { PageFilters } from "../../storage/page_filters.ts";
-import { PendingRun } from "../../storage/pending_run.ts";
-import { RUNS_SCHEMA, TransactionRuns } from "../../storage/transaction_runs.ts";
 import type { BlockHash, StateRoot, TransactionHash } from "../../types/ids.ts";
 import { Height } from "../../types/ids.ts";
 

@@ -1,13 +1,11 @@
 /** fast-check arbitraries of every wire type: values that the codecs must carry, sized to keep a property test quick. */
 
 import fc from "fast-check";
-import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/bid.ts";
-import type { Block, BlockHeader, Justification, Proposal } from "../../types/block.ts";
+import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/blocks/bid.ts";
+import type { Block, BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Evidence, SignedHeader } from "../../types/evidence.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
-import type { HeldSignatures } from "../../types/held_signatures.ts";
 import type { BidHash, ListsRoot } from "../../types/ids.ts";
 import {
   type AccountId,
@@ -34,15 +32,17 @@ import {
   VALIDATORS_MAX,
   WEIGHT_MAX,
 } from "../../types/limits.ts";
-import type { MarketParameters } from "../../types/markets.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Operation, SignedTransaction, TransactionPayload } from "../../types/transaction.ts";
-import { Signers, type Validator, type ValidatorSet } from "../../types/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../../types/vote.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Operation, SignedTransaction, TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { Evidence, SignedHeader } from "../../types/votes/evidence.ts";
+import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
+import { Signers, type Validator, type ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { Ballot, Certificate, SignedVote, VoteKind } from "../../types/votes/vote.ts";
 
 /** Plain objects, as our code makes them; by default fast-check also makes some without a prototype. */
 export const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> => fc.record(model, { noNullPrototype: true });

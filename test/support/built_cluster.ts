@@ -5,8 +5,8 @@ import { composeBid } from "../../simulator/byzantine/compose_bid.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { BidContent, BundleContent, OfferedBid } from "../../types/bid.ts";
-import type { BuildingMaterial, Opportunity } from "../../types/building.ts";
+import type { BidContent, BundleContent, OfferedBid } from "../../types/blocks/bid.ts";
+import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { type AccountId, Height, View } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
@@ -17,7 +17,7 @@ import {
   signedTransactionCodec,
   type TransactionPayload,
   transactionPayloadCodec,
-} from "../../types/transaction.ts";
+} from "../../types/transactions/transaction.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import {
   createSealedCluster,

@@ -1,9 +1,9 @@
 /** The simulator's cluster for tests that lead it step by step: no faults, workload or Byzantine validators but those of the test, which sees what every machine
  *  asks for and may hold back, change or make messages. Writes take no time, so between two runs nothing is half done. */
 
-import type { ReplicaConfig } from "../../replica/context.ts";
-import type { FinalityEntry, FinalizedBlock, Replica, ReplicaEffect, ReplicaInput } from "../../replica/interface.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { FinalityEntry, FinalizedBlock, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../../simulator/cluster/cluster.ts";
 import type { SimulatedDisk } from "../../simulator/cluster/disk.ts";
 import type { Passing } from "../../simulator/cluster/hooks.ts";
@@ -12,12 +12,12 @@ import { createWorld, type World } from "../../simulator/cluster/world.ts";
 import { type ScenarioOptions, scenario } from "../../simulator/scenario/build.ts";
 import type { Observer } from "../../simulator/trace/facts.ts";
 import type { Application } from "../../types/application.ts";
-import type { Proposal } from "../../types/block.ts";
+import type { Proposal } from "../../types/blocks/block.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height, type TransactionHash, type ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync.ts";
-import type { Ballot, SignedVote } from "../../types/vote.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import { payloadOf } from "./chain.ts";
 
 export const TEST_CONFIG: ReplicaConfig = {

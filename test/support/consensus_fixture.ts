@@ -2,7 +2,7 @@
 
 import type { ConsensusConfig, ConsensusOptions, RecoveredConsensus } from "../../consensus/interface.ts";
 import { bodyRootOf, genesisBlockHash, hashHeader, sha256, validatorSetContext } from "../../crypto/hashes.ts";
-import { type BlockHeader, type Justification, PLAIN_BLOCK, type Proposal } from "../../types/block.ts";
+import { type BlockHeader, type Justification, PLAIN_BLOCK, type Proposal } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import {
   type BlockHash,
@@ -19,9 +19,9 @@ import {
 } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/signing.ts";
-import { Signers, type ValidatorSetContext } from "../../types/validator_set.ts";
-import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
 import { CHAIN_ID } from "./chain.ts";
 import { createFastBls, createFastEd25519, type FastBls } from "./fast_bls.ts";
 

@@ -2,11 +2,11 @@
 
 import { createConsensus } from "../../consensus/core.ts";
 import type { Consensus, ConsensusConfig, ConsensusEffect, ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
-import type { BlockHeader, Justification, Proposal } from "../../types/block.ts";
+import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { TimestampMs, type TransactionHash } from "../../types/ids.ts";
-import type { SafetyRecord } from "../../types/safety_record.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import { ballotOf, createFixture, directly, type Fixture, GENESIS_TIME, momentAt, SELF } from "./consensus_fixture.ts";
 
 export type EffectOf<T extends ConsensusEffect["type"]> = Extract<ConsensusEffect, { readonly type: T }>;

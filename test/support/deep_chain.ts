@@ -2,13 +2,13 @@
  *  by hand, since a cluster takes days for as many. */
 
 import { genesisBlockHash, hashHeader } from "../../crypto/hashes.ts";
-import type { Durable } from "../../replica/interface.ts";
-import type { Block, BlockHeader } from "../../types/block.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import type { Block, BlockHeader } from "../../types/blocks/block.ts";
 import { Epoch, ValidatorIndex, View, ZERO_HASH } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import { emptySafetyRecord } from "../../types/safety_record.ts";
-import { Signers } from "../../types/validator_set.ts";
-import type { Ballot, Certificate } from "../../types/vote.ts";
+import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import { headerOver } from "./consensus_fixture.ts";
 

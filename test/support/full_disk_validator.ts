@@ -6,7 +6,7 @@ import process from "node:process";
 import { PRODUCTION_PARTS } from "../../node/node.ts";
 import { runValidator } from "../../node/operator/validator_process.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import { createRealFiles } from "../../storage/real_files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 
 const [configFile, disk] = process.argv.slice(2);
 if (configFile === undefined || disk === undefined) throw new Error("usage: full_disk_validator.ts CONFIG DISK");

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { type ChainId, Epoch, ValidatorIndex } from "../../types/ids.ts";
-import type { KeygenBody, KeygenMessage, SignedKeygenMessage } from "../../types/keygen.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { type KeyId, SEALING_SIZES } from "../../types/sealing.ts";
+import type { KeygenBody, KeygenMessage, SignedKeygenMessage } from "../../types/sealing/keygen.ts";
+import { type KeyId, SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import { bytesOf, hashes } from "./arbitraries.ts";
 
 const indices = fc.nat(VALIDATORS_MAX - 1).map(ValidatorIndex.of);

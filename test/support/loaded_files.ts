@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { PROJECT_ROOT } from "../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 
 /** Static and dynamic imports; those of types alone are not loaded. */
 const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |import\()"(\.[^"]+)"/gm;

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { Height } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES } from "../../types/market_event.ts";
+import { MARKET_EVENT_BYTES } from "../../types/markets/market_event.ts";
 import {
   CONTAINER_DEPTH,
   EVENTS_DEPTH,
@@ -16,7 +16,7 @@ import {
   type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
-} from "../../types/market_proof.ts";
+} from "../../types/markets/market_proof.ts";
 import { bytesOf, record } from "./arbitraries.ts";
 
 const counts = fc.nat({ max: 0xffff_ffff });

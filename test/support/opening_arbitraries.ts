@@ -10,8 +10,8 @@ import type {
   ProofsMessage,
   SeedsMessage,
   SharesMessage,
-} from "../../types/opening_message.ts";
-import type { Opening, ProvenShare } from "../../types/sealing.ts";
+} from "../../types/sealing/opening_message.ts";
+import type { Opening, ProvenShare } from "../../types/sealing/sealing.ts";
 import { bytesOf, hashes, record } from "./arbitraries.ts";
 
 const blockHash = hashes<BlockHash>();

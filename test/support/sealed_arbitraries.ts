@@ -1,6 +1,7 @@
 /** fast-check arbitraries of what the sealed mempool sends: envelopes, contents and inclusion lists. */
 
 import fc from "fast-check";
+import type { AccountId, ChainId, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import {
   type EnvelopeFields,
   FEE_CLASS_MAX,
@@ -9,10 +10,9 @@ import {
   type SealedContent,
   type SealedEnvelope,
   sealedBytesOf,
-} from "../../types/envelope.ts";
-import type { AccountId, ChainId, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import type { InclusionList } from "../../types/inclusion_list.ts";
-import type { KeyId } from "../../types/sealing.ts";
+} from "../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 import { bytesOf, epochs, hashes, heights, indices, integersFrom, operations, record, views } from "./arbitraries.ts";
 
 /** Small classes alone: larger ones differ in length only. */

@@ -5,13 +5,13 @@ import { createFastEd25519 } from "../../simulator/cluster/fast_signatures.ts";
 import type { World } from "../../simulator/cluster/world.ts";
 import type { SealingPlan } from "../../simulator/scenario/manifest.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
-import { buildEnvelope } from "../../types/envelope.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
-import type { SealingSuite } from "../../types/sealing.ts";
+import { buildEnvelope } from "../../types/sealing/envelope.ts";
+import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { FEE_ACCOUNT, OPERATION_KINDS, type Operation } from "../../types/transaction.ts";
+import { FEE_ACCOUNT, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 import { type Cluster, type ClusterNode, type ClusterOptions, createCluster } from "./cluster.ts";
 
 export const FEE_ASSET = 1;

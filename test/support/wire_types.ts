@@ -1,13 +1,10 @@
 /** Every wire type with its arbitrary, in one table, so that no test of encodings forgets one. */
 
 import fc from "fast-check";
-import { batchCodec } from "../../types/batch.ts";
-import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/bid.ts";
-import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/block.ts";
-import { boundaryCodec } from "../../types/boundary.ts";
+import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/blocks/bid.ts";
+import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
+import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import type { Codec, DecodeFailure } from "../../types/codec.ts";
-import { sealedContentCodec, sealedEnvelopeCodec } from "../../types/envelope.ts";
-import { evidenceCodec } from "../../types/evidence.ts";
 import {
   firstGenesisCodec,
   laterGenesisCodec,
@@ -16,16 +13,16 @@ import {
   membersGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
-import { heldSignaturesCodec } from "../../types/held_signatures.ts";
-import { inclusionListCodec, inclusionListsCodec } from "../../types/inclusion_list.ts";
-import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/keygen.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
-import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/market_proof.ts";
-import { reportCodec } from "../../types/member_report.ts";
-import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/member_request.ts";
-import { memberTableCodec } from "../../types/member_table.ts";
-import { membersCodec } from "../../types/members.ts";
+import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
+import { reportCodec } from "../../types/members/member_report.ts";
+import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { memberTableCodec } from "../../types/members/member_table.ts";
+import { membersCodec } from "../../types/members/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
+import { sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import { inclusionListCodec, inclusionListsCodec } from "../../types/sealing/inclusion_list.ts";
+import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import {
   openingRequestCodec,
   openingsCodec,
@@ -34,13 +31,16 @@ import {
   seedsMessageCodec,
   sharesMessageCodec,
   storedSharesCodec,
-} from "../../types/opening_message.ts";
-import { safetyRecordCodec } from "../../types/safety_record.ts";
-import { syncResponseCodec } from "../../types/sync.ts";
-import { syncRequestCodec } from "../../types/sync_request.ts";
-import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transaction.ts";
-import { validatorSetCodec } from "../../types/validator_set.ts";
-import { certificateCodec, signedVoteCodec } from "../../types/vote.ts";
+} from "../../types/sealing/opening_message.ts";
+import { syncResponseCodec } from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { batchCodec } from "../../types/transactions/batch.ts";
+import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { evidenceCodec } from "../../types/votes/evidence.ts";
+import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
+import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
+import { validatorSetCodec } from "../../types/votes/validator_set.ts";
+import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
 import { HASHED_MEMBERS_PARAMETERS } from "../conformance/epoch_samples.ts";
 import { handoverMessage } from "../conformance/keygen_samples.ts";

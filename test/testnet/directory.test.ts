@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { createRealFiles } from "../../storage/real_files.ts";
+import { createRealFiles } from "../../storage/files/real_files.ts";
 import { prepareDirectory } from "../../testnet/directory.ts";
 
 function withParent(check: (parent: string) => void): void {

@@ -1,7 +1,7 @@
 /** The command line: what is accepted, and that every mistake is named. */
 
 import t from "tap";
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
 
 function optionsOf(...args: readonly string[]): TestnetOptions {

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { runTestnet } from "./run_testnet.ts";
 
 t.setTimeout(400_000);

@@ -3,7 +3,7 @@
 import t from "tap";
 import type { Sealer } from "../../client/seal.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { parseSealedTransaction } from "../../ledger/sealed_bytes.ts";
+import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { deriveAccounts } from "../../testnet/network_files.ts";
 import { parametersFor } from "../../testnet/parameters.ts";
@@ -12,7 +12,7 @@ import { batchCountMax } from "../../testnet/transactions.ts";
 import { assert } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
 import { transactionBatchCodec } from "../../types/message.ts";
-import type { KeyId } from "../../types/sealing.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
 
 const suite = await loadSealingSuite();
 const publicKey = suite.publicKeyOf(suite.deriveSecretKey(new Uint8Array(32).fill(9)));

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Test } from "tap";
 import { accountFromSeed, createRpc, Height, signOpen, submitAndFollow, transfer } from "../../client/index.ts";
-import { PROJECT_ROOT } from "../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import type { Testnet, TestnetAccount } from "../../testnet/index.ts";
 
 /** What the snippets say, and the testnet that they are given. */

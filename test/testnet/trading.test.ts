@@ -9,10 +9,10 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import t, { type Test } from "tap";
+import { perform } from "../../client/dashboard/proof/trading.ts";
 import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../client/index.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { perform } from "../../web/proof/trading.ts";
 import { checkTrading } from "./dashboard_journeys.ts";
 import { hasNoBrowser } from "./example_page.ts";
 

@@ -13,8 +13,13 @@ import { type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { transactionBatchCodec } from "../../types/message.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import { transactionSigningBytes } from "../../types/signing.ts";
-import { OPERATION_KINDS, type SignedTransaction, signedTransactionCodec, transactionPayloadCodec } from "../../types/transaction.ts";
+import {
+  OPERATION_KINDS,
+  type SignedTransaction,
+  signedTransactionCodec,
+  transactionPayloadCodec,
+} from "../../types/transactions/transaction.ts";
+import { transactionSigningBytes } from "../../types/votes/signing.ts";
 
 const CHAIN_ID = "5a".repeat(32) as ChainId;
 

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { BATCH_BODY_BYTES_MAX, BATCH_TRANSACTIONS_MAX, batchCodec, encodeBatch } from "../../types/batch.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import { BATCH_BODY_BYTES_MAX, BATCH_TRANSACTIONS_MAX, batchCodec, encodeBatch } from "../../types/transactions/batch.ts";
 import { holds } from "../support/property.ts";
 
 const lists = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { minLength: 1, maxLength: 20 });

@@ -21,11 +21,10 @@ import {
   hasBundle,
   NO_BID,
   offeredBidCodec,
-} from "../../types/bid.ts";
-import { type Block, type BlockHeader, blockCodec, blockHeaderCodec, type Proposal, proposalCodec } from "../../types/block.ts";
+} from "../../types/blocks/bid.ts";
+import { type Block, type BlockHeader, blockCodec, blockHeaderCodec, type Proposal, proposalCodec } from "../../types/blocks/block.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
-import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/envelope.ts";
 import {
   type AccountId,
   type BidHash,
@@ -49,8 +48,9 @@ import {
 } from "../../types/limits.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { type SigningDomain, signingPrefixOf, TAGS } from "../../types/signing.ts";
+import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { type SigningDomain, signingPrefixOf, TAGS } from "../../types/votes/signing.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
-import { createBoundedCache, createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedCache, createBoundedMap } from "../../types/collections/bounded_map.ts";
 
 t.test("createBoundedMap: full, forgets what was set or read longest ago", async (t) => {
   const map = createBoundedMap<string, number>(3);

@@ -4,10 +4,9 @@
 import fc from "fast-check";
 import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
-import { type Block, blockCodec, blockHeaderCodec, PLAIN_BLOCK, proposalCodec } from "../../types/block.ts";
+import { type Block, blockCodec, blockHeaderCodec, PLAIN_BLOCK, proposalCodec } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
-import { evidenceCodec } from "../../types/evidence.ts";
 import { GENESIS_ASSETS_MAX, GENESIS_BALANCES_MAX, genesisCodec } from "../../types/genesis.ts";
 import { Height, type TransactionHash, View, ZERO_HASH } from "../../types/ids.ts";
 import {
@@ -24,12 +23,13 @@ import {
   WEIGHT_MAX,
 } from "../../types/limits.ts";
 import { transactionBatchCodec } from "../../types/message.ts";
-import { safetyRecordCodec } from "../../types/safety_record.ts";
-import { syncResponseCodec } from "../../types/sync.ts";
-import { syncRequestCodec } from "../../types/sync_request.ts";
-import { OPERATION_BYTES, signedTransactionCodec, transactionPayloadCodec } from "../../types/transaction.ts";
-import { validatorSetCodec } from "../../types/validator_set.ts";
-import { certificateCodec, signedVoteCodec, timeoutBallot } from "../../types/vote.ts";
+import { syncResponseCodec } from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { OPERATION_BYTES, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { evidenceCodec } from "../../types/votes/evidence.ts";
+import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
+import { validatorSetCodec } from "../../types/votes/validator_set.ts";
+import { certificateCodec, signedVoteCodec, timeoutBallot } from "../../types/votes/vote.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */

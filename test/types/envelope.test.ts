@@ -6,6 +6,7 @@ import t from "tap";
 import { sha256 } from "../../crypto/hashes.ts";
 import { AssertionError } from "../../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import {
   buildEnvelope,
   decodeContent,
@@ -27,11 +28,10 @@ import {
   sealedBytesOf,
   sealedContentCodec,
   sealedEnvelopeCodec,
-} from "../../types/envelope.ts";
-import type { TransactionHash } from "../../types/ids.ts";
-import { SEALING_SIZES } from "../../types/sealing.ts";
-import { TAGS } from "../../types/signing.ts";
-import type { Operation } from "../../types/transaction.ts";
+} from "../../types/sealing/envelope.ts";
+import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 import { hashes, integersFrom, operations } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 import { contents, envelopeFields, envelopes } from "../support/sealed_arbitraries.ts";

@@ -3,13 +3,13 @@
 import t from "tap";
 import { genesisAnswerOf, genesisOf } from "../../client/genesis.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { genesisSchema, genesisTemplateSchema, genesisToJson } from "../../node/operator/genesis_file.ts";
-import { blockCodec, proposalCodec } from "../../types/block.ts";
-import { blockHeaderCodec } from "../../types/block_header.ts";
+import { genesisSchema, genesisTemplateSchema, genesisToJson } from "../../node/config/genesis_file.ts";
+import { blockCodec, proposalCodec } from "../../types/blocks/block.ts";
+import { blockHeaderCodec } from "../../types/blocks/block_header.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { type Genesis, genesisCodec } from "../../types/genesis.ts";
-import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members.ts";
-import { validatorSetCodec } from "../../types/validator_set.ts";
+import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
+import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import {
   closingHeader,
   endingBlock,

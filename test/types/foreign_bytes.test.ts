@@ -4,12 +4,12 @@
 import { Buffer } from "node:buffer";
 import t from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { parseTransaction } from "../../ledger/transaction_bytes.ts";
+import { parseTransaction } from "../../ledger/transactions/transaction_bytes.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
-import { transactionSigningBytes } from "../../types/signing.ts";
-import { OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../types/transaction.ts";
+import { OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { transactionSigningBytes } from "../../types/votes/signing.ts";
 import { CHAIN_ID } from "../support/chain.ts";
 
 const seed = new Uint8Array(32).fill(7);

@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { hexWordAt } from "../../types/bytes.ts";
-import { createRecentHashes, HashList, useBucketSecret } from "../../types/hash_list.ts";
-import { createRecentSet } from "../../types/recent_set.ts";
+import { createRecentHashes, HashList, useBucketSecret } from "../../types/collections/hash_list.ts";
+import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { holds } from "../support/property.ts";
 
 /** Alike but for one digit anywhere: many come twice, and most share their bucket. */

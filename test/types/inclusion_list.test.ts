@@ -6,7 +6,6 @@ import t from "tap";
 import { listsRootOf } from "../../crypto/hashes.ts";
 import { AssertionError } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
-import type { ListEntry } from "../../types/envelope.ts";
 import {
   type ChainId,
   Epoch,
@@ -17,6 +16,8 @@ import {
   View,
   ZERO_HASH,
 } from "../../types/ids.ts";
+import { VALIDATORS_MAX } from "../../types/limits.ts";
+import type { ListEntry } from "../../types/sealing/envelope.ts";
 import {
   type InclusionList,
   inclusionListCodec,
@@ -30,9 +31,8 @@ import {
   listsToSsz,
   listsType,
   signList,
-} from "../../types/inclusion_list.ts";
-import { VALIDATORS_MAX } from "../../types/limits.ts";
-import type { SigningDomain } from "../../types/signing.ts";
+} from "../../types/sealing/inclusion_list.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
 import { holds } from "../support/property.ts";
 import { listsOfOneView } from "../support/sealed_arbitraries.ts";
 

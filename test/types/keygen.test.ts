@@ -4,6 +4,7 @@ import fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { type ChainId, Epoch, ValidatorIndex, type ValidatorSetHash, ZERO_HASH } from "../../types/ids.ts";
+import { TRANSACTION_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import {
   type KeyComplaint,
   type KeygenBody,
@@ -11,10 +12,9 @@ import {
   keygenMessageCodec,
   keygenSigningBytes,
   signedKeygenMessageCodec,
-} from "../../types/keygen.ts";
-import { TRANSACTION_BYTES_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
-import type { KeyId } from "../../types/sealing.ts";
-import { type SigningDomain, TAGS } from "../../types/signing.ts";
+} from "../../types/sealing/keygen.ts";
+import type { KeyId } from "../../types/sealing/sealing.ts";
+import { type SigningDomain, TAGS } from "../../types/votes/signing.ts";
 import { keygenMessages } from "../support/keygen_arbitraries.ts";
 import { holds } from "../support/property.ts";
 

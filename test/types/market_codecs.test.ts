@@ -4,14 +4,20 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import t from "tap";
 import { ZERO_HASH } from "../../types/ids.ts";
-import { decodeMarketEvents, encodeMarketEvent, GONE_REASONS, MARKET_EVENT_BYTES, type MarketEvent } from "../../types/market_event.ts";
+import {
+  decodeMarketEvents,
+  encodeMarketEvent,
+  GONE_REASONS,
+  MARKET_EVENT_BYTES,
+  type MarketEvent,
+} from "../../types/markets/market_event.ts";
 import {
   decodeMarketOperation,
   encodeMarketOperation,
   MARKET_OPERATION_KINDS,
   type MarketOperation,
-} from "../../types/market_operation.ts";
-import { MARKET_STATES, quoteOfOrderId, quoteOrderId } from "../../types/markets.ts";
+} from "../../types/markets/market_operation.ts";
+import { MARKET_STATES, quoteOfOrderId, quoteOrderId } from "../../types/markets/markets.ts";
 import { hashes, integersFrom, record } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 

@@ -16,8 +16,8 @@ import {
   type SealingMessage,
   seedsMessageCodec,
   storedSharesCodec,
-} from "../../types/opening_message.ts";
-import type { Opening, ProvenShare } from "../../types/sealing.ts";
+} from "../../types/sealing/opening_message.ts";
+import type { Opening, ProvenShare } from "../../types/sealing/sealing.ts";
 
 const blockHash = "5".repeat(64) as BlockHash;
 const share = new Uint8Array(32).fill(7);

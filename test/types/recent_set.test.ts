@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { createRecentSet } from "../../types/recent_set.ts";
+import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { holds } from "../support/property.ts";
 
 t.test("createRecentSet: remembers the last values and forgets what is twice as old", async (t) => {

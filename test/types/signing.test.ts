@@ -4,8 +4,8 @@ import fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import { type BlockHash, type ChainId, Epoch, Height, type ValidatorSetHash, View } from "../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain, TAGS, transactionSigningBytes } from "../../types/signing.ts";
-import type { Ballot } from "../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain, TAGS, transactionSigningBytes } from "../../types/votes/signing.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import { ballots } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 

@@ -2,13 +2,13 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { type Block, PLAIN_BLOCK } from "../../types/block.ts";
+import { type Block, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height, View, ZERO_HASH } from "../../types/ids.ts";
 import { BLOCK_OPENINGS_MAX, PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
-import { answerBytesMax, syncResponseCodec } from "../../types/sync.ts";
-import { syncRequestCodec } from "../../types/sync_request.ts";
-import { timeoutBallot } from "../../types/vote.ts";
+import { answerBytesMax, syncResponseCodec } from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */

@@ -4,9 +4,9 @@ import fc from "fast-check";
 import t from "tap";
 import { toHex } from "../../types/bytes.ts";
 import { type Decoded, defineCodec, ssz } from "../../types/codec.ts";
+import { createSlabs, SLAB_BYTES } from "../../types/collections/slab.ts";
 import { BLOCK_TRANSACTIONS_MAX, TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
-import { createSlabs, SLAB_BYTES } from "../../types/slab.ts";
-import { transactionBatchCodec } from "../../types/transaction_list.ts";
+import { transactionBatchCodec } from "../../types/transactions/transaction_list.ts";
 import { holds } from "../support/property.ts";
 
 const library = defineCodec({

@@ -5,7 +5,7 @@ import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
 import { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { SIGNERS_BYTES, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
-import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../types/validator_set.ts";
+import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../types/votes/validator_set.ts";
 import { validatorSets } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 

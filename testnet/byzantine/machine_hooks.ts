@@ -1,10 +1,10 @@
 /** The hooks around a validator's machine: before signing, on persisting, and when a view is entered. Without strategies all passes unchanged. */
 
+import type { Replica } from "../../engine/replica/interface.ts";
 import type { Signer } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
-import type { Replica } from "../../replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { Ballot } from "../../types/vote.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
 import { withInstead } from "../faults/instead.ts";
 import type { Conduct } from "./conduct.ts";
 import type { OwnKeys } from "./own_keys.ts";

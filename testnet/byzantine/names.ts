@@ -1,6 +1,6 @@
 /** Strategies as people type them: `equivocating_leader`, `equivocatingLeader`, or as much of it as says which one is meant. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest.ts";
 
 /** Ends all strategies of a validator. */

@@ -3,7 +3,7 @@
  *  Strategies know only validators: what full nodes and builders say to it, and hear from it by gossip, passes unchanged. An answer that nobody asked
  *  for has no way here: between real nodes each answer belongs to a request. */
 
-import { messageOf } from "../../command/failure.ts";
+import { messageOf } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { Outgoing } from "../../simulator/byzantine/strategy.ts";
@@ -12,7 +12,7 @@ import type { WireMessage } from "../../simulator/trace/facts.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { PeerStatus } from "../../types/sync.ts";
+import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { OpenNetwork } from "../faults/faulty_network.ts";
 import { withInstead } from "../faults/instead.ts";
 import type { Conduct } from "./conduct.ts";

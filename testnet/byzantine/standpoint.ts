@@ -5,7 +5,7 @@ import type { SignerSeat } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
 import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_validator.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SigningDomain } from "../../types/signing.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
 
 export interface Standpoint {
   readonly domain: SigningDomain;

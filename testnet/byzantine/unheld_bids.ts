@@ -5,7 +5,7 @@ import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import { bidSigningBytes, type OfferedBid } from "../../types/bid.ts";
+import { bidSigningBytes, type OfferedBid } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { withInstead } from "../faults/instead.ts";

@@ -3,8 +3,8 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CommandFailure } from "../../command/failure.ts";
-import { OWN_RUNTIME } from "../../command/runtimes.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { ChaosOptions } from "./options.ts";

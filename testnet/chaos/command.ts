@@ -2,8 +2,8 @@
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, messageOf } from "../../command/failure.ts";
-import { createOutput } from "../../command/output.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { createOutput } from "../../node/command/output.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
 import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readCases, readScenario } from "./cases.ts";

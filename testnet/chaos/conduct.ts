@@ -1,9 +1,9 @@
 /** Judges what the validators of a drill sign, store and show, by the simulator's checkers: at the end of the run, and now and then during a long one. */
 
+import { createCustody } from "../../engine/sealing/keygen/custody.ts";
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { createCustody } from "../../sealing/keygen/custody.ts";
-import type { Keygen } from "../../sealing/keygen/interface.ts";
-import { createKeygen } from "../../sealing/keygen/keygen.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import { decisiveOf } from "../../simulator/checks/expectation.ts";

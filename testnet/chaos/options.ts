@@ -1,8 +1,8 @@
 /** Command line of `npm run chaos`. Every mistake is named with what is allowed. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../command/options.ts";
-import type { RuntimeChoice } from "../../command/runtimes.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
+import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];

@@ -2,11 +2,11 @@
  *  anything final soon, do all validators show the same, and has every transaction its answer? */
 
 import { join } from "node:path";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
-import type { Output } from "../../command/output.ts";
-import type { RuntimeChoice } from "../../command/runtimes.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { readGenesis } from "../../node/operator/genesis_file.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import type { Output } from "../../node/command/output.ts";
+import type { RuntimeChoice } from "../../node/command/runtimes.ts";
+import { readGenesis } from "../../node/config/genesis_file.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";

@@ -1,8 +1,8 @@
 /** One scenario on the driver that was asked for: its result for programs, and its record for the page. */
 
 import process from "node:process";
-import { CommandFailure } from "../../command/failure.ts";
-import type { Output } from "../../command/output.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import type { Output } from "../../node/command/output.ts";
 import { INVARIANTS } from "../../simulator/checks/checker.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { ScenarioError } from "../../simulator/run.ts";

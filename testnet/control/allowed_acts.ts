@@ -1,6 +1,6 @@
 /** What can be done to a validator, by how it stands. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import type { ProcessAct } from "./commands.ts";
 import type { ValidatorState } from "./status.ts";
 

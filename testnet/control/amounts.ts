@@ -1,6 +1,6 @@
 /** Amounts as people type them: `200ms`, `1.5s`. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 
 const MS_MAX = 600_000;
 

@@ -2,8 +2,8 @@
  *  (`words.ts`), or a program. */
 
 import * as z from "zod";
-import { CommandFailure } from "../../command/failure.ts";
-import { pathText } from "../../node/operator/json_file.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { pathText } from "../../node/config/json_file.ts";
 import { actionSchema } from "../../simulator/scenario/fault_schema.ts";
 import { byzantineSchema } from "../../simulator/scenario/schema.ts";
 import type { StoreDamage } from "../disk/damage.ts";

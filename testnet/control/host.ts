@@ -3,8 +3,8 @@
  *  is told `down`, or by a signal. */
 
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, failureOf } from "../../command/failure.ts";
-import { END_SIGNALS, runCommand } from "../../command/run.ts";
+import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
+import { END_SIGNALS, runCommand } from "../../node/command/run.ts";
 import { type HostNews, type HostPlan, STAY } from "./host_news.ts";
 import { keepTestnet } from "./keeper.ts";
 

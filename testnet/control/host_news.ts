@@ -1,6 +1,6 @@
 /** What `up` and the process that keeps the testnet say to each other while it starts. */
 
-import type { FailureCode } from "../../command/failure.ts";
+import type { FailureCode } from "../../node/command/failure.ts";
 import type { LiveOptions } from "./live_testnet.ts";
 import type { LiveStatus } from "./status.ts";
 

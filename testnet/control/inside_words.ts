@@ -1,6 +1,6 @@
 /** Commands for what happens inside one validator's process: `byzantine 3 equivocating_leader`, `clock 2 ahead 5s`, `disk 1 full`. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { HONEST, strategiesOf, typedName } from "../byzantine/names.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import type { InsideFault } from "../faults/in_force.ts";

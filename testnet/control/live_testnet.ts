@@ -1,8 +1,8 @@
 /** A testnet that runs until it is told to end, and does what it is told meanwhile: faults between validators, processes that die, wait and
  *  return, and a load that changes. Nothing that happens to its validators ends it. */
 
-import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
-import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { type ChainTiming, type Cluster, createCluster, type ServingBuilder, type ServingValidator } from "../cluster.ts";
 import { prepareDirectory } from "../directory.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";

@@ -9,7 +9,7 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import * as z from "zod";
-import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { runningMs } from "../running_time.ts";
 
 export interface Place {

@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 
 export interface StoreFaults {
   /** Takes the place of an earlier copy. */

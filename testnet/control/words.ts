@@ -1,7 +1,7 @@
 /** Commands for a running testnet as people type them: `partition 0,1/2,3`, `delay 0-3 200ms`, `drop '0>3' 30%`. Every mistake is answered with
  *  what is allowed. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { MESSAGE_KINDS, type MessageKind } from "../../simulator/scenario/manifest.ts";
 import type { LinkFault } from "../faults/port.ts";
 import { millisecondsOf } from "./amounts.ts";

@@ -4,7 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import type { CommandLine } from "../../command/runtimes.ts";
+import type { CommandLine } from "../../node/command/runtimes.ts";
 
 const MIB = 1_024 * 1_024;
 const SMALL_MIB = 64;

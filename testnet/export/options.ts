@@ -2,8 +2,8 @@
 
 import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
-import { CommandFailure } from "../../command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../command/options.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
 import { type ApplicationName, TESTNET_VALIDATORS_MAX } from "../options.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;

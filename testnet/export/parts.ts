@@ -1,7 +1,7 @@
 /** What all engines get: one network, and each validator's own configuration for the paths that the engine gives it. TN13 An engine's files for one
  *  machine have no key of another. */
 
-import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/operator/config.ts";
+import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
 import { addressOf, type PlacedValidator } from "./placement.ts";
 
 export interface NetworkParts {

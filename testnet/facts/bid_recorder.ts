@@ -3,9 +3,9 @@
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { BundleInside } from "../../simulator/trace/facts.ts";
-import { decodeBundle } from "../../types/bid.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { decodeBundle } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { withInstead } from "../faults/instead.ts";
 import { createFactWriter, FACT_FILES_LIMITS } from "./fact_files.ts";
 import { factToText } from "./fact_text.ts";

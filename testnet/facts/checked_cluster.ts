@@ -8,7 +8,7 @@ import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { MemberKeys } from "../../types/members.ts";
+import type { MemberKeys } from "../../types/members/members.ts";
 
 /** `nodes`: the keys of all nodes, where some become validators only after genesis. */
 export async function checkedClusterOf(

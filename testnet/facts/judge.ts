@@ -9,9 +9,9 @@ import { createSets, holderOf } from "../../simulator/checks/sets.ts";
 import { createStallChecker } from "../../simulator/checks/stall.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact, FactType } from "../../simulator/trace/facts.ts";
-import { createRecentSet } from "../../types/recent_set.ts";
-import { ballotSigningBytes } from "../../types/signing.ts";
-import type { SignedVote } from "../../types/vote.ts";
+import { createRecentSet } from "../../types/collections/recent_set.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
 
 export interface Judge {
   /** In the order of their time, which counts from 1970. */

@@ -2,10 +2,10 @@
  *  stands around the parts of the machine and changes nothing: what goes in, what is on disk, and each effect at the moment it is performed. */
 
 import { dirname } from "node:path";
+import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DriverEffect } from "../../node/driver/driver.ts";
 import type { NodeEpochs } from "../../node/machine/epochs.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
-import type { Replica, ReplicaInput } from "../../replica/interface.ts";
 import { kindOf, viewOf } from "../../simulator/cluster/wire.ts";
 import type { Fact, WireMessage } from "../../simulator/trace/facts.ts";
 import { openFileStore } from "../../storage/file_store.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import type { Durable } from "../../replica/interface.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import type { Store } from "../../storage/interface.ts";
 import { listFactFiles } from "./fact_files.ts";

@@ -4,7 +4,7 @@
  *  The connections below stay as they are: a cut link is one over which nothing arrives, and no node knows of it. TN8 The port is for a cluster on
  *  one machine: with any other configuration the node does not start. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";

@@ -5,10 +5,10 @@ import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { readJsonFile } from "../../node/config/json_file.ts";
+import { writeKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/operator/config.ts";
-import { readJsonFile } from "../../node/operator/json_file.ts";
-import { writeKeyFile } from "../../node/operator/key_store.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { chooseFreePorts } from "../ports.ts";
 

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import process from "node:process";
-import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../command/runtimes.ts";
+import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { createSupervisor, describeExit, ProcessEnded, type Supervisor } from "../processes.ts";

@@ -6,7 +6,7 @@ import type { Answer } from "../../client/http.ts";
 import { verifyHoldings } from "../../client/market_proof.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { MARKETS_ACCOUNT } from "../../types/markets.ts";
+import { MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
 import type { TrustOf } from "../chain_trust.ts";
 
 const ATTEMPTS = 60;

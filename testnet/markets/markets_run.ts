@@ -1,7 +1,7 @@
 /** What a run does with its markets: opens them, lets traders trade, and looks in the end whether all money is there. */
 
 import { createRpc } from "../../client/rpc.ts";
-import type { Output } from "../../command/output.ts";
+import type { Output } from "../../node/command/output.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { createTrustOf } from "../chain_trust.ts";
 import { type AccountUses, accountRangesOf, FEE_ASSET } from "../parameters.ts";

@@ -1,7 +1,7 @@
 /** What command lines say about markets and receipts: the same for a run and for a testnet that stays up. */
 
-import { CommandFailure } from "../../command/failure.ts";
-import { integerOf, type OptionValues } from "../../command/options.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import { integerOf, type OptionValues } from "../../node/command/options.ts";
 import type { KeptNetwork } from "../directory.ts";
 
 export interface MarketOptions {

@@ -1,7 +1,7 @@
 /** What the markets of a testnet are: market m trades asset m + 1 for the asset of fees. */
 
 import type { AccountId } from "../../types/ids.ts";
-import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/markets.ts";
 import { FEE_ASSET } from "../parameters.ts";
 
 export const baseAssetOf = (market: number): number => FEE_ASSET + market;

@@ -1,7 +1,7 @@
 /** What the traders of a testnet achieve, as one validator's events tell it: quotes that counted, trades, and how long orders and transfers waited. */
 
 import type { ChainEvent } from "../../client/events.ts";
-import { createBoundedMap } from "../../types/bounded_map.ts";
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { MarketsSummary } from "../summary.ts";
 import { TICK_VALUE, UNIT } from "./parameters.ts";

@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import t from "tap";
-import type { SealingSuite } from "../../../types/sealing.ts";
+import type { SealingSuite } from "../../../types/sealing/sealing.ts";
 import { SEALING_GOLDEN_FILE, sealingGolden } from "../../conformance/sealing_golden.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";

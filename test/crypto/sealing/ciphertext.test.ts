@@ -6,7 +6,7 @@ import t from "tap";
 import { AssertionError } from "../../../types/assert.ts";
 import { asciiBytes, bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import { SEALING_SIZES, type Share } from "../../../types/sealing.ts";
+import { SEALING_SIZES, type Share } from "../../../types/sealing/sealing.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";
 import {

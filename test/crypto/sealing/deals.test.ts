@@ -6,7 +6,7 @@ import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyDeal } from "../../../types/sealing.ts";
+import type { KeyDeal } from "../../../types/sealing/sealing.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";
 import { all, contextOf, counting, dealOf, fast, freshKey, indices, keyOfDeals, recipientsOf, sharesOf, type Tested } from "./support.ts";

@@ -10,7 +10,7 @@ import { loadSodium } from "../../../node/machine/sodium.ts";
 import { fastGroup } from "../../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyDeal, SealingSuite, Share } from "../../../types/sealing.ts";
+import type { KeyDeal, SealingSuite, Share } from "../../../types/sealing/sealing.ts";
 
 export const sodiumGroup = createSodiumGroup(await loadSodium());
 export { fastGroup, nobleGroup };

@@ -3,8 +3,8 @@
 import t from "tap";
 import type { AccountId } from "../../../types/ids.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
-import type { MarketOperation } from "../../../types/market_operation.ts";
-import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { ALICE, BOB, CAROL, FEE_ASSET, testGenesis } from "../ledger_world.ts";
 import {
   CASH,

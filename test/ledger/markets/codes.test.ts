@@ -4,8 +4,8 @@ import t from "tap";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../ledger/markets/market_codes.ts";
 import type { MarketLimits } from "../../../ledger/markets/market_limits.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { MarketOperation } from "../../../types/market_operation.ts";
-import { ALL_MARKETS } from "../../../types/markets.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, operation } from "../ledger_world.ts";
 import {
   CASH,

@@ -4,14 +4,20 @@ import type { Ledger, MarketsSwitch } from "../../../ledger/ledger.ts";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
 import type { MarketLimits } from "../../../ledger/markets/market_limits.ts";
-import { describeCode } from "../../../ledger/result_codes.ts";
+import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
-import { decodeMarketEvents, type MarketEvent } from "../../../types/market_event.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/market_operation.ts";
-import { ALL_MARKETS, DEFAULT_MARKET_FIGURES, type Holding, type MarketParameters, type MarketsReader } from "../../../types/markets.ts";
-import type { Operation } from "../../../types/transaction.ts";
+import { decodeMarketEvents, type MarketEvent } from "../../../types/markets/market_event.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
+import {
+  ALL_MARKETS,
+  DEFAULT_MARKET_FIGURES,
+  type Holding,
+  type MarketParameters,
+  type MarketsReader,
+} from "../../../types/markets/markets.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, GENESIS_TIME_MS, ISSUER, LedgerWorld, testGenesis } from "../ledger_world.ts";
 
 export const VENUE = account("venue");

@@ -1,7 +1,7 @@
 /** What the order of transactions in a block cannot do (X21 to X24), in every order and with every transaction in either lane; and what strangers and standstills cannot do. */
 
 import t from "tap";
-import { MARKETS_ACCOUNT } from "../../../types/markets.ts";
+import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { ALICE, BOB, CAROL, operation } from "../ledger_world.ts";
 import {
   CASH,

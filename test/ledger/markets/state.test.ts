@@ -5,11 +5,11 @@ import { ByteVectorType, ContainerType, ListCompositeType } from "@chainsafe/ssz
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { MARKET_DEPTHS } from "../../../ledger/markets/market_limits.ts";
-import { outcomeOf } from "../../../ledger/markets/merkle_list.ts";
+import { outcomeOf } from "../../../ledger/tables/merkle_list.ts";
 import type { BlockEvents, StateSnapshot, TransactionReceipt } from "../../../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import { bytesOfChunk } from "../../../types/chunk.ts";
-import type { MarketOperation } from "../../../types/market_operation.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { createPrng, type Prng } from "../../support/prng.ts";
 import { ALICE, BOB, CAROL, GENESIS_TIME_MS, transfer } from "../ledger_world.ts";
 import {

@@ -1,8 +1,8 @@
 /** Who trades with whom, at what price and cost (X14 to X18, X20, X23 to X27). */
 
 import t from "tap";
-import type { MarketOperation } from "../../../types/market_operation.ts";
-import { quoteOrderId } from "../../../types/markets.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { quoteOrderId } from "../../../types/markets/markets.ts";
 import { ALICE, BOB, CAROL } from "../ledger_world.ts";
 import {
   CASH,

@@ -1,16 +1,16 @@
 /** When a builder is asked, what it is asked, and where its bids go; over a fake builder and a fake machine. */
 
 import t from "tap";
-import type { ConsiderRequest } from "../../../builder/interface.ts";
-import { RANDOMNESS_BYTES } from "../../../builder/make_bid.ts";
+import type { ConsiderRequest } from "../../../engine/builder/interface.ts";
+import { RANDOMNESS_BYTES } from "../../../engine/builder/make_bid.ts";
+import type { FinalizedBlock, Opportunity } from "../../../engine/replica/interface.ts";
 import { type BuilderAgentOptions, createBuilderAgent } from "../../../node/builder/agent.ts";
 import { createBuiltBlocks } from "../../../node/builder/built_blocks.ts";
 import { BUILDER_AGENT_LIMITS } from "../../../node/limits.ts";
-import { createLanePlaces } from "../../../node/rpc/lane_places.ts";
+import { createLanePlaces } from "../../../node/rpc/readers/lane_positions.ts";
 import { NETWORK_LIMITS } from "../../../p2p/limits.ts";
-import type { FinalizedBlock, Opportunity } from "../../../replica/interface.ts";
-import type { OfferedBid } from "../../../types/bid.ts";
-import type { Block } from "../../../types/block.ts";
+import type { OfferedBid } from "../../../types/blocks/bid.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { type AccountId, type BlockHash, Height, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../../types/limits.ts";
 

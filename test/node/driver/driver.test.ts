@@ -1,14 +1,14 @@
 /** The driver against a scripted machine and a store whose writes finish when the test says so: the order of everything is a trace. */
 
 import t from "tap";
-import { CommandFailure, exitCodeOf } from "../../../command/failure.ts";
+import type { Durable, ReplicaEffect, ReplicaInput, Step } from "../../../engine/replica/interface.ts";
+import { CommandFailure, exitCodeOf } from "../../../node/command/failure.ts";
 import { createDriver, type DriverEffect } from "../../../node/driver/driver.ts";
 import { createInputQueue } from "../../../node/driver/input_queue.ts";
-import type { Durable, ReplicaEffect, ReplicaInput, Step } from "../../../replica/interface.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { Epoch, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
-import { emptySafetyRecord } from "../../../types/safety_record.ts";
-import { timeoutBallot } from "../../../types/vote.ts";
+import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
+import { timeoutBallot } from "../../../types/votes/vote.ts";
 import { momentAt } from "../../support/consensus_fixture.ts";
 import { fc } from "../../support/seeded.ts";
 

@@ -1,10 +1,10 @@
 /** What the door hears of final blocks. */
 
 import t from "tap";
+import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createEffects, type EffectsOptions } from "../../../node/driver/effects.ts";
 import { createDoor } from "../../../node/ingress/door.ts";
 import { DOOR_LIMITS } from "../../../node/limits.ts";
-import type { FinalizedBlock } from "../../../replica/interface.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 
 t.test("W1: what a builder's bundle has executed of our clients' transactions is no longer ahead of anybody", async (t) => {

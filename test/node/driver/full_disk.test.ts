@@ -9,9 +9,9 @@ import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-import { exitCodeOf } from "../../../command/failure.ts";
+import { exitCodeOf } from "../../../node/command/failure.ts";
 import { openFailure } from "../../../node/driver/store_errors.ts";
-import { describeDisk, fullDiskOf } from "../../../storage/full_disk.ts";
+import { describeDisk, fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { runValidatorScript } from "../validator_script.ts";
 
 const VALIDATOR = fileURLToPath(new URL("../../support/full_disk_validator.ts", import.meta.url));

@@ -2,11 +2,11 @@
 
 import fc from "fast-check";
 import t from "tap";
+import type { Durable, ReplicaInput } from "../../../engine/replica/interface.ts";
 import { mergeDurable } from "../../../node/driver/durable_batch.ts";
 import { createInputQueue } from "../../../node/driver/input_queue.ts";
-import type { Durable, ReplicaInput } from "../../../replica/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
-import type { BoundaryProof } from "../../../types/boundary.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import {
   type AccountId,
   type BlockHash,
@@ -17,10 +17,10 @@ import {
   ValidatorIndex,
   View,
 } from "../../../types/ids.ts";
-import { emptySafetyRecord } from "../../../types/safety_record.ts";
-import type { KeyId } from "../../../types/sealing.ts";
+import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import { timeoutBallot } from "../../../types/vote.ts";
+import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
+import { timeoutBallot } from "../../../types/votes/vote.ts";
 import { boundaries } from "../../conformance/epoch_samples.ts";
 import { holds } from "../../support/property.ts";
 

@@ -2,10 +2,10 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { exitCodeOf } from "../../../command/failure.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { exitCodeOf } from "../../../node/command/failure.ts";
 import { createSigner, type ProposalToSign, type Signer } from "../../../node/driver/signer.ts";
-import { PLAIN_BLOCK } from "../../../types/block.ts";
+import { PLAIN_BLOCK } from "../../../types/blocks/block.ts";
 import {
   type BlockHash,
   type BodyRoot,
@@ -18,8 +18,8 @@ import {
   type ValidatorSetHash,
   View,
 } from "../../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../../types/signing.ts";
-import { type Ballot, timeoutBallot } from "../../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../../types/votes/signing.ts";
+import { type Ballot, timeoutBallot } from "../../../types/votes/vote.ts";
 import { createFastBls } from "../../support/fast_bls.ts";
 import { holds } from "../../support/property.ts";
 

@@ -3,8 +3,8 @@
 import { setImmediate } from "node:timers/promises";
 import pino from "pino";
 import t from "tap";
+import type { ReplicaSnapshot } from "../../../engine/replica/interface.ts";
 import { createSnapshotSaver } from "../../../node/driver/effects.ts";
-import type { ReplicaSnapshot } from "../../../replica/interface.ts";
 import { snapshotOf } from "../../storage/fixtures.ts";
 
 async function writtenOf(due: readonly number[]): Promise<readonly number[]> {

@@ -1,8 +1,8 @@
 /** V1 against a driver that is told what its views cost. */
 
 import t from "tap";
+import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createViewPacing } from "../../../node/driver/view_pacing.ts";
-import type { ReplicaInput } from "../../../replica/interface.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, View } from "../../../types/ids.ts";
 
 const START: ReplicaInput = { type: "start" };

@@ -3,9 +3,9 @@
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { startHistory } from "../../../node/history/indexer.ts";
-import { HistoryRanges } from "../../../storage/history_ranges.ts";
+import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
-import { OPERATION_BYTES, OPERATION_KINDS } from "../../../types/transaction.ts";
+import { OPERATION_BYTES, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { blockHashOf, blockOf, finalityOf, hashOf, operationOf } from "../../storage/fixtures.ts";
 
 const HEIGHTS = 3;

@@ -1,8 +1,8 @@
 /** D6: batches of validators are taken or refused as a whole. */
 
 import t from "tap";
+import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createBatchIngress } from "../../../node/ingress/batch_ingress.ts";
-import type { ReplicaInput } from "../../../replica/interface.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { bytesOf, hashOf, parse } from "./ingress_bench.ts";

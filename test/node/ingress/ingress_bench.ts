@@ -1,12 +1,12 @@
 /** An ingress with a parser, workers and a machine that the test plays. */
 
+import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { type CheckVerdict, INVALID, isSealCheck, VALID, type WorkerCheck } from "../../../node/ingress/signature_ring.ts";
 import { createTransactionIngress, type TransactionIngressOptions } from "../../../node/ingress/transaction_ingress.ts";
-import type { ReplicaInput } from "../../../replica/interface.ts";
 import type { ParseResult } from "../../../types/application.ts";
-import type { SealedEnvelope } from "../../../types/envelope.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
-import type { KeyId } from "../../../types/sealing.ts";
+import type { SealedEnvelope } from "../../../types/sealing/envelope.ts";
+import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 
 export const peer: Sender = { type: "relay", peer: "p" as PeerKey };

@@ -22,8 +22,8 @@ import {
 } from "../../../node/ingress/signature_workers.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
-import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../../types/envelope.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
+import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../../types/sealing/envelope.ts";
 
 const seed = new Uint8Array(32).fill(7);
 const publicKey = ed25519PublicKeyOf(seed);

@@ -6,7 +6,7 @@ import type { TransactionIngressOptions } from "../../../node/ingress/transactio
 import type { Refusal } from "../../../types/application.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../../types/limits.ts";
-import type { KeyId } from "../../../types/sealing.ts";
+import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { bench, bytesOf, hashOf, KEY, parse, peer, settle } from "./ingress_bench.ts";
 
 t.test("fromClient: good, malformed and forged, each gets its own answer in order", async (t) => {

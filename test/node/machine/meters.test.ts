@@ -1,9 +1,9 @@
 /** What a node counts of real files and a real ledger, by a clock that moves 2 ms whenever it is read. */
 
 import t from "tap";
-import { describeCode } from "../../../ledger/result_codes.ts";
+import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
-import { createRealFiles } from "../../../storage/real_files.ts";
+import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { ALICE, BOB } from "../../ledger/ledger_world.ts";
 import { MarketWorld } from "../../ledger/markets/market_world.ts";
 import { place } from "../markets/traded_node.ts";

@@ -3,6 +3,8 @@
 import t from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../../crypto/hashes.ts";
+import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
+import { sealingOf } from "../../../node/config/identity.ts";
 import {
   createSealingOptions,
   requireSealable,
@@ -12,12 +14,10 @@ import {
   takesSealed,
 } from "../../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
-import { DEFAULT_PARAMETERS } from "../../../node/operator/genesis_file.ts";
-import { sealingOf } from "../../../node/operator/identity.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyId } from "../../../types/sealing.ts";
+import type { KeyId } from "../../../types/sealing/sealing.ts";
 
 const suite = await loadSealingSuite();
 const seedOf = (index: number) => new Uint8Array(32).fill(index + 1);

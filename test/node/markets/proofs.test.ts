@@ -5,7 +5,7 @@ import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyRecei
 import { siblingsOfEntry } from "../../../node/markets/event_trees.ts";
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import { Height } from "../../../types/ids.ts";
-import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/market_proof.ts";
+import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ALICE, BOB, CAROL, operation } from "../../ledger/ledger_world.ts";
 import { cancel, DAVE } from "../../ledger/markets/market_world.ts";
 import { flawOf } from "../rpc/described.ts";

@@ -6,14 +6,14 @@ import { createMarketHistory, type MarketHistory } from "../../../node/markets/m
 import { EVENTS_MAX, startOrderIndex } from "../../../node/markets/order_index.ts";
 import { createMarketRecorder } from "../../../node/markets/recorder.ts";
 import type { MarketsCore } from "../../../node/rpc/core.ts";
-import { HistoryRanges } from "../../../storage/history_ranges.ts";
+import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { MarketEvents } from "../../../storage/market_events.ts";
-import { blockHeaderCodec } from "../../../types/block.ts";
-import type { BuiltBlock } from "../../../types/builder.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
-import type { MarketOperation } from "../../../types/market_operation.ts";
-import { certificateCodec } from "../../../types/vote.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
 import { certify, genesisWith, header } from "../../client/fake_node.ts";
 import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "../../ledger/markets/market_world.ts";
 

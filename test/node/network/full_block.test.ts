@@ -3,10 +3,10 @@
 
 import t from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
+import type { FinalityEntry, OperationEntry } from "../../../engine/replica/interface.ts";
+import { listQuorumOf } from "../../../engine/replica/sealing/sealing.ts";
 import { createSyncServer } from "../../../node/network/sync_server.ts";
-import type { FinalityEntry, OperationEntry } from "../../../replica/interface.ts";
-import { listQuorumOf } from "../../../replica/sealing/sealing.ts";
-import type { Block } from "../../../types/block.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import {
   BLOCK_BODY_BYTES_MAX,
@@ -16,9 +16,9 @@ import {
   SEALED_LANE_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
 } from "../../../types/limits.ts";
-import type { KeyId, Opening } from "../../../types/sealing.ts";
-import { type SyncRequest, syncResponseCodec } from "../../../types/sync.ts";
-import { syncRequestCodec } from "../../../types/sync_request.ts";
+import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
+import { type SyncRequest, syncResponseCodec } from "../../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../../types/sync/sync_request.ts";
 import { ballotOf, createFixture, headerOver } from "../../support/consensus_fixture.ts";
 import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 

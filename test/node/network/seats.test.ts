@@ -1,6 +1,7 @@
 /** A node after the validators have changed: "e" sits where "a" did, first among the seats and last among the links. */
 
 import t from "tap";
+import type { NodeConfig } from "../../../node/config/config.ts";
 import type { NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { reportLinks } from "../../../node/network/linked_validators.ts";
@@ -8,14 +9,13 @@ import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
 import { nameOfLink, presentSeats, unreachableSeats, weightsOfLinks } from "../../../node/network/seats.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
-import type { NodeConfig } from "../../../node/operator/config.ts";
-import { type MembersCore, membersJson } from "../../../node/rpc/members.ts";
+import { type MembersCore, membersJson } from "../../../node/rpc/routes/members.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { PeerAddresses } from "../../../p2p/options.ts";
-import type { BoundaryProof } from "../../../types/boundary.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";
-import { ANY_STORE } from "../../../types/members.ts";
-import type { ValidatorSet, ValidatorSetContext } from "../../../types/validator_set.ts";
+import { ANY_STORE } from "../../../types/members/members.ts";
+import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 
 const keyOf = (name: string): string => name.charCodeAt(0).toString(16).repeat(32);
 const setOf = (epoch: number, names: string): ValidatorSet => ({

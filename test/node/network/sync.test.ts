@@ -1,15 +1,15 @@
 /** Requests to peers and answers to peers. */
 
 import t from "tap";
+import type { FinalityEntry, OperationEntry, ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createSyncClient, type RequestEffect } from "../../../node/network/sync_client.ts";
 import { createSyncServer } from "../../../node/network/sync_server.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
-import type { FinalityEntry, OperationEntry, ReplicaInput } from "../../../replica/interface.ts";
-import type { Block } from "../../../types/block.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES_MAX, RANGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync.ts";
+import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
 import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 
 const peerKey = (name: string) => name as PeerKey;

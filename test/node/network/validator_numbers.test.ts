@@ -4,9 +4,9 @@ import t from "tap";
 import { openRenewable } from "../../../node/network/renewable_network.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import type { Network } from "../../../p2p/interface.ts";
-import type { BoundaryProof } from "../../../types/boundary.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch } from "../../../types/ids.ts";
-import type { ValidatorSet, ValidatorSetContext } from "../../../types/validator_set.ts";
+import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 
 const keyOf = (name: string): string => name.charCodeAt(0).toString(16).repeat(32);
 const setOf = (epoch: number, names: string): ValidatorSet => ({

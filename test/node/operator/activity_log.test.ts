@@ -1,12 +1,12 @@
 /** What the log shows of the network's events, and how often. */
 
 import t from "tap";
+import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createActivityLog } from "../../../node/operator/activity_log.ts";
 import { standingOf } from "../../../node/operator/activity_state.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
-import type { FinalizedBlock } from "../../../replica/interface.ts";
-import type { Conviction } from "../../../types/member_table.ts";
-import { ANY_STORE, type Member } from "../../../types/members.ts";
+import type { Conviction } from "../../../types/members/member_table.ts";
+import { ANY_STORE, type Member } from "../../../types/members/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";
 
 function fixture(standing: () => readonly string[] = () => [], convictions: readonly Conviction[] = []) {

@@ -1,7 +1,7 @@
 /** E25: a node does not start on blocks that contradict its checkpoint. */
 
 import t from "tap";
-import { requireCheckpoint } from "../../../node/operator/checkpoint.ts";
+import { requireCheckpoint } from "../../../node/config/checkpoint.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
 
 t.test("E25: requireCheckpoint: another block at its height is refused; none, or no checkpoint, is not", async (t) => {

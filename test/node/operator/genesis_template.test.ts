@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { readTemplate } from "../../../node/operator/genesis_template.ts";
+import { readTemplate } from "../../../node/config/genesis_template.ts";
 
 t.test("readTemplate: a time in seconds or microseconds is kept, with a warning that shows the milliseconds", async (t) => {
   const base = mkdtempSync(join(tmpdir(), "sealstone-template-"));

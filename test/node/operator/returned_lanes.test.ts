@@ -1,11 +1,11 @@
 /** SL6 in the configuration of a node: which heights may be given back unopened, and when a node refuses to start with them. */
 
 import t from "tap";
-import { CommandFailure } from "../../../command/failure.ts";
-import { configSchema } from "../../../node/operator/config.ts";
+import type { OperationEntry } from "../../../engine/replica/interface.ts";
+import { CommandFailure } from "../../../node/command/failure.ts";
+import { configSchema } from "../../../node/config/config.ts";
 import { requireUnopened } from "../../../node/operator/returned_lanes.ts";
-import type { OperationEntry } from "../../../replica/interface.ts";
-import type { Opening } from "../../../types/sealing.ts";
+import type { Opening } from "../../../types/sealing/sealing.ts";
 
 const operations = (openings: Readonly<Record<number, readonly Opening[]>>) => (height: number) =>
   openings[height] === undefined ? undefined : ({ openings: openings[height] } as OperationEntry);

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { readJson } from "../../../node/operator/json_text.ts";
-import { decodeText } from "../../../node/operator/text_file.ts";
-import { amountBelow, wholeNumberOf } from "../../../node/operator/whole_number.ts";
+import { readJson } from "../../../node/config/json_text.ts";
+import { decodeText } from "../../../node/config/text_file.ts";
+import { amountBelow, wholeNumberOf } from "../../../node/config/whole_number.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { holds } from "../../support/property.ts";
 

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { createRpcApp } from "../../../node/rpc/app.ts";
-import { createRecentSummaries } from "../../../node/rpc/block_summaries.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
+import { createRecentSummaries } from "../../../node/rpc/readers/block_summaries.ts";
 import { assert } from "../../../types/assert.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
 import { fakeCore, hex } from "./fake_core.ts";

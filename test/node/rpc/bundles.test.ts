@@ -1,20 +1,20 @@
 /** Bundles of searchers: their way to the builder, and what the RPC says of them and of the builder. */
 
 import t from "tap";
-import { BUILDER_LIMITS, createBuilder } from "../../../builder/builder.ts";
-import { BUNDLE_REFUSALS, type BundleId, type BundleStatus, type NotIncludedReason } from "../../../builder/bundle.ts";
-import { STRATEGIES } from "../../../builder/strategies.ts";
 import { type Account, accountFromSeed } from "../../../client/keys.ts";
 import { signOpen } from "../../../client/open.ts";
 import { transfer } from "../../../client/operations.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
-import { describeCode } from "../../../ledger/result_codes.ts";
+import { BUILDER_LIMITS, createBuilder } from "../../../engine/builder/builder.ts";
+import { BUNDLE_REFUSALS, type BundleId, type BundleStatus, type NotIncludedReason } from "../../../engine/builder/bundle.ts";
+import { STRATEGIES } from "../../../engine/builder/strategies.ts";
+import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import { lastingRefusal } from "../../../node/builder/setup.ts";
 import { standingOf } from "../../../node/builder/standing.ts";
 import { type BundleRequest, createBundleIngress, type SubmitBundleResult } from "../../../node/ingress/bundle_ingress.ts";
 import { INVALID, VALID } from "../../../node/ingress/signature_ring.ts";
 import type { BuilderCore } from "../../../node/rpc/core.ts";
-import { createHistogram } from "../../../node/rpc/histogram.ts";
+import { createHistogram } from "../../../node/rpc/readers/histogram.ts";
 import { createRateLimiter } from "../../../p2p/rate_limiter.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";

@@ -1,9 +1,9 @@
 /** Which height accounts are proved at: one that a final header names under a certificate of its own, and no older one than need be. */
 
 import t from "tap";
-import type { FrozenAccounts } from "../../../ledger/frozen_accounts.ts";
-import { type CertifiedAccounts, createCertifiedAccounts } from "../../../node/rpc/certified_accounts.ts";
-import type { FinalizedBlock } from "../../../replica/interface.ts";
+import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
+import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
+import { type CertifiedAccounts, createCertifiedAccounts } from "../../../node/rpc/readers/certified_accounts.ts";
 import { Height } from "../../../types/ids.ts";
 
 interface Shape {

@@ -3,7 +3,7 @@
 import { Agent, request } from "node:http";
 import t, { type Test } from "tap";
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import { startRpcServer } from "../../../node/rpc/server.ts";
+import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
 import { appOf, HASH } from "./fake_core.ts";

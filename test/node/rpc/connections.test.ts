@@ -2,7 +2,7 @@
 
 import t, { type Test } from "tap";
 import { createRpcApp } from "../../../node/rpc/app.ts";
-import { startRpcServer } from "../../../node/rpc/server.ts";
+import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { until } from "../../p2p/support.ts";
 import { upgradeTo } from "../../support/hostile/requests.ts";
 import { connectRaw } from "../../support/raw_client.ts";

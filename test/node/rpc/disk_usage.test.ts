@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
-import { type DiskUsage, readDiskUsage, watchDiskUsage } from "../../../node/rpc/disk_usage.ts";
+import { type DiskUsage, readDiskUsage, watchDiskUsage } from "../../../node/rpc/readers/disk_usage.ts";
 
 const usageOf = (freeBytes: number): DiskUsage => ({ bytes: new Map(), freeBytes, sizeBytes: 9 });
 

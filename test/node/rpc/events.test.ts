@@ -5,8 +5,8 @@ import t from "tap";
 import { RPC_LIMITS } from "../../../node/limits.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import { FOLLOWERS_MAX } from "../../../node/rpc/events.ts";
-import { startRpcServer } from "../../../node/rpc/server.ts";
+import { startRpcServer } from "../../../node/rpc/http/server.ts";
+import { FOLLOWERS_MAX } from "../../../node/rpc/routes/events.ts";
 import { fakeCore, hex } from "./fake_core.ts";
 import { growing, PAYEE, rethrow, sender } from "./growing_node.ts";
 

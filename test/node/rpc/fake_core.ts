@@ -1,14 +1,14 @@
 /** A node for the RPC's tests: one final block, and parts that a test replaces; and how its answers are asked for and judged. */
 
 import type { Test } from "tap";
+import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { createContents } from "../../../node/history/contents.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
-import { DEFAULT_PARAMETERS } from "../../../node/operator/genesis_file.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import { createHistogram } from "../../../node/rpc/histogram.ts";
+import { createHistogram } from "../../../node/rpc/readers/histogram.ts";
 import type { Refusal } from "../../../types/application.ts";
-import { PLAIN_BLOCK } from "../../../types/block.ts";
+import { PLAIN_BLOCK } from "../../../types/blocks/block.ts";
 import {
   type BlockHash,
   type BodyRoot,
@@ -22,7 +22,7 @@ import {
   View,
 } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
-import type { Certificate } from "../../../types/vote.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
 
 export const hex = (byte: string) => byte.repeat(32);
 export const HASH = hex("ab") as TransactionHash;

@@ -1,10 +1,10 @@
 /** `/ready` on chains that are idle, busy and stalled. */
 
 import t from "tap";
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import { whyStalled } from "../../../node/rpc/health.ts";
-import { whyNotFinalOf } from "../../../node/rpc/why_not_final.ts";
-import type { ReplicaStatus } from "../../../replica/interface.ts";
+import { whyNotFinalOf } from "../../../node/rpc/diagnostics/why_not_final.ts";
+import { whyStalled } from "../../../node/rpc/routes/health.ts";
 import { appOf, fakeCore, hex } from "./fake_core.ts";
 
 const HOUR_MS = 3_600_000;

@@ -8,7 +8,7 @@ import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import type { TransactionLocation } from "../../../storage/interface.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
 import { Height } from "../../../types/ids.ts";
-import type { Operation } from "../../../types/transaction.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 import { flawOf } from "./described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, hex, isFailure, judges } from "./fake_core.ts";
 

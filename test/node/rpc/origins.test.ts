@@ -1,7 +1,7 @@
 /** Programs in browsers: a page's script reads the RPC's answers when the configuration names where the page is from. */
 
 import t, { type Test } from "tap";
-import { startRpcServer } from "../../../node/rpc/server.ts";
+import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { appOf } from "./fake_core.ts";
 
 const WALLET = "https://wallet.example";

@@ -5,14 +5,14 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import type { SubmitResult } from "../../../node/rpc/core.ts";
-import { startRpcServer } from "../../../node/rpc/server.ts";
+import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
-import { certificateCodec } from "../../../types/vote.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
 import { flawOf } from "./described.ts";
 import {
   appOf,

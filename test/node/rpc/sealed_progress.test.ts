@@ -1,8 +1,8 @@
 /** Blocks from ordered to executed: where their transactions stand meanwhile, and how long the opening took. */
 
 import t from "tap";
-import { createSealedProgress } from "../../../node/rpc/sealed_progress.ts";
-import type { FinalizedBlock, OrderedBlock } from "../../../replica/interface.ts";
+import type { FinalizedBlock, OrderedBlock } from "../../../engine/replica/interface.ts";
+import { createSealedProgress } from "../../../node/rpc/readers/sealed_progress.ts";
 import { type BlockHash, Height, type TransactionHash } from "../../../types/ids.ts";
 
 const hash = (name: string) => name as TransactionHash;

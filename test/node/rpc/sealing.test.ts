@@ -2,13 +2,13 @@
 
 import t from "tap";
 import { sealingOf, transactionStatusOf } from "../../../client/answers.ts";
-import type { SealingAnswer } from "../../../node/rpc/sealing_answer.ts";
-import type { OperationEntry, ReplicaStatus } from "../../../replica/interface.ts";
-import type { KeygenStatus } from "../../../sealing/keygen/interface.ts";
-import { blockHeaderCodec } from "../../../types/block.ts";
+import type { OperationEntry, ReplicaStatus } from "../../../engine/replica/interface.ts";
+import type { KeygenStatus } from "../../../engine/sealing/keygen/interface.ts";
+import type { SealingAnswer } from "../../../node/rpc/readers/sealing_response.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyId, Opening } from "../../../types/sealing.ts";
-import { certificateCodec } from "../../../types/vote.ts";
+import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
 import { flawOf } from "./described.ts";
 import { appOf, BLOCK_HASH, call, certificate, fakeCore, HASH, header, hex, isFailure, judges } from "./fake_core.ts";
 

@@ -1,12 +1,12 @@
 /** What a node says about its sealing key: nothing, how far it is, or the key with a header and a certificate that prove it. */
 
 import t from "tap";
-import { createSealingAnswer, describeKeygen } from "../../../node/rpc/sealing_answer.ts";
-import type { FinalityEntry, ReplicaStatus } from "../../../replica/interface.ts";
-import type { KeygenStatus, LiveSealingKey } from "../../../sealing/keygen/interface.ts";
-import type { Block } from "../../../types/block.ts";
+import type { FinalityEntry, ReplicaStatus } from "../../../engine/replica/interface.ts";
+import type { KeygenStatus, LiveSealingKey } from "../../../engine/sealing/keygen/interface.ts";
+import { createSealingAnswer, describeKeygen } from "../../../node/rpc/readers/sealing_response.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
-import type { KeyId } from "../../../types/sealing.ts";
+import type { KeyId } from "../../../types/sealing/sealing.ts";
 
 const dealing: KeygenStatus = {
   phase: "dealing",

@@ -1,10 +1,10 @@
 /** What a node says that has a validator's keys and does not sign. */
 
 import t from "tap";
-import type { MembersCore } from "../../../node/rpc/members.ts";
-import { seatSentence } from "../../../node/rpc/seat_sentence.ts";
+import { seatSentence } from "../../../node/rpc/diagnostics/inactive_message.ts";
+import type { MembersCore } from "../../../node/rpc/routes/members.ts";
 import type { StoreId } from "../../../types/ids.ts";
-import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members.ts";
+import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";
 
 const [OURS, LOST] = ["91c0".repeat(8) as StoreId, "7f3a".repeat(8) as StoreId];

@@ -1,10 +1,10 @@
 /** Transactions as JSON: the same bytes as the codec gives, and mistakes named by their path. */
 
 import t from "tap";
-import { transactionFromJson } from "../../../node/rpc/transaction_json.ts";
+import { transactionFromJson } from "../../../node/rpc/routes/transaction_json.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../../types/ids.ts";
-import { type SignedTransaction, signedTransactionCodec } from "../../../types/transaction.ts";
+import { type SignedTransaction, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 
 const hex = (byte: string) => byte.repeat(32);
 

@@ -1,12 +1,12 @@
 /** Why a height was slow or is missing, told from the messages that a node got. */
 
 import t from "tap";
+import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createViewLog, type ViewLog } from "../../../node/driver/view_log.ts";
-import { explainViews } from "../../../node/rpc/why_height.ts";
-import type { ReplicaInput } from "../../../replica/interface.ts";
-import type { BlockHeader } from "../../../types/block.ts";
+import { explainViews } from "../../../node/rpc/diagnostics/why_height.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { Height, type Moment } from "../../../types/ids.ts";
-import type { VoteKind } from "../../../types/vote.ts";
+import type { VoteKind } from "../../../types/votes/vote.ts";
 import { flawOf } from "./described.ts";
 import { appOf, call, HASH, isFailure, judges } from "./fake_core.ts";
 

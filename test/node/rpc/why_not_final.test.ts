@@ -1,12 +1,12 @@
 /** The sentence that tells an operator whose move it is, for every state a node can be in. */
 
 import t from "tap";
-import { type FinalityView, quorumWeight, whyNotFinal } from "../../../node/rpc/why_not_final.ts";
-import type { ReplicaStatus } from "../../../replica/interface.ts";
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
+import { type FinalityView, quorumWeight, whyNotFinal } from "../../../node/rpc/diagnostics/why_not_final.ts";
 import { type BlockHash, Epoch, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
-import { isQuorum } from "../../../types/validator_set.ts";
-import type { VoteKind } from "../../../types/vote.ts";
+import { isQuorum } from "../../../types/votes/validator_set.ts";
+import type { VoteKind } from "../../../types/votes/vote.ts";
 
 const NOW_MS = 1_700_000_000_000;
 const HOUR_MS = 3_600_000;

@@ -5,8 +5,8 @@ import { createActLedger } from "../../../simulator/byzantine/act_ledger.ts";
 import type { ByzantineContext } from "../../../simulator/byzantine/strategy.ts";
 import type { WireMessage } from "../../../simulator/trace/facts.ts";
 import { Epoch, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
-import { Signers } from "../../../types/validator_set.ts";
-import type { Certificate } from "../../../types/vote.ts";
+import { Signers } from "../../../types/votes/validator_set.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
 
 const SELF = ValidatorIndex.of(2);
 const context = { self: SELF } as unknown as ByzantineContext;

@@ -7,8 +7,8 @@ import { OPEN_STRATEGIES, STRATEGIES } from "../../../simulator/scenario/manifes
 import type { WireMessage } from "../../../simulator/trace/facts.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../../types/message.ts";
-import { syncResponseCodec } from "../../../types/sync.ts";
-import { syncRequestCodec } from "../../../types/sync_request.ts";
+import { syncResponseCodec } from "../../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../../types/sync/sync_request.ts";
 import { accusedHonest, brokenHeights, byzantineValidator, runShortly, type ShortRun } from "./strategies_support.ts";
 
 type OpenStrategyName = (typeof OPEN_STRATEGIES)[number];

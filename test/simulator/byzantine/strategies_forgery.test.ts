@@ -9,13 +9,13 @@ import type { ByzantineContext } from "../../../simulator/byzantine/strategy.ts"
 import type { StrategyName } from "../../../simulator/scenario/manifest.ts";
 import type { WireMessage } from "../../../simulator/trace/facts.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import type { Proposal } from "../../../types/block.ts";
+import type { Proposal } from "../../../types/blocks/block.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import { decodeMessage } from "../../../types/message.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../../types/signing.ts";
-import { Signers } from "../../../types/validator_set.ts";
-import type { Ballot, Certificate, SignedVote } from "../../../types/vote.ts";
+import { ballotSigningBytes, proposalSigningBytes } from "../../../types/votes/signing.ts";
+import { Signers } from "../../../types/votes/validator_set.ts";
+import type { Ballot, Certificate, SignedVote } from "../../../types/votes/vote.ts";
 import { ballotOf, createFixture, type Fixture, headerOver, timeoutOf } from "../../support/consensus_fixture.ts";
 import { byzantineValidator, runShortly, type ShortRun } from "./strategies_support.ts";
 

@@ -5,11 +5,11 @@ import { bidHashOf, bodyRootOf, hashTransaction } from "../../../crypto/hashes.t
 import { createBidsChecker } from "../../../simulator/checks/bids.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import { createFastEd25519 } from "../../../simulator/cluster/fast_signatures.ts";
-import { type Bid, type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, NO_BID } from "../../../types/bid.ts";
-import type { Block } from "../../../types/block.ts";
+import { type Bid, type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, NO_BID } from "../../../types/blocks/bid.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, type BidHash, type BlockHash, type BodyRoot, Height, View, ZERO_HASH } from "../../../types/ids.ts";
-import type { KeyId, SealingKey } from "../../../types/sealing.ts";
+import type { KeyId, SealingKey } from "../../../types/sealing/sealing.ts";
 import { firstViolation, makeBlock, saved, type Untimed, worldOf } from "./history.ts";
 
 const ED25519 = createFastEd25519();

@@ -2,16 +2,16 @@
 
 import t from "tap";
 import { hashTransaction, sha256 } from "../../../crypto/hashes.ts";
-import { dealtKey } from "../../../sealing/keygen/dealer.ts";
+import { dealtKey } from "../../../engine/sealing/keygen/dealer.ts";
 import { createEavesdropper } from "../../../simulator/checks/eavesdropper.ts";
 import { createLeaks } from "../../../simulator/checks/leaked_shares.ts";
 import { createSealedBlocks } from "../../../simulator/checks/sealed_blocks.ts";
 import { createIrrevocable } from "../../../simulator/checks/secrecy.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import { assert } from "../../../types/assert.ts";
-import { buildEnvelope } from "../../../types/envelope.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
+import { buildEnvelope } from "../../../types/sealing/envelope.ts";
 import { ballotOf } from "../../support/consensus_fixture.ts";
 import { firstViolation, makeBlock, proposes, signs, type Untimed, worldOf } from "./history.ts";
 

@@ -1,7 +1,7 @@
 /** M5 and M6 from the outside: each fault fires, the closest legal history is silent. */
 
 import t from "tap";
-import { TRANSACTION_CODES } from "../../../ledger/result_codes.ts";
+import { TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { createFeesChecker, DEAR_MULTIPLE } from "../../../simulator/checks/fees.ts";
 import { KEYGEN_PER_VALIDATOR } from "../../../simulator/checks/pool.ts";
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";

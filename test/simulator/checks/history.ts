@@ -2,18 +2,18 @@
  *  which tests take away, or to which they add, the one thing that a checker must notice. */
 
 import { bodyRootOf, hashHeader, hashTransaction, sha256 } from "../../../crypto/hashes.ts";
-import type { Durable } from "../../../replica/interface.ts";
+import type { Durable } from "../../../engine/replica/interface.ts";
 import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactOf, FactType } from "../../../simulator/trace/facts.ts";
-import { type Block, type BlockHeader, PLAIN_BLOCK, type Proposal } from "../../../types/block.ts";
+import { type Block, type BlockHeader, PLAIN_BLOCK, type Proposal } from "../../../types/blocks/block.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { Height, type StateRoot, ValidatorIndex, View } from "../../../types/ids.ts";
-import { emptySafetyRecord, type SafetyRecord } from "../../../types/safety_record.ts";
-import type { Ballot, Certificate } from "../../../types/vote.ts";
+import { emptySafetyRecord, type SafetyRecord } from "../../../types/votes/safety_record.ts";
+import type { Ballot, Certificate } from "../../../types/votes/vote.ts";
 import {
   ballotOf,
   createFixture,

@@ -15,7 +15,7 @@ import { createStallChecker, stallGraceMs } from "../../../simulator/checks/stal
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
-import { isQuorum as productQuorum, Signers, weightOfSigners } from "../../../types/validator_set.ts";
+import { isQuorum as productQuorum, Signers, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import { ballotOf } from "../../support/consensus_fixture.ts";
 import {
   entered,
@@ -313,7 +313,7 @@ t.test(
   },
 );
 
-t.test("quorum: every split of small weights, as types/validator_set.ts has it; a third is what two quorums share", async (t) => {
+t.test("quorum: every split of small weights, as types/votes/validator_set.ts has it; a third is what two quorums share", async (t) => {
   const members = (bits: number): number[] => ALL.filter((index) => ((bits >> index) & 1) === 1);
   let compared = 0;
   for (const weights of [

@@ -10,9 +10,9 @@ import { createJustificationChecker } from "../../../simulator/checks/justificat
 import { createShownCertificates } from "../../../simulator/checks/shown_certificates.ts";
 import { createSuspects } from "../../../simulator/checks/suspects.ts";
 import type { WireMessage } from "../../../simulator/trace/facts.ts";
-import type { Block } from "../../../types/block.ts";
+import type { Block } from "../../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import type { Ballot, Certificate } from "../../../types/vote.ts";
+import type { Ballot, Certificate } from "../../../types/votes/vote.ts";
 import { ballotOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import {
   allViolations,

@@ -8,10 +8,10 @@ import { createSameOpeningsChecker } from "../../../simulator/checks/same_openin
 import { createSealedBlocks } from "../../../simulator/checks/sealed_blocks.ts";
 import { createIrrevocable, createSecrecyChecker } from "../../../simulator/checks/secrecy.ts";
 import { createShareDisciplineChecker } from "../../../simulator/checks/share_discipline.ts";
-import type { ListEntry } from "../../../types/envelope.ts";
 import { Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
-import type { KeyId, Opening } from "../../../types/sealing.ts";
+import type { ListEntry } from "../../../types/sealing/envelope.ts";
+import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
 import { ballotOf } from "../../support/consensus_fixture.ts";
 import { finalizes, firstViolation, type MadeBlock, makeBlock, proposes, saved, signs, stores, type Untimed, worldOf } from "./history.ts";
 

@@ -9,9 +9,9 @@ import { createOneCertificateChecker } from "../../../simulator/checks/one_certi
 import { createRecordedFirstChecker } from "../../../simulator/checks/recorded_first.ts";
 import { createShownCertificates } from "../../../simulator/checks/shown_certificates.ts";
 import { createSignedOnceChecker } from "../../../simulator/checks/signed_once.ts";
-import type { Evidence } from "../../../types/evidence.ts";
 import { Epoch, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { PenaltyReason } from "../../../types/sender.ts";
+import type { Evidence } from "../../../types/votes/evidence.ts";
 import { ballotOf, directly, RELAY, timeoutOf } from "../../support/consensus_fixture.ts";
 import {
   entered,

@@ -6,11 +6,11 @@ import { bodyOf, expiryHeightOf } from "../../../simulator/checks/bodies.ts";
 import type { Checker } from "../../../simulator/checks/checker.ts";
 import { createFinalChain } from "../../../simulator/checks/final_chain.ts";
 import { createValidityChecker } from "../../../simulator/checks/validity.ts";
-import type { BlockHeader } from "../../../types/block.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type AccountId, Epoch, Height, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
-import { buildTransaction } from "../../../types/transaction.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { CHAIN_ID } from "../../support/chain.ts";
 import {
   fault,

@@ -1,10 +1,10 @@
 /** The simulated disk: what a crash keeps, loses or tears, and what the next start notices. */
 
 import { test } from "tap";
-import type { Durable } from "../../../replica/interface.ts";
+import type { Durable } from "../../../engine/replica/interface.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "../../../simulator/cluster/disk.ts";
 import { type ChainId, Epoch, Height, View } from "../../../types/ids.ts";
-import { emptySafetyRecord } from "../../../types/safety_record.ts";
+import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
 import { blockHashOf, blockOf, evidenceOf, finalityOf, operationOf } from "../../storage/fixtures.ts";
 
 const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/result_codes.ts";
-import type { FinalizedBlock } from "../../../replica/interface.ts";
+import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { Violation } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";

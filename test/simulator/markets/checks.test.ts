@@ -7,8 +7,8 @@ import { beginningOfTrade, comparedGenesis, TRADERS } from "../../../simulator/m
 import type { MarketsModel } from "../../../simulator/markets/model.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
-import { encodeMarketOperation } from "../../../types/market_operation.ts";
-import type { Operation } from "../../../types/transaction.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 
 const CHAIN_ID = "ab".repeat(32) as ChainId;
 const [BUYER, SELLER] = TRADERS as [(typeof TRADERS)[0], (typeof TRADERS)[0]];

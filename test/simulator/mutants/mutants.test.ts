@@ -5,8 +5,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { CommandFailure } from "../../../command/failure.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { CommandFailure } from "../../../node/command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import { type HuntResult, huntMutant, replayCommand } from "../../../simulator/mutants/hunting.ts";
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
@@ -59,7 +59,7 @@ t.test(
   "PB3: applyMutant: the bug is in force where it is planted, what is not loaded yet is named, without it nothing differs",
   async (t) => {
     t.same(probe(), { before: [], after: [], quorum: [false, false, true] });
-    t.same(probe("quorum-at-half"), { before: ["types/validator_set.ts"], after: [], quorum: [false, true, true] });
+    t.same(probe("quorum-at-half"), { before: ["types/votes/validator_set.ts"], after: [], quorum: [false, true, true] });
     t.match(probe("votes-again"), { after: ["consensus/safety_rules.ts"], quorum: [false, false, true] });
   },
 );

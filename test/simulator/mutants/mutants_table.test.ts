@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { PLAYBILL } from "../../../simulator/epochs/playbill.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {

@@ -1,7 +1,7 @@
 /** Points of interest of builders: each by a short history made by hand, next to one that must not count. Node 64 is a builder's. */
 
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
-import type { BundleGroup } from "../../../types/building.ts";
+import type { BundleGroup } from "../../../types/blocks/building.ts";
 import type { AccountId, BidHash, TransactionHash } from "../../../types/ids.ts";
 import { Height } from "../../../types/ids.ts";
 import { hashOf, headerOf, SAMPLE_FACTS } from "../report/sample_facts.ts";

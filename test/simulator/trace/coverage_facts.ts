@@ -1,14 +1,14 @@
 /** Facts made by hand, for the tests of coverage points. */
 
-import type { Durable } from "../../../replica/interface.ts";
+import type { Durable } from "../../../engine/replica/interface.ts";
 import type { Fact, FactOf, WireMessage } from "../../../simulator/trace/facts.ts";
-import type { BlockHeader } from "../../../types/block.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { type ChainId, Epoch, Height, type StateRoot, ValidatorIndex, View } from "../../../types/ids.ts";
-import { signedKeygenMessageCodec } from "../../../types/keygen.ts";
-import type { KeyId, Opening } from "../../../types/sealing.ts";
+import { signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
+import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason } from "../../../types/sender.ts";
-import type { SyncResponse } from "../../../types/sync.ts";
-import type { VoteKind } from "../../../types/vote.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { VoteKind } from "../../../types/votes/vote.ts";
 import { blockOf, certificateOf, type HeaderFields, hashOf, headerOf, proposalOf, recordOf, voteOf } from "../report/sample_facts.ts";
 
 export const atUs = 1_000;

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import t from "tap";
 import { RecentMap } from "../../../simulator/trace/recent_map.ts";
-import { createBoundedMap } from "../../../types/bounded_map.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { holds } from "../../support/property.ts";
 
 const acts = fc.array(fc.record({ act: fc.constantFrom("set", "set", "get", "delete"), key: fc.nat(12) }), { maxLength: 80, size: "max" });

@@ -6,8 +6,8 @@ import { createTwinsChecker, type FinalBlock, finalBlocksOf, type TwinsChecker }
 import { createTwinsFixture } from "../../../simulator/twins/fixture.ts";
 import type { TwinsScenario } from "../../../simulator/twins/scenario.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, View } from "../../../types/ids.ts";
-import { Signers } from "../../../types/validator_set.ts";
-import type { Ballot, VoteKind } from "../../../types/vote.ts";
+import { Signers } from "../../../types/votes/validator_set.ts";
+import type { Ballot, VoteKind } from "../../../types/votes/vote.ts";
 
 /** Instance 4 is the second copy of validator 0. */
 const SCENARIO: TwinsScenario = { type: "twins", validators: 4, twins: [0], rounds: [] };

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "../../../simulator/workload/receipt_ledger.ts";
-import type { BlockHeader } from "../../../types/block.ts";
-import type { BuiltBlock } from "../../../types/builder.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { Height } from "../../../types/ids.ts";
-import { BUILDER_BOND_ACCOUNT, type TransactionPayload } from "../../../types/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, type TransactionPayload } from "../../../types/transactions/transaction.ts";
 import {
   ALICE,
   BOB,

@@ -3,9 +3,9 @@
  *  lies in the facts on their way to the auditor. */
 
 import { bodyRootOf, chainIdOf, genesisBlockHash, hashHeader } from "../../../crypto/hashes.ts";
+import type { OperationEntry } from "../../../engine/replica/interface.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { createNullApplication } from "../../../ledger/null_application.ts";
-import type { OperationEntry } from "../../../replica/interface.ts";
 import type { CheckedCluster, Checker, Violation } from "../../../simulator/checks/checker.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
@@ -15,7 +15,7 @@ import { createAuditor } from "../../../simulator/workload/auditor.ts";
 import { WORKLOAD_DEPOSITS } from "../../../simulator/workload/genesis.ts";
 import { createWorkload, WORKLOAD_FEES, type Workload, workloadGenesis } from "../../../simulator/workload/workload.ts";
 import type { Application, ParsedTransaction, Refusal } from "../../../types/application.ts";
-import { type Block, type BlockHeader, PLAIN_BLOCK } from "../../../types/block.ts";
+import { type Block, type BlockHeader, PLAIN_BLOCK } from "../../../types/blocks/block.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import {
   type BlockHash,
@@ -28,7 +28,7 @@ import {
   View,
 } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
-import type { Certificate } from "../../../types/vote.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
 import { createFastBls, createFastEd25519 } from "../../support/fast_bls.ts";
 
 const STEP_US = 10_000;

@@ -6,7 +6,7 @@ import t from "tap";
 import { encodeTransaction, messageOf, readTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../../types/ids.ts";
-import { type SignedTransaction, signedTransactionCodec, signingMessageOf } from "../../../types/transaction.ts";
+import { type SignedTransaction, signedTransactionCodec, signingMessageOf } from "../../../types/transactions/transaction.ts";
 import { holds } from "../../support/property.ts";
 
 const integer = fc.oneof(fc.nat(), fc.maxSafeNat(), fc.constantFrom(0, 2 ** 32, Number.MAX_SAFE_INTEGER));

@@ -3,7 +3,7 @@
 
 import t from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/result_codes.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { DEFAULT_WORKLOAD } from "../../../simulator/scenario/defaults.ts";
 import type { Workload } from "../../../simulator/scenario/manifest.ts";
 import { UNREACHABLE_CODES } from "../../../simulator/workload/invalid_traffic.ts";

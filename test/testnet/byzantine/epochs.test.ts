@@ -9,12 +9,12 @@ import type { Network } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
 import type { StrategyName } from "../../../simulator/scenario/manifest.ts";
 import { createMisbehaviour } from "../../../testnet/byzantine/misbehaviour.ts";
-import type { BoundaryProof } from "../../../types/boundary.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
-import { ballotSigningBytes, type SigningDomain } from "../../../types/signing.ts";
-import type { ValidatorSet, ValidatorSetContext } from "../../../types/validator_set.ts";
-import type { Ballot } from "../../../types/vote.ts";
+import { ballotSigningBytes, type SigningDomain } from "../../../types/votes/signing.ts";
+import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
+import type { Ballot } from "../../../types/votes/vote.ts";
 
 const { suite: bls } = await loadBlsSuite();
 const keys = { blsSecretKey: bls.deriveSecretKey(new Uint8Array(32).fill(1)), ed25519Seed: new Uint8Array(32).fill(2) };

@@ -1,10 +1,10 @@
 /** The hooks of a real validator between parts that write down what reaches them, and strategies that the test makes up. */
 
 import t from "tap";
+import type { Durable } from "../../../engine/replica/interface.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import type { Network, NetworkHandlers } from "../../../p2p/interface.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
-import type { Durable } from "../../../replica/interface.ts";
 import type { ByzantineMachine } from "../../../simulator/byzantine/byzantine_validator.ts";
 import { createConduct } from "../../../testnet/byzantine/conduct.ts";
 import { withMachineHooks } from "../../../testnet/byzantine/machine_hooks.ts";
@@ -12,7 +12,7 @@ import { withNetworkHooks } from "../../../testnet/byzantine/network_hooks.ts";
 import type { OwnKeys } from "../../../testnet/byzantine/own_keys.ts";
 import type { Message } from "../../../types/message.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import type { Ballot, SignedVote } from "../../../types/vote.ts";
+import type { Ballot, SignedVote } from "../../../types/votes/vote.ts";
 
 const HONEST: ByzantineMachine = {
   ballots: (ballot) => [ballot],

@@ -6,7 +6,7 @@ import { loadedFrom } from "../../support/loaded_files.ts";
 t.test("TN8: scripts/validator.ts loads nothing of the simulator or the testnet, whose own launcher does", async (t) => {
   const isFault = (file: string): boolean => /^(simulator|testnet)\//.test(file);
   const shipped = loadedFrom("scripts/validator.ts");
-  t.ok(shipped.has("replica/replica.ts"), "imports are followed");
+  t.ok(shipped.has("engine/replica/replica.ts"), "imports are followed");
   t.same([...shipped].filter(isFault), []);
   t.ok(loadedFrom("testnet/launcher.ts").has("simulator/byzantine/equivocating_leader.ts"));
 });

@@ -1,7 +1,7 @@
 /** What the command line comes to: scenarios, drills of processes, and what is refused before anything starts. */
 
 import t from "tap";
-import { PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { listLibrary } from "../../../simulator/scenario/library.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
-import { fullDiskOf } from "../../../storage/full_disk.ts";
+import { fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { createFaultyDisk } from "../../../testnet/disk/faulty_disk.ts";
 import type { FaultFeed, FaultInForce, InsideFault } from "../../../testnet/faults/in_force.ts";
 import { IDENTITY, scriptedSaves } from "../../storage/fixtures.ts";

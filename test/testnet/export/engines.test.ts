@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
-import { configSchema } from "../../../node/operator/config.ts";
+import { configSchema } from "../../../node/config/config.ts";
 import { composeFiles } from "../../../testnet/export/compose.ts";
 import { kubernetesFiles } from "../../../testnet/export/kubernetes.ts";
 import type { Engine, NetworkParts } from "../../../testnet/export/parts.ts";

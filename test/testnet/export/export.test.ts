@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
+import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { type ProcessResult, runProcess } from "../../../scripts/gate/processes.ts";
 import { KUBERNETES_PROGRAMS, startKubernetesApi } from "./kubernetes_api.ts";

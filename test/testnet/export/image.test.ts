@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { loadedFrom } from "../../support/loaded_files.ts";
 
 const read = (name: string): string => readFileSync(join(PROJECT_ROOT, name), "utf8");
@@ -14,7 +14,7 @@ t.test("Dockerfile.dockerignore: lets in every source that a validator and its t
   const loaded = ["scripts/validator.ts", "node/ingress/signature_worker.ts", "node/openapi/writer.ts"].flatMap((entry) => [
     ...loadedFrom(entry),
   ]);
-  t.ok(loaded.includes("replica/replica.ts"), "imports are followed");
+  t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");
   t.same(
     loaded.filter((file) => !allowed.some((path) => file === path || file.startsWith(`${path}/`))),
     [],

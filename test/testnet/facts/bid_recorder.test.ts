@@ -7,7 +7,7 @@ import t from "tap";
 import type { Machine, ReplaceableParts } from "../../../node/machine/machine.ts";
 import { withBidFacts } from "../../../testnet/facts/bid_recorder.ts";
 import { createFactReader } from "../../../testnet/facts/fact_reader.ts";
-import { encodeBundle } from "../../../types/bid.ts";
+import { encodeBundle } from "../../../types/blocks/bid.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
 import { ALL_SAMPLES } from "../../simulator/report/sample_facts.ts";

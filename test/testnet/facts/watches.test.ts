@@ -4,7 +4,7 @@ import t from "tap";
 import type { Trigger } from "../../../simulator/scenario/manifest.ts";
 import { createWatches } from "../../../testnet/facts/watches.ts";
 import { Epoch, ValidatorIndex, View } from "../../../types/ids.ts";
-import { emptySafetyRecord } from "../../../types/safety_record.ts";
+import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
 
 const NOTHING = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
 const TIMEOUT = { ...emptySafetyRecord(Epoch.ZERO, View.of(1)), hasTimedOut: true };

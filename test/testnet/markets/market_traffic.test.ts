@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import t from "tap";
 import { createMarketTraffic, type MarketTrafficOptions } from "../../../testnet/markets/market_traffic.ts";
 import { deriveAccounts } from "../../../testnet/network_files.ts";
-import { signedTransactionCodec } from "../../../types/transaction.ts";
+import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { fakeCore } from "../../node/rpc/fake_core.ts";
 
 t.test("L3: a maker waits while no validator serves, and asks for its nonce when that has run too far", async (t) => {

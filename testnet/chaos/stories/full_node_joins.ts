@@ -1,6 +1,6 @@
 /** `add` in a drill. */
 
-import { CommandFailure } from "../../../command/failure.ts";
+import { CommandFailure } from "../../../node/command/failure.ts";
 import type { Story } from "./story.ts";
 
 const FOLLOWS_MS_MAX = 30_000;

@@ -1,9 +1,9 @@
 /** Runs a drill of processes of which some are of an older release, and judges what all releases show: everybody agrees, everything submitted is answered,
  *  nobody ended who was not to. What older ones write down of themselves, if they do, is in words of their own. */
 
-import { CommandFailure } from "../../../command/failure.ts";
-import type { Output } from "../../../command/output.ts";
-import type { RuntimeChoice } from "../../../command/runtimes.ts";
+import { CommandFailure } from "../../../node/command/failure.ts";
+import type { Output } from "../../../node/command/output.ts";
+import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import { keepTestnet } from "../../control/keeper.ts";
 import type { Drill, LiveOptions } from "../../control/live_testnet.ts";

@@ -1,6 +1,6 @@
 /** Two processes with one key: the worst mistake of an operator. */
 
-import { CommandFailure, EXIT_CODES } from "../../../command/failure.ts";
+import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
 import type { Story } from "./story.ts";
 
 export const oneKeyTwice: Story = {

@@ -1,7 +1,7 @@
 /** What a drill of processes can do to its testnet, and what becomes of a mistake that it finds. */
 
-import { CommandFailure, type FailureCode, failureOf } from "../../../command/failure.ts";
-import type { Output } from "../../../command/output.ts";
+import { CommandFailure, type FailureCode, failureOf } from "../../../node/command/failure.ts";
+import type { Output } from "../../../node/command/output.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";

@@ -1,0 +1,103 @@
+/** One block: who made it, what is in it, and whether the validators really signed that. */
+
+import { useState } from "preact/hooks";
+import type { Height } from "../../../types/ids.ts";
+import { useProof } from "../proof/prove.ts";
+import type { Checked } from "../proof/questions.ts";
+import { asShown, Seal } from "../proof/seal.tsx";
+import { dateText, numberText, shortHash } from "../words.ts";
+import { blockOf, type ShownBlock } from "./answers.ts";
+import { Facts, Nothing } from "./facts.tsx";
+import { useAnswer } from "./use_answer.ts";
+
+const ROWS_FIRST = 50;
+
+export function BlockPage({ node, name }: { readonly node: string; readonly name: string }) {
+  const block = useAnswer(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
+  const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
+  const proof = useProof<"block">(node, question, `${block?.height}`);
+  if (!block) return <Nothing answer={block} what={`final block ${name.slice(0, 64)}`} />;
+  const { height, hash, parentHash, timeMs, proposer, view, builder, paid, transactionCount, sealedCount } = block;
+  return (
+    <section class="panel">
+      <header class="title">
+        <h1>Block {numberText(height)}</h1>
+        <Seal
+          checked={asShown<"block">(proof, (proven) => isShown(proven, block))}
+          what={`Block ${height}, its place and its transactions`}
+        />
+        <nav aria-label="Blocks beside this one">
+          {height > 1 && <a href={`#/block/${height - 1}`}>← {numberText(height - 1)}</a>}
+          <a href={`#/block/${height + 1}`}>{numberText(height + 1)} →</a>
+        </nav>
+      </header>
+      <Facts
+        facts={[
+          ["Time", dateText(timeMs)],
+          ["Proposed by", `v${proposer}, in view ${numberText(view)}`],
+          ["Built by", builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>],
+          ...(builder === undefined ? [] : [["Paid for it", numberText(paid)] as const]),
+          ["Transactions", `${numberText(transactionCount)}, ${numberText(sealedCount)} of them sealed`],
+          ["Hash", <code key="hash">{hash}</code>],
+          [
+            "Block before",
+            <a key="parent" href={`#/block/${parentHash}`}>
+              {shortHash(parentHash)}
+            </a>,
+          ],
+        ]}
+      />
+      <Results block={block} />
+    </section>
+  );
+}
+
+function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: true }>, block: ShownBlock): boolean {
+  const named = new Set<string>(value.transactions);
+  return (
+    value.hash === block.hash &&
+    value.transactions.join() === block.transactions.join() &&
+    (["parentHash", "timeMs", "proposer", "view", "transactionCount", "sealedCount"] as const).every(
+      (name) => header[name] === block[name],
+    ) &&
+    block.results.every(({ hash, lane }) => lane === "bundle" || named.has(hash))
+  );
+}
+
+function Results({ block: { results } }: { readonly block: ShownBlock }) {
+  const [count, setCount] = useState(ROWS_FIRST);
+  if (results.length === 0) return <p class="soft">An empty block: it keeps an idle chain going.</p>;
+  return (
+    <>
+      <div class="wide">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Transaction</th>
+              <th scope="col">Lane</th>
+              <th scope="col">Result, as this node says</th>
+            </tr>
+          </thead>
+          <tbody>
+            {results.slice(0, count).map(({ hash, lane, code, codeName }) => (
+              <tr key={hash}>
+                <th scope="row">
+                  <a href={`#/transaction/${hash}`}>
+                    <code>{shortHash(hash)}</code>
+                  </a>
+                </th>
+                <td>{lane}</td>
+                <td class={code === 0 ? "" : "warn"}>{codeName}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {results.length > count && (
+        <button type="button" onClick={() => setCount(count + 500)}>
+          Show more of {numberText(results.length)}
+        </button>
+      )}
+    </>
+  );
+}

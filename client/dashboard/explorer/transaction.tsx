@@ -1,0 +1,224 @@
+/** One transaction: what became of it, how it got there and how long each step took, and what it says. */
+
+import { useEffect, useState } from "preact/hooks";
+import type { TransactionHash } from "../../../types/ids.ts";
+import { integerOf, objectOf, textOf } from "../../json.ts";
+import { ask } from "../ask.ts";
+import type { Feed } from "../feed/feed.ts";
+import { useProof } from "../proof/prove.ts";
+import { asShown, Seal } from "../proof/seal.tsx";
+import { useStore } from "../store.ts";
+import { amountText, clockText, countOf, msText, numberText, shortHash } from "../words.ts";
+import { assetsOf, type Details, detailsOf, type Operation, operationOf, STEPS } from "./answers.ts";
+import { Facts, Nothing } from "./facts.tsx";
+import { useAnswer } from "./use_answer.ts";
+
+const AGAIN_MS = 500;
+
+interface TransactionProps {
+  readonly feed: Feed;
+  readonly node: string;
+  readonly hash: string;
+}
+
+export function TransactionPage({ feed, node, hash }: TransactionProps) {
+  const path = `/v1/transactions/${encodeURIComponent(hash)}`;
+  const status = useAnswer(`${node}${path}`, statusOf, AGAIN_MS);
+  const isFinal = status?.name === "final";
+  const details = useAnswer(isFinal ? `${node}${path}/details` : undefined, detailsOf);
+  const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
+  const proof = useProof<"place">(node, isFinal ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isFinal}`);
+  if (!status) return <Nothing answer={status} what="such transaction" />;
+  return (
+    <section class="panel">
+      <header class="title">
+        <h1>Transaction</h1>
+        <code>{hash}</code>
+      </header>
+      {!isFinal && <p role="status">{describe(status)}</p>}
+      {details && (
+        <>
+          <Journey times={{ ...details.times, ...firstSteps }} isSealed={details.lane === "sealed"} />
+          <Facts
+            facts={[
+              ["Result", <Result key="result" {...{ feed, node, hash, details }} />],
+              [
+                "Place",
+                <span key="place" class="place">
+                  <a href={`#/block/${details.height}`}>Block {numberText(details.height)}</a>, {details.lane} lane, number{" "}
+                  {details.index + 1}{" "}
+                  <Seal
+                    checked={asShown<"place">(proof, ({ value }) => value.height === details.height && value.index === details.index)}
+                    what="Its place in the chain"
+                  />
+                </span>,
+              ],
+              ["Content", <Content key="content" {...{ feed, node, hash, details }} />],
+            ]}
+          />
+          <Operations details={details} node={node} />
+        </>
+      )}
+    </section>
+  );
+}
+
+function statusOf(value: unknown) {
+  const json = objectOf(value);
+  const name = textOf(json?.status);
+  if (name === undefined) return undefined;
+  const dropped = objectOf(json?.dropped);
+  return { name, height: integerOf(json?.height), expiryHeight: integerOf(json?.expiryHeight), advice: textOf(dropped?.advice) };
+}
+
+function describe({ name, height, expiryHeight, advice }: NonNullable<ReturnType<typeof statusOf>>): string {
+  if (name === "ordered") return `Its place in block ${height} is final; its block waits to be opened and executed.`;
+  if (name === "pending")
+    return `It waits in the pool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
+  return advice === undefined ? "This node does not know it." : `It was dropped: ${advice}.`;
+}
+
+type FinalProps = TransactionProps & { readonly details: Details };
+
+/** X59: only some chains have results in their state. */
+function Result({ feed, node, hash, details }: FinalProps) {
+  const { hasMarkets: isProvable } = useStore(feed.state);
+  const question = { type: "receipt", hash: hash as TransactionHash } as const;
+  const checked = asShown<"receipt">(
+    useProof<"receipt">(node, isProvable ? question : undefined, `${hash} ${isProvable}`),
+    ({ value }) =>
+      value.height === details.height &&
+      value.code === details.code &&
+      (details.operations ?? []).every(({ code }, index) => code === value.operationCodes[index]),
+  );
+  return (
+    <span class="result">
+      <b class={details.code === 0 ? "good" : "warn"}>{details.codeName}</b>{" "}
+      {isProvable ? (
+        <Seal checked={checked} what="Its result" />
+      ) : (
+        <span class="seal open">the word of this node: this chain certifies balances, not results</span>
+      )}
+    </span>
+  );
+}
+
+const textOfAll = (operations: readonly (Operation | undefined)[]): string =>
+  JSON.stringify(operations.map((each) => [each?.kind, each?.asset, each?.account, `${each?.amount}`, each?.terms]));
+
+/** The hash of an open transaction names all that it says. */
+function Content({ node, hash, details: { sender, operations = [], operationCount, lane } }: FinalProps) {
+  const question = { type: "content", hash: hash as TransactionHash } as const;
+  const checked = asShown<"content">(
+    useProof<"content">(node, sender === undefined ? undefined : question, hash),
+    ({ value }) =>
+      lane === "open" &&
+      value.sender === sender &&
+      value.operations.length === operationCount &&
+      textOfAll(value.operations.slice(0, operations.length).map(operationOf)) === textOfAll(operations),
+  );
+  if (sender === undefined) return <>nobody can tell who sent it</>;
+  return (
+    <span class="content">
+      sent by <a href={`#/account/${sender}`}>{shortHash(sender)}</a>{" "}
+      <Seal checked={checked} what="Its sender and what its operations say" />
+    </span>
+  );
+}
+
+/** Only the node that took it from its sender knows when that was, and a leader sends itself no list. So of these two steps, the earliest of all nodes. */
+function useFirstSteps(nodes: readonly string[], path: string | undefined): Details["times"] {
+  const [first, setFirst] = useState<Details["times"]>({});
+  useEffect(() => {
+    if (path === undefined || nodes.length < 2) return;
+    const take = (json: unknown): void => {
+      for (const step of ["accepted", "listed"] as const) {
+        const atMs = detailsOf(json)?.times[step];
+        if (atMs !== undefined) setFirst((known) => ({ ...known, [step]: Math.min(atMs, known[step] ?? atMs) }));
+      }
+    };
+    for (const node of nodes) void ask(`${node}${path}/details`).then(take);
+  }, [path]);
+  return first;
+}
+
+type Step = keyof Details["times"];
+
+/** Each with the time that passed since the step before. */
+function Journey({ times, isSealed }: { readonly times: Details["times"]; readonly isSealed: boolean }) {
+  const words: Readonly<Record<Step, string>> = {
+    accepted: "submitted",
+    listed: "listed",
+    proposed: "proposed",
+    certified: "certified",
+    final: isSealed ? "ordered for good" : "final",
+    opened: "opened",
+    executed: "executed",
+  };
+  const steps = STEPS.flatMap((step) => {
+    const atMs = times[step];
+    // A list that this node sent afterwards brought it into no block.
+    return atMs === undefined || (step === "listed" && atMs > (times.proposed ?? atMs)) ? [] : [{ step, atMs }];
+  });
+  const [first, last] = [steps[0], steps.at(-1)];
+  if (first === undefined || last === undefined) return <p class="soft">This node was not there, or has forgotten when what happened.</p>;
+  return (
+    <>
+      <ol class="journey">
+        {steps.map(({ step, atMs }, index) => {
+          const tookMs = atMs - (steps[index - 1]?.atMs ?? atMs);
+          const untilNextMs = (steps[index + 1]?.atMs ?? atMs) - atMs;
+          return (
+            <li key={step} style={{ flexGrow: Math.max(0, untilNextMs / Math.max(1, last.atMs - first.atMs)) }}>
+              <b>{words[step]}</b>
+              <span>{index === 0 ? clockText(atMs) : `+ ${msText(Math.max(0, tookMs))}`}</span>
+            </li>
+          );
+        })}
+      </ol>
+      <p class="soft">{msText(last.atMs - first.atMs)} in all</p>
+    </>
+  );
+}
+
+function Operations({ details: { operations, operationCount }, node }: { readonly details: Details; readonly node: string }) {
+  const assets = useAnswer(`${node}/v1/genesis`, assetsOf);
+  if (operations === undefined) return <p>Nobody can read what it says.</p>;
+  return (
+    <div class="wide">
+      <table>
+        <caption>{countOf(operationCount ?? operations.length, "operation")}</caption>
+        <thead>
+          <tr>
+            <th scope="col">What</th>
+            <th scope="col">Amount</th>
+            <th scope="col">Asset</th>
+            <th scope="col">Account</th>
+            <th scope="col">Result</th>
+          </tr>
+        </thead>
+        <tbody>
+          {operations.map(({ kind, amount, asset, account, terms, codeName }, index) => (
+            <tr key={`${index} ${kind}`}>
+              <th scope="row">{kind}</th>
+              {terms === undefined ? (
+                <>
+                  <td>{amountText(amount, assets?.decimals.get(asset) ?? 0)}</td>
+                  <td>{asset}</td>
+                  <td>
+                    <a href={`#/account/${account}`}>{shortHash(account)}</a>
+                  </td>
+                </>
+              ) : (
+                <td colSpan={3} class="terms">
+                  {terms}
+                </td>
+              )}
+              <td>{codeName ?? "did not run"}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

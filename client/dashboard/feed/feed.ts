@@ -1,0 +1,215 @@
+/** Keeps the page up to date: asks one node for its latest views twice a second, and all of them each second how they stand; a calm page less often. What is
+ *  told is put together into one state that all parts of the page show. */
+
+import { listOf } from "../../json.ts";
+import { ask } from "../ask.ts";
+import { after, type Pace } from "../attention.ts";
+import type { Site } from "../site.ts";
+import { createStore, type Store } from "../store.ts";
+import { type Durations, type NodeStatus, nodeStatusOf, quantileMs } from "./node_status.ts";
+import { type Band, bandsAfter, createControl, type TestnetControl, type TestnetStatus } from "./testnet.ts";
+import { type Verdict, verdictOf } from "./verdict.ts";
+import { createViewWindow, latestViewsOf, type SeenView, type ViewWindow } from "./views.ts";
+
+export interface NodeRow {
+  readonly name: string;
+  /** In front of `/v1`. */
+  readonly path: string;
+  readonly status: NodeStatus | undefined;
+  /** Of one core, lately. */
+  readonly cpuShare: number | undefined;
+}
+
+export interface FeedState {
+  readonly nowMs: number;
+  readonly verdict: Verdict;
+  readonly finalHeight: number;
+  readonly lastFinalMs: number | undefined;
+  /** As one node saw them. */
+  readonly views: readonly SeenView[];
+  readonly weights: readonly number[];
+  readonly viewpoint: number;
+  readonly nodes: readonly NodeRow[];
+  /** Of open transactions, in the last ten seconds. */
+  readonly finality: { readonly medianMs: number | undefined; readonly slowMs: number | undefined };
+  readonly testnet: TestnetStatus | undefined;
+  readonly hasMarkets: boolean;
+  readonly bands: readonly Band[];
+}
+
+export interface Feed {
+  readonly site: Site;
+  readonly state: Store<FeedState>;
+  /** Undefined: nothing here can be broken. */
+  readonly control: TestnetControl | undefined;
+  /** From now on the views are those that this node saw. */
+  watch(node: number): void;
+}
+
+/** What charts show. */
+export const SPAN_MS = 120_000;
+/** A page that nobody sees still tells the answer in its tab. */
+const VIEWS_PACE = { lively: 500, calm: 2_000, hidden: 5_000 };
+export const STATUS_PACE = { lively: 1_000, calm: 2_000, hidden: 5_000 };
+const VIEWS_ASKED = 512;
+/** Enough for the first answer, which does not wait for the past. */
+const VIEWS_FIRST = 16;
+/** So many blocks behind the others, a node is no good witness. */
+const BEHIND_MAX = 40;
+/** Finality and the use of the processor are those of so long a time. */
+const LOOKS_MS = 10_000;
+
+export function startFeed(site: Site): Feed {
+  const looks: NodeStatus[][] = site.nodes.map(() => []);
+  const answers = site.nodes.map(() => true);
+  const control = site.token === undefined ? undefined : createControl(site.token);
+  let window: ViewWindow = createViewWindow(SPAN_MS);
+  let chosen: number | undefined;
+  let viewpoint = 0;
+  let weights: readonly number[] = [];
+  let highest = { height: 0, atMs: undefined as number | undefined };
+  let testnet: TestnetStatus | undefined;
+  let hasMarkets = false;
+  let bands: readonly Band[] = [];
+
+  function noteHeight(height: number, atMs: number | undefined): void {
+    if (height > highest.height || (height === highest.height && atMs !== undefined && highest.atMs === undefined))
+      highest = { height, atMs };
+  }
+
+  function show(): void {
+    const nowMs = Date.now();
+    const nodes = site.nodes.map((path, index) => rowOf({ path, index, looks: looks[index] ?? [], isAnswering: answers[index] === true }));
+    const witnesses = nodes.map(({ name, status }) => ({ name, said: status }));
+    const spans = nodes.flatMap(({ status }, index) => (status === undefined ? [] : [spanOf(looks[index] ?? [], status)]));
+    const { views } = window;
+    const isAsked = looks.some((each) => each.length > 0) || answers.includes(false);
+    state.set({
+      verdict: verdictOf({
+        ...{ witnesses: isAsked ? witnesses : [], lastFinalMs: highest.atMs, nowMs, views, weights },
+        toldWhy: testnet?.why,
+      }),
+      ...{ nowMs, finalHeight: highest.height, lastFinalMs: highest.atMs, views, weights, viewpoint, nodes, testnet, bands, hasMarkets },
+      finality: { medianMs: quantileMs(spans, 0.5), slowMs: quantileMs(spans, 0.99) },
+    });
+  }
+
+  async function askViews(): Promise<void> {
+    const { next: from, views } = window;
+    if (views.length === 0) await takeViews({ from, count: VIEWS_FIRST });
+    await takeViews({ from, count: VIEWS_ASKED });
+  }
+
+  async function takeViews({ from, count }: { readonly from: number; readonly count: number }): Promise<void> {
+    const node = viewpoint;
+    const json = await ask(`${site.nodes[node]}/v1/views/latest?from=${from}&count=${count}`);
+    const nowMs = Date.now();
+    const latest = latestViewsOf(json, nowMs);
+    if (node !== viewpoint) return;
+    if (latest === undefined) {
+      answers[node] = false;
+      chooseViewpoint();
+    } else {
+      weights = latest.weights;
+      window.take(latest.views, nowMs);
+      noteHeight(latest.finalHeight, latest.lastFinalMs);
+    }
+    show();
+  }
+
+  /** A testnet tells of all its nodes at once: each request costs a browser several milliseconds. */
+  async function askStatuses(): Promise<void> {
+    const told = site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
+    for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(told?.[index]));
+    chooseViewpoint();
+    if (looks.some((own) => own.length === 1)) show();
+  }
+
+  function takeStatus(index: number, status: NodeStatus | undefined): void {
+    answers[index] = status !== undefined;
+    const own = looks[index];
+    if (status === undefined || own === undefined) return;
+    // The next testnet at this address: with all that is known of the last one, its nodes would seem to lie.
+    if (site.testnet !== undefined && status.chainId !== (own[0] ?? status).chainId) return location.reload();
+    hasMarkets ||= status.hasMarkets;
+    // It has restarted, and counts anew.
+    if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
+    own.push(status);
+    while (own.length > 2 && status.uptimeMs - (own[0] ?? status).uptimeMs > LOOKS_MS) own.shift();
+    // How old the first height is that this page hears of, only the views tell.
+    noteHeight(status.finalHeight, highest.height === 0 ? undefined : Date.now());
+  }
+
+  /** The first node that answers and is level with the others, as long as nobody has chosen one. */
+  function chooseViewpoint(): void {
+    const isGood = (index: number): boolean =>
+      answers[index] === true && (looks[index]?.at(-1)?.finalHeight ?? highest.height) > highest.height - BEHIND_MAX;
+    if (chosen !== undefined || isGood(viewpoint)) return;
+    const better = site.nodes.findIndex((_, index) => isGood(index));
+    if (better >= 0) turnTo(better);
+  }
+
+  function turnTo(node: number): void {
+    viewpoint = node;
+    window = createViewWindow(SPAN_MS);
+  }
+
+  async function askTestnet(): Promise<void> {
+    testnet = await control?.status();
+    if (testnet !== undefined) bands = bandsAfter(bands, testnet, Date.now());
+  }
+
+  const state = createStore<FeedState>({
+    ...{
+      nowMs: Date.now(),
+      finalHeight: 0,
+      lastFinalMs: undefined,
+      views: [],
+      weights: [],
+      viewpoint,
+      nodes: [],
+      testnet,
+      bands,
+      hasMarkets,
+    },
+    ...{ verdict: { state: "unknown", word: "Looking", sentence: "" }, finality: { medianMs: undefined, slowMs: undefined } },
+  });
+  repeat(askStatuses, STATUS_PACE);
+  repeat(askViews, VIEWS_PACE);
+  if (control !== undefined) repeat(askTestnet, STATUS_PACE);
+  return {
+    ...{ site, state, control },
+    watch(node) {
+      chosen = node;
+      turnTo(node);
+    },
+  };
+}
+
+function rowOf(given: {
+  readonly path: string;
+  readonly index: number;
+  readonly looks: readonly NodeStatus[];
+  readonly isAnswering: boolean;
+}): NodeRow {
+  const { path, index, looks, isAnswering } = given;
+  const [first, last] = [looks[0], looks.at(-1)];
+  const isKnown = isAnswering && first !== undefined && last !== undefined;
+  const spanMs = isKnown ? last.uptimeMs - first.uptimeMs : 0;
+  const validator = last?.validator;
+  return {
+    ...{ path, name: validator === undefined ? (path === "." ? "this node" : `v${index}`) : `v${validator}` },
+    status: isKnown ? last : undefined,
+    cpuShare: isKnown && spanMs > 0 ? (last.cpuMs - first.cpuMs) / spanMs : undefined,
+  };
+}
+
+const spanOf = (looks: readonly NodeStatus[], status: NodeStatus): { readonly from: Durations | undefined; readonly to: Durations } => ({
+  from: looks.length > 1 ? looks[0]?.finality : undefined,
+  to: status.finality,
+});
+
+/** One after the other, for as long as the page is open. What fails says so by its value. */
+function repeat(work: () => Promise<void>, pace: Pace): void {
+  void work().finally(() => after(pace, () => repeat(work, pace)));
+}

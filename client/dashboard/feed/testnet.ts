@@ -1,0 +1,99 @@
+/** The testnet behind this page: how it stands, and what it can be told. Commands are the words of `npm run testnet -- …`. */
+
+import { integerOf, listOf, objectOf, textOf } from "../../json.ts";
+import { numberOf } from "../ask.ts";
+
+export interface TestnetStatus {
+  readonly name: string;
+  readonly isFinal: boolean;
+  readonly why: string | undefined;
+  readonly faults: readonly { readonly fault: string; readonly forMs: number }[];
+  readonly loadPerSecond: number;
+  readonly transactionsFinal: number;
+  /** up, byzantine, paused, killed and so on, by validator. */
+  readonly states: readonly string[];
+}
+
+export interface CommandResult {
+  readonly isDone: boolean;
+  readonly text: string;
+}
+
+export interface TestnetControl {
+  /** Undefined: no answer. */
+  status(): Promise<TestnetStatus | undefined>;
+  tell(command: string): Promise<CommandResult>;
+}
+
+const VALIDATORS_MAX = 1_024;
+const FAULTS_MAX = 4_096;
+/** A validator that restarts has a minute. */
+const DEADLINE_MS = 80_000;
+
+export function createControl(token: string): TestnetControl {
+  async function send(command: string): Promise<unknown> {
+    const response = await fetch("control", {
+      method: "POST",
+      headers: { "content-type": "application/json", authorization: `Bearer ${token}` },
+      body: JSON.stringify({ command }),
+      signal: AbortSignal.timeout(DEADLINE_MS),
+    });
+    return response.json();
+  }
+
+  return {
+    async status() {
+      try {
+        return testnetStatusOf(await send("status"));
+      } catch {
+        return undefined;
+      }
+    },
+    async tell(command) {
+      try {
+        const json = objectOf(await send(command));
+        const done = textOf(json?.done);
+        if (done !== undefined) return { isDone: true, text: done };
+        return { isDone: false, text: textOf(objectOf(json?.error)?.message) ?? "the testnet gives no answer" };
+      } catch {
+        return { isDone: false, text: "the testnet gives no answer: it may have ended" };
+      }
+    },
+  };
+}
+
+export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
+  const json = objectOf(value);
+  const name = textOf(json?.name);
+  const states = listOf(json?.validators, (item) => textOf(objectOf(item)?.state), VALIDATORS_MAX);
+  if (json === undefined || name === undefined || states === undefined) return undefined;
+  const faultOf = (item: unknown) => {
+    const [fault, forMs] = [textOf(objectOf(item)?.fault), numberOf(objectOf(item)?.forMs)];
+    return fault === undefined || forMs === undefined ? undefined : { fault, forMs };
+  };
+  return {
+    ...{ name, states, isFinal: json.isFinal === true, why: textOf(json.why) },
+    faults: listOf(json.faults, faultOf, FAULTS_MAX) ?? [],
+    ...{ loadPerSecond: integerOf(json.loadPerSecond) ?? 0, transactionsFinal: integerOf(json.transactionsFinal) ?? 0 },
+  };
+}
+
+/** A fault, or a validator that is not up, while it lasted. */
+export interface Band {
+  readonly label: string;
+  readonly fromMs: number;
+  /** Undefined: it goes on. */
+  readonly toMs: number | undefined;
+}
+
+const BANDS_MAX = 200;
+
+/** What began and ended between two looks at the testnet. */
+export function bandsAfter(bands: readonly Band[], { faults, states }: TestnetStatus, nowMs: number): readonly Band[] {
+  const now = new Map(faults.map(({ fault, forMs }) => [fault, nowMs - forMs]));
+  for (const [validator, state] of states.entries()) if (state !== "up" && state !== "byzantine") now.set(`v${validator} ${state}`, nowMs);
+  const known = bands.map((band) => (band.toMs === undefined && !now.has(band.label) ? { ...band, toMs: nowMs } : band));
+  const open = new Set(known.flatMap(({ label, toMs }) => (toMs === undefined ? [label] : [])));
+  const begun = [...now].flatMap(([label, fromMs]) => (open.has(label) ? [] : [{ label, fromMs, toMs: undefined }]));
+  return [...known, ...begun].slice(-BANDS_MAX);
+}

@@ -1,0 +1,79 @@
+/** From packed content to a signed bid: roots, sealed bundle, signature. */
+
+import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
+import { assert } from "../../types/assert.ts";
+import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
+import type { Opportunity } from "../../types/blocks/building.ts";
+import { type BidHash, View, ZERO_HASH } from "../../types/ids.ts";
+import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
+import type { BuilderOptions } from "./interface.ts";
+import type { Packed } from "./packing.ts";
+
+/** The seed σ and the input of the proof's nonce. */
+export const RANDOMNESS_BYTES = 64;
+
+/** What a bid pays for certain: enough to win, so that the rest of what is offered can rest on what the block brings. */
+const VALUE_MIN = 1n;
+
+/** How an offer is promised. Whoever bids on transactions of others cannot know whether they will run: whatever stands in front of them may have moved
+ *  on. So all that the block is to bring is promised as a share of it; only what is offered beyond is certain. */
+export function termsOf({
+  offer,
+  gain,
+  rules,
+}: {
+  readonly offer: bigint;
+  readonly gain: bigint;
+  readonly rules: ProtocolRules;
+}): BidTerms {
+  if (rules === 1) return { value: offer };
+  const amount = offer - VALUE_MIN < gain ? offer - VALUE_MIN : gain;
+  return { value: offer - amount, share: { amount, gain } };
+}
+
+export type BidTerms = Pick<BidContent, "value" | "share">;
+
+export interface BidRequest {
+  readonly opportunity: Opportunity;
+  readonly packed: Packed;
+  readonly sequence: number;
+  readonly terms: BidTerms;
+  readonly key: SealingKey | undefined;
+  readonly randomness: Uint8Array;
+}
+
+export function makeBid(options: BuilderOptions, request: BidRequest): { readonly offered: OfferedBid; readonly bidHash: BidHash } {
+  const { account, domain, limits } = options;
+  const { opportunity, packed, sequence, terms } = request;
+  const { height, parentHash, view } = opportunity;
+  const tailHashes = packed.tail.map(({ hash }) => hash);
+  const place = { height, parentHash, builder: account, sequence, value: terms.value };
+  const content: BidContent = {
+    ...place,
+    ...terms,
+    ...sealBundle(options, request, place),
+    expiryView: View.plus(view, limits.expiryViews),
+    tailRoot: bodyRootOf(tailHashes),
+    tailCount: tailHashes.length,
+    tailBytes: packed.tailBytes,
+    gas: packed.gas,
+  };
+  const bid = { ...content, signature: options.sign(bidSigningBytes(domain, content)) };
+  return { offered: { bid, tailHashes }, bidHash: bidHashOf(bid) };
+}
+
+function sealBundle(
+  { domain, suite }: BuilderOptions,
+  { packed, key, randomness }: BidRequest,
+  place: Pick<BidContent, "height" | "parentHash" | "builder" | "sequence" | "value">,
+): Pick<BidContent, "keyId" | "bundle"> {
+  if (packed.groups.length === 0) return { keyId: ZERO_HASH as string as KeyId, bundle: new Uint8Array(0) };
+  assert(suite !== undefined, "groups are packed only where they can be sealed");
+  assert(key !== undefined, "groups are packed only where there is a key");
+  assert(randomness.length === RANDOMNESS_BYTES, "a bundle is sealed with RANDOMNESS_BYTES fresh bytes");
+  const { keyId, publicKey } = key;
+  const message = encodeBundle({ groups: packed.groups.map(({ bundle }) => bundle.transactions.map(({ bytes }) => bytes)) });
+  const label = bundleLabelOf(domain.chainId, { ...place, keyId });
+  return { keyId, bundle: suite.seal({ publicKey, label, message, randomness }) };
+}

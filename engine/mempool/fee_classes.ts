@@ -1,0 +1,109 @@
+/** Who gives way in a full pool (M5)? What waits stands in fee classes by what was promised for it, and within a class by sender. Cheaper
+ *  classes give way whole, the heaviest sender's newest first; within a newcomer's own class only the heaviest sender does, and only while the
+ *  newcomer's sender stays the lighter one. So each place is pushed out of at most once per class, and nobody can play two rules against
+ *  each other. */
+
+import { assert } from "../../types/assert.ts";
+import { createSenderHeap, type PoolEntry, type SenderHeap, type SenderLane } from "./sender_heap.ts";
+
+export interface Newcomer {
+  readonly sender: string;
+  readonly feeClass: number;
+  readonly weight: number;
+}
+
+/** What a pool holds above its bounds with the newcomer; at least one of them is positive. */
+export interface Excess {
+  readonly count: number;
+  readonly bytes: number;
+}
+
+export interface FeeClasses {
+  /** As the newest of its sender. */
+  insert(entry: PoolEntry, feeClass: number): void;
+  remove(entry: PoolEntry): void;
+  /** What must go so that the newcomer fits; undefined when it may not push out enough. Changes nothing. */
+  planEvictions(newcomer: Newcomer, excess: Excess): readonly PoolEntry[] | undefined;
+}
+
+interface FeeClass {
+  readonly heap: SenderHeap;
+  readonly lanes: Map<string, SenderLane>;
+}
+
+export function createFeeClasses(): FeeClasses {
+  /** Those that hold something. */
+  const classes = new Map<number, FeeClass>();
+  let laneSequence = 0;
+
+  function laneOf(sender: string, feeClass: number): SenderLane {
+    if (!classes.has(feeClass)) classes.set(feeClass, { heap: createSenderHeap(), lanes: new Map() });
+    const { heap, lanes } = classes.get(feeClass) as FeeClass;
+    const known = lanes.get(sender);
+    if (known !== undefined) return known;
+    const lane: SenderLane = { sender, feeClass, sequence: laneSequence++, newest: undefined, weight: 0, position: 0 };
+    lanes.set(sender, lane);
+    heap.insert(lane);
+    return lane;
+  }
+
+  function planEvictions({ sender, feeClass, weight }: Newcomer, excess: Excess): readonly PoolEntry[] | undefined {
+    const evictions: PoolEntry[] = [];
+    let { count, bytes } = excess;
+    /** Is there room now? */
+    function evict(entry: PoolEntry): boolean {
+      evictions.push(entry);
+      count--;
+      bytes -= entry.transaction.bytes.length;
+      return count <= 0 && bytes <= 0;
+    }
+
+    const cheaper = [...classes.keys()].filter((each) => each < feeClass).sort((left, right) => left - right);
+    for (const each of cheaper) {
+      for (const lane of (classes.get(each) as FeeClass).heap.lanes) {
+        if (lane.sender === sender) continue;
+        for (let entry = lane.newest; entry !== undefined; entry = entry.older) if (evict(entry)) return evictions;
+      }
+    }
+    const own = classes.get(feeClass);
+    const victim = own?.heap.heaviest;
+    if (own === undefined || victim === undefined || victim.sender === sender) return undefined;
+    const newcomerWeight = (own.lanes.get(sender)?.weight ?? 0) + weight;
+    let victimWeight = victim.weight;
+    for (let entry = victim.newest; entry !== undefined; entry = entry.older) {
+      victimWeight -= entry.weight;
+      if (victimWeight < newcomerWeight) return undefined;
+      if (evict(entry)) return evictions;
+    }
+    return undefined;
+  }
+
+  return {
+    insert(entry, feeClass) {
+      const lane = laneOf(entry.transaction.sender, feeClass);
+      entry.lane = lane;
+      entry.older = lane.newest;
+      entry.newer = undefined;
+      if (lane.newest !== undefined) lane.newest.newer = entry;
+      lane.newest = entry;
+      lane.weight += entry.weight;
+      classes.get(feeClass)?.heap.update(lane);
+    },
+    remove(entry) {
+      const { lane } = entry;
+      assert(lane !== undefined, "what is removed stands in a fee class");
+      const feeClass = classes.get(lane.feeClass);
+      assert(feeClass !== undefined, "a class is held while it holds something");
+      if (entry.older !== undefined) entry.older.newer = entry.newer;
+      if (entry.newer === undefined) lane.newest = entry.older;
+      else entry.newer.older = entry.older;
+      entry.lane = undefined;
+      lane.weight -= entry.weight;
+      if (lane.newest !== undefined) return feeClass.heap.update(lane);
+      feeClass.heap.remove(lane);
+      feeClass.lanes.delete(lane.sender);
+      if (feeClass.lanes.size === 0) classes.delete(lane.feeClass);
+    },
+    planEvictions,
+  };
+}

@@ -1,0 +1,109 @@
+/** What comes to be ordered: from clients and peers, judged cheaply, pooled, passed on. Signatures and seals were checked by the driver.
+ *  Nothing is refused without a reason, and nothing that is refused is kept or passed on. */
+
+import type { ParsedTransaction, Refusal } from "../../types/application.ts";
+import { Height } from "../../types/ids.ts";
+import type { AuthorBatch } from "../mempool/author_shares.ts";
+import type { AddResult } from "../mempool/open_pool.ts";
+import { POOL_REFUSALS } from "../mempool/refusals.ts";
+import type { SealedAdmission } from "../mempool/sealed_pool.ts";
+import { offerToBodies } from "./blocks/body_flow.ts";
+import { drainFinalQueue } from "./blocks/final_flow.ts";
+import { sealedPayable } from "./builders/promises.ts";
+import { armTimer, type Context } from "./context.ts";
+import { admitAnswer } from "./epochs/answer_flow.ts";
+import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
+import { admitReport } from "./epochs/report_flow.ts";
+import type { ReplicaInput } from "./interface.ts";
+import { flawOfKeygen, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
+import { keepDropped, keepListed } from "./sealing/list_flow.ts";
+import { keyIdAt } from "./sealing/sealing.ts";
+
+export function acceptTransactions(context: Context, input: Extract<ReplicaInput, { type: "transactions" }>): void {
+  offerToBodies(context, input.transactions);
+  drainFinalQueue(context);
+  const { source } = input;
+  const isClient = source.type === "client";
+  const isAuthored = source.type === "peer" && source.sender.type === "validator";
+  const batch = isAuthored ? context.authors.begin(source.sender.validator) : undefined;
+  const gossip: Uint8Array[] = [];
+  for (const transaction of input.transactions) {
+    const refusal = admit(context, transaction, batch);
+    if (!isClient) continue;
+    context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
+    if (refusal !== undefined) continue;
+    gossip.push(transaction.bytes);
+    context.republisher.note(transaction.hash, context.nowMs);
+  }
+  if (batch !== undefined) keepToShare(context, batch);
+  if (gossip.length === 0) return;
+  context.outbox.effects.push({ type: "gossipTransactions", transactions: gossip });
+  armTimer(context, "republish", context.config.republishMs);
+}
+
+/** D8: the author of this batch may have more waiting than its share. */
+function keepToShare({ authors, pool, outbox }: Context, batch: AuthorBatch): void {
+  for (const transaction of authors.excessOf(batch)) {
+    if (pool.get(transaction.hash) !== transaction) continue;
+    pool.remove([transaction.hash]);
+    outbox.effects.push({ type: "dropped", hash: transaction.hash, refusal: POOL_REFUSALS.evicted });
+  }
+}
+
+export function republish(context: Context): void {
+  const transactions = context.republisher.takeDue(context.nowMs);
+  if (transactions.length > 0) context.outbox.effects.push({ type: "gossipTransactions", transactions });
+  if (context.republisher.isWaiting) armTimer(context, "republish", context.config.republishMs);
+}
+
+const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
+
+function admit(context: Context, transaction: ParsedTransaction, batch: AuthorBatch | undefined): Refusal | undefined {
+  if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
+  if (isAnyTooEarly(context.application, [transaction], context.application.height)) return MEMBERS_NOT_YET;
+  if (transaction.keygen !== undefined) {
+    keepIfEarly(context, transaction);
+    const refusal = refusalOfKeygen(context, transaction, transaction.keygen);
+    if (refusal !== undefined) return refusal;
+  }
+  if (transaction.report !== undefined) return admitReport(context, transaction, transaction.report);
+  if (transaction.seatAnswer !== undefined) return admitAnswer(context, transaction);
+  const added = transaction.sealed === undefined ? context.pool.add(transaction, batch) : addSealed(context, transaction);
+  if (!added.ok) return added.refusal;
+  for (const evicted of added.evicted) {
+    keepDropped(context, evicted);
+    context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });
+  }
+  return undefined;
+}
+
+function addSealed(context: Context, transaction: ParsedTransaction): AddResult {
+  const admission = admissionOf(context);
+  if (context.sealing === undefined || admission === undefined) return { ok: false, refusal: SEALING_OFF };
+  const added = context.sealing.pool.add(transaction, admission);
+  // What others list counts whatever our open pool holds of its sender.
+  if (!added.ok) keepListed(context.sealing, transaction, { ...admission, checkPayable: context.application.check });
+  return added;
+}
+
+/** How sealed transactions are judged at our head; undefined where there are none. */
+function admissionOf(context: Context): SealedAdmission | undefined {
+  const {
+    sealing,
+    blocks: { execution },
+  } = context;
+  const { height } = execution.final;
+  if (sealing === undefined) return undefined;
+  return { height: Height.next(height), keyId: keyIdAt(sealing, height), checkPayable: sealedPayable(context) };
+}
+
+export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {
+  if (transaction.keygen !== undefined)
+    return mayCountLater(context, transaction.keygen) ? undefined : flawOfKeygen(context, transaction.keygen);
+  if (transaction.sealed === undefined) return undefined;
+  const admission = admissionOf(context);
+  if (context.sealing === undefined || admission === undefined) return SEALING_OFF;
+  return context.sealing.pool.refusalOf(transaction, admission);
+}
+
+const SEALING_OFF: Refusal = { code: "sealingOff", canRetry: false, advice: "This chain takes no sealed transactions. Send an open one." };

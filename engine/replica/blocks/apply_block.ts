@@ -1,0 +1,195 @@
+/** Executes one final block: key generation messages go to the key generation, everything else to the application, the sealed lane in the order that LN8
+ *  draws, and the receipts come back in the order of the block. The same for blocks that become final now, that catch-up brings and that a restart replays.
+ *  B7: a built block pays its proposer, whatever the bundle turned out to be. */
+
+import type {
+  Application,
+  BuilderChange,
+  EpochNews,
+  GroupResult,
+  ParsedTransaction,
+  TransactionReceipt,
+} from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { type Bid, hasBundle } from "../../../types/blocks/bid.ts";
+import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import type { StateRoot } from "../../../types/ids.ts";
+import { entryOf } from "../../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
+import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
+import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
+import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { Keygen } from "../../sealing/keygen/interface.ts";
+import { orderOfExecution } from "../../sealing/lane_draw.ts";
+import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
+import { isBeforeMembers } from "../epochs/before_members.ts";
+import { seatOf } from "../epochs/choose_set.ts";
+import type { EpochMachine } from "../epochs/epoch_machine.ts";
+import type { BundleGroup } from "../interface.ts";
+import { listQuorumOf } from "../sealing/sealing.ts";
+import type { ParseTransaction } from "./parse.ts";
+
+export interface ApplicableBlock {
+  readonly header: BlockHeader;
+  readonly transactions: readonly ParsedTransaction[];
+  readonly bid: Bid | undefined;
+  readonly lists: readonly InclusionList[];
+  /** What the sealed lane turned out to be, one per sealed transaction, and then the bundle. */
+  readonly opened: readonly OpenResult[];
+  /** What shows it, alike. */
+  readonly openings: readonly Opening[];
+}
+
+/** What blocks are executed with. */
+export interface ExecutionParts {
+  readonly application: Application;
+  readonly keygen: Keygen | undefined;
+  /** On a chain whose validator set can change. */
+  readonly epochs?: EpochMachine | undefined;
+  readonly parse: ParseTransaction;
+  readonly verifyEd25519: VerifyEd25519;
+  /** Of the first epoch. */
+  readonly validators: ValidatorSet;
+}
+
+export interface AppliedBlock {
+  readonly stateRoot: StateRoot;
+  readonly receipts: readonly TransactionReceipt[];
+  /** Of the bundle's transactions that were included, in the order in which they ran. */
+  readonly bundleReceipts: readonly TransactionReceipt[];
+  /** These transactions themselves. */
+  readonly bundleTransactions: readonly ParsedTransaction[];
+  readonly built: BuiltBlock | undefined;
+  readonly bundle: readonly BundleGroup[] | undefined;
+  readonly changes: readonly BuilderChange[];
+}
+
+/** A key generation message that counted has this code; one that did not, a bare 1. */
+const KEYGEN_CODES = { counted: 0, ignored: 1 } as const;
+
+/** What no application sees. */
+const isMessage = ({ keygen, seatAnswer }: ParsedTransaction): boolean => keygen !== undefined || seatAnswer !== undefined;
+
+export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): AppliedBlock {
+  const { application, keygen } = parts;
+  const { header, transactions, opened } = block;
+  const { height, timeMs, rules } = header;
+  assert(opened.length === openingCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
+  const messages: SignedKeygenMessage[] = [];
+  const ledgerTransactions: ParsedTransaction[] = [];
+  for (const transaction of transactions) {
+    if (!isMessage(transaction)) ledgerTransactions.push(transaction);
+    else if (transaction.keygen !== undefined) messages.push(transaction.keygen);
+  }
+  // With a closing block the next set begins, and the seats of this one are still of the old.
+  const validators = parts.epochs?.validators.set ?? parts.validators;
+  const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
+  const turned = applyToEpochs(parts, block);
+  const bundle = bundleOf(parts, block);
+  const groups = bundle?.groups.flatMap((group) => (group.transactions === undefined ? [] : [group.transactions]));
+  const built = builtOf({ application, validators }, block, bundle);
+  const order = laneOrderOf(validators, block);
+  const result = application.execute({
+    height,
+    timeMs,
+    rules,
+    transactions: [
+      ...order.map((position) => ledgerTransactions[position] as ParsedTransaction),
+      ...ledgerTransactions.slice(order.length),
+    ],
+    opened: order.map((position) => opened[position] as OpenResult),
+    built,
+    bundle: groups,
+    ...(turned === undefined ? {} : { epoch: turned.news }),
+  });
+  const receipts = [...result.receipts];
+  for (const [turn, position] of order.entries()) receipts[position] = result.receipts[turn] as TransactionReceipt;
+  const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
+  const told = bundle === undefined ? undefined : tellGroups(bundle, result.bundle ?? []);
+  return {
+    stateRoot: result.stateRoot,
+    receipts: ledgerTransactions.length === transactions.length ? receipts : mergeReceipts(transactions, receipts, verdicts),
+    bundleReceipts: told === undefined ? [] : told.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
+    bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
+    built: built && { ...built, value: result.paid ?? built.value },
+    bundle: told,
+    changes: result.builders ?? [],
+  };
+}
+
+/** E1: just before the application. */
+function applyToEpochs(
+  { epochs, application }: ExecutionParts,
+  { header, transactions }: ApplicableBlock,
+): { readonly verdicts: readonly string[]; readonly news: EpochNews } | undefined {
+  if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
+  const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
+  const before = epochs.validators;
+  const { view, parentView, proposer } = header;
+  const { verdicts, seated } = epochs.apply({ header, answers, members: application.members?.all ?? [] });
+  return {
+    verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
+    news: {
+      digest: epochs.digest,
+      seats: { view, parentView, proposer, before, after: epochs.validators, next: epochs.next },
+      ...(seated === undefined ? {} : { seated }),
+    },
+  };
+}
+
+/** Positions of the sealed lane in the order in which they run: rules 1, as they stand. */
+function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists, openings }: ApplicableBlock): readonly number[] {
+  const { rules, sealedCount } = header;
+  const lane = transactions.slice(0, sealedCount).map(({ hash, sealed }) => {
+    assert(sealed !== undefined, "a sealed lane holds sealed transactions");
+    return entryOf(hash, sealed);
+  });
+  if (rules === 1 || lane.length === 0) return lane.map((_, position) => position);
+  const threshold = validators.length - listQuorumOf(validators.length) + 1;
+  return orderOfExecution({ lane, lists, openings: openings.slice(0, sealedCount), threshold });
+}
+
+function bundleOf(parts: ExecutionParts, { header, bid, opened }: ApplicableBlock): OpenedBundle | undefined {
+  if (!hasBundle(bid)) return undefined;
+  return readBundle(opened[header.sealedCount] as OpenResult, { ...parts, height: header.height, rules: header.rules });
+}
+
+function builtOf(
+  { application, validators }: Pick<ExecutionParts, "application" | "validators">,
+  { header, bid }: ApplicableBlock,
+  bundle: OpenedBundle | undefined,
+): BuiltBlock | undefined {
+  if (bid === undefined) return undefined;
+  const proposer = validators.validators[header.proposer];
+  assert(proposer !== undefined, "a final block's proposer is in the set");
+  const { builder, value, share } = bid;
+  // L19: keys are rotated and lost, so the owner is paid.
+  const { member } = seatOf(proposer);
+  const payee = application.members?.all.find(({ id }) => id === member)?.owner ?? member;
+  return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
+}
+
+/** The results of the groups that ran, among those that could not. */
+function tellGroups({ groups }: OpenedBundle, results: readonly GroupResult[]): readonly BundleGroup[] {
+  let next = 0;
+  return groups.map(({ hashes, transactions }) => ({
+    hashes,
+    result: transactions === undefined ? "unfit" : (results[next++] as GroupResult),
+  }));
+}
+
+function mergeReceipts(
+  transactions: readonly ParsedTransaction[],
+  receipts: readonly TransactionReceipt[],
+  verdicts: { readonly keygen: string[]; readonly epochs: string[] },
+): readonly TransactionReceipt[] {
+  let nextReceipt = 0;
+  return transactions.map((transaction): TransactionReceipt => {
+    if (!isMessage(transaction)) return receipts[nextReceipt++] as TransactionReceipt;
+    const verdict = (transaction.keygen === undefined ? verdicts.epochs : verdicts.keygen).shift();
+    const code = verdict === "counted" ? KEYGEN_CODES.counted : KEYGEN_CODES.ignored;
+    return { hash: transaction.hash, code, operationCodes: [] };
+  });
+}

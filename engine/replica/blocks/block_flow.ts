@@ -1,0 +1,223 @@
+/** The blocks that headers name: asked for by hash, in portions, from several peers at a time, as far ahead as memory allows. What a block's hash covers
+ *  is checked when it comes; its openings when it is executed. Openings of one block may fill more than an answer: they come in parts, all from one
+ *  peer, so that it is known whose they are (failure 7). */
+
+import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../crypto/hashes.ts";
+import { type Block, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
+import type { BlockHash } from "../../../types/ids.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import { type Context, penalizePeer, sendRequest } from "../context.ts";
+import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
+import { parseBody, proposalOf } from "./recovery.ts";
+import { armSync } from "./sync_timer.ts";
+
+/** Blocks that are asked for or wait beyond the next, and their bodies in bytes; the next one always may. */
+const AHEAD_BLOCKS_MAX = 256;
+const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
+const PORTION_BLOCKS_MAX = 64;
+const PORTION_BYTES_MAX = 4 * 1024 * 1024;
+const REQUESTS_MAX = 4;
+
+type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
+
+/** Asks for final blocks that are not here, and for the ancestors that consensus lacks. `isLate`: nothing was executed for a while, though something
+ *  waits. Only then are openings asked for, since they mostly come by themselves: those of all blocks at once, so that whoever gets no shares asks once
+ *  for many. */
+export function seekBlocks(context: Context, { isLate }: { readonly isLate: boolean } = { isLate: false }): void {
+  if (context.blocks.hasDiverged) return;
+  const asked = new Set<BlockHash>();
+  let requests = 0;
+  for (const { request } of context.requests.values()) {
+    if (request.type !== "blocks") continue;
+    requests++;
+    for (const hash of request.hashes) asked.add(hash);
+  }
+  for (const run of [context.blocks.finalQueue, context.blocks.catchUp.ancestry]) {
+    for (const portion of portionsOf(context, run, { asked, isLate })) {
+      if (requests++ >= REQUESTS_MAX) return;
+      askFor(context, portion, run === context.blocks.finalQueue);
+    }
+  }
+}
+
+/** What `run` lacks near its front, in portions of consecutive heights. */
+function* portionsOf(
+  context: Context,
+  run: readonly HashedHeader[],
+  { asked, isLate }: { readonly asked: ReadonlySet<BlockHash>; readonly isLate: boolean },
+): Generator<readonly HashedHeader[]> {
+  let portion: HashedHeader[] = [];
+  let [ahead, aheadBytes, portionBytes] = [0, 0, 0];
+  for (const entry of run) {
+    const { bodyBytes } = entry.header;
+    ahead++;
+    aheadBytes += bodyBytes;
+    if (ahead > AHEAD_BLOCKS_MAX || (ahead > 1 && aheadBytes > AHEAD_BYTES_MAX)) break;
+    const isWanted = !asked.has(entry.blockHash) && (isAbsent(context, entry) || (isLate && isUnopened(context, entry)));
+    const isFull = portion.length >= PORTION_BLOCKS_MAX || portionBytes + bodyBytes > PORTION_BYTES_MAX;
+    if (portion.length > 0 && (!isWanted || isFull)) {
+      yield portion;
+      [portion, portionBytes] = [[], 0];
+    }
+    if (!isWanted) continue;
+    portion.push(entry);
+    portionBytes += bodyBytes;
+    // It goes on with its openings, by itself.
+    if (context.blocks.catchUp.served.has(entry.blockHash)) {
+      yield portion;
+      [portion, portionBytes] = [[], 0];
+    }
+  }
+  if (portion.length > 0) yield portion;
+}
+
+/** Where others have finished what a validator still gathers, it is in the way and hurries. An observer waits: its transactions are on their way. */
+function isAbsent({ blocks: { catchUp, bodies }, isObserver, nowMs }: Context, { blockHash }: HashedHeader): boolean {
+  const served = catchUp.served.get(blockHash);
+  if (served !== undefined) return isBegun(served);
+  const body = bodies.get(blockHash);
+  if (body === undefined) return true;
+  return body.state === "incomplete" && !(isObserver && (body.graceEndMs ?? nowMs) > nowMs);
+}
+
+/** Shares may be gone with everybody, or are not for us; who has executed the block has the openings. */
+function isUnopened(context: Context, { blockHash, header }: HashedHeader): boolean {
+  if (openingCountOf(header) === 0 || context.blocks.catchUp.served.has(blockHash)) return false;
+  const isOpen = context.sealing?.openings.resultsOf(blockHash) !== undefined;
+  return !isOpen && header.height <= executedElsewhere(context);
+}
+
+/** A quorum has executed what a final header names, and peers tell how far they are. */
+function executedElsewhere({ blocks: { finalQueue, syncPeers }, nowMs }: Context): number {
+  return Math.max(finalQueue.at(-1)?.header.executedHeight ?? 0, syncPeers.claimedHeight(nowMs));
+}
+
+function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boolean): void {
+  const [first] = portion;
+  if (first === undefined) return;
+  const fromHeight = first.header.height;
+  const begun = context.blocks.catchUp.served.get(first.blockHash);
+  const candidates = begun !== undefined ? [begun.from] : isFinal ? context.blocks.syncPeers.candidates(fromHeight, context.nowMs) : [];
+  const request = {
+    type: "blocks",
+    fromHeight,
+    hashes: portion.map(({ blockHash }) => blockHash),
+    openingsFrom: begun?.openings.length ?? 0,
+  } as const;
+  sendRequest(context, { request, candidates, blockHash: undefined });
+}
+
+/** Who has not opened a block serves it without openings; some of them are never all. */
+const isBegun = ({ block, openings }: Pick<ServedBlock, "block" | "openings">): boolean =>
+  openings.length > 0 && openings.length < openingCountOf(block.header);
+
+/** A block that came and is whole. */
+export function takeServed(context: Context, blockHash: BlockHash): ServedBlock | undefined {
+  const served = context.blocks.catchUp.served.get(blockHash);
+  if (served === undefined || isBegun(served)) return undefined;
+  context.blocks.catchUp.served.delete(blockHash);
+  if (served.openings.length > 0) context.blocks.catchUp.slowOpenings = 0;
+  return served;
+}
+
+/** Keeps what is as it was named. What nobody waits for any more is not looked at. False when nothing came of it: what is missing is asked for again
+ *  by a timer, or peers that lack it would be asked as fast as they answer. */
+export function acceptBlocks(
+  context: Context,
+  request: BlocksRequest,
+  response: Extract<SyncResponse, { readonly type: "blocks" }>,
+  from: PeerKey,
+): boolean {
+  const isUseful =
+    request.openingsFrom > 0
+      ? continueOpenings(context, request, response.openings[0] ?? [], from)
+      : keep(context, request, response, from);
+  if (isUseful) context.blocks.syncPeers.noteAnswer(from);
+  else {
+    context.blocks.syncPeers.noteFailure(from, context.nowMs);
+    armSync(context);
+  }
+  return isUseful;
+}
+
+function keep(
+  context: Context,
+  { hashes }: BlocksRequest,
+  { blocks, openings }: Extract<SyncResponse, { readonly type: "blocks" }>,
+  from: PeerKey,
+): boolean {
+  const { served } = context.blocks.catchUp;
+  const waiting = new Set([...context.blocks.finalQueue, ...context.blocks.catchUp.ancestry].map(({ blockHash }) => blockHash));
+  for (const [index, block] of blocks.entries()) {
+    const blockHash = hashes[index] as BlockHash;
+    const part = openings[index] ?? [];
+    // Only the last block's openings may go on in another answer: each begun block is bound to this peer.
+    const isPartWrong = part.length > openingCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
+    if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || isPartWrong) {
+      penalizePeer(context, from, "wrongResponse");
+      return false;
+    }
+    if (!waiting.has(blockHash)) continue;
+    served.set(blockHash, { block, openings: part, from, sinceMs: context.nowMs });
+  }
+  return blocks.length > 0;
+}
+
+function continueOpenings(context: Context, request: BlocksRequest, part: ServedBlock["openings"], from: PeerKey): boolean {
+  const { catchUp } = context.blocks;
+  const { served } = catchUp;
+  const blockHash = request.hashes[0] as BlockHash;
+  const begun = served.get(blockHash);
+  if (begun?.from !== from || begun.openings.length !== request.openingsFrom) return true;
+  const openings = [...begun.openings, ...part];
+  served.delete(blockHash);
+  const isTooMany = openings.length > openingCountOf(begun.block.header);
+  if (isTooMany) penalizePeer(context, from, "wrongResponse");
+  // Begun anew with somebody else.
+  if (part.length === 0 || isTooMany) return false;
+  const continued = { ...begun, openings };
+  // Parts are checked only when all are there, so a peer could let them trickle. Each next peer gets twice the time, in case it is our own line.
+  const isSlow = context.nowMs - begun.sinceMs > context.config.requestDeadlineMs * 2 ** (catchUp.slowOpenings + 1);
+  if (isSlow && isBegun(continued)) {
+    catchUp.slowOpenings++;
+    for (const [hash, other] of served) if (other.from === from && isBegun(other)) served.delete(hash);
+    return false;
+  }
+  served.set(blockHash, continued);
+  return true;
+}
+
+/** Gives consensus the ancestors that it lacks, as far as they have come: a quorum built on them. Their justification is not under their hashes, and
+ *  not needed: they go without. */
+export function connectAncestry(context: Context): void {
+  const {
+    blocks: { catchUp, bodies },
+  } = context;
+  const proposals: Proposal[] = [];
+  const arrived: Block[] = [];
+  for (const { blockHash } of catchUp.ancestry) {
+    const served = catchUp.served.get(blockHash);
+    if (served === undefined && bodies.get(blockHash) === undefined) break;
+    catchUp.served.delete(blockHash);
+    if (served !== undefined) arrived.push(served.block);
+    if (served !== undefined) proposals.push({ ...proposalOf(served.block), parentCertificate: undefined, timeoutCertificates: [] });
+    if (served === undefined) proposals.push((bodies.get(blockHash) as { readonly proposal: Proposal }).proposal);
+  }
+  if (proposals.length === 0) return;
+  catchUp.ancestry = catchUp.ancestry.slice(proposals.length);
+  // A quorum has checked their transactions.
+  context.blocks.atHand.keepFetched(arrived.flatMap((block) => parseBody(context.parse, block) ?? []));
+  context.feed({ type: "ancestors", proposals });
+}
+
+/** Do the transactions, the lists and the bid of a served block hash to what its header names? */
+export function isBodyUnderRoot(block: Block): boolean {
+  const { header } = block;
+  return (
+    block.transactions.length === header.transactionCount &&
+    bodyRootOf(block.transactions.map(hashTransaction)) === header.bodyRoot &&
+    listsRootOf(block.lists) === header.listsRoot &&
+    bidHashOf(block.bid) === header.bidHash
+  );
+}

@@ -1,0 +1,45 @@
+/** What the machine knows of blocks between the last executed one and the tip. */
+
+import type { BlockHeader } from "../../../types/blocks/block.ts";
+import type { RecentSet } from "../../../types/collections/recent_set.ts";
+import type { BlockHash, TransactionHash, View } from "../../../types/ids.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
+import type { AtHand } from "./at_hand.ts";
+import type { Bodies, Body } from "./bodies.ts";
+import type { CatchUp } from "./catch_up_state.ts";
+import type { CheckpointWalk } from "./checkpoint.ts";
+import type { Execution } from "./execution.ts";
+import type { PendingWork } from "./pending_work.ts";
+import type { SyncPeers } from "./sync_peers.ts";
+
+/** A block that is final but not yet executed, since its body or an earlier one is missing. */
+export interface QueuedFinal {
+  readonly blockHash: BlockHash;
+  readonly header: BlockHeader;
+  readonly certificate: Certificate;
+  /** E6: the certificate is of this tail block. */
+  readonly tail?: BlockHeader | undefined;
+}
+
+export interface Blocks {
+  readonly bodies: Bodies;
+  readonly atHand: AtHand;
+  /** Complete bodies that rest on earlier blocks: on a state root that we have not reached, or on what is not here yet. */
+  readonly awaitingEarlier: Set<Body>;
+  readonly finalQueue: QueuedFinal[];
+  readonly execution: Execution;
+  /** Header of the final head; undefined at genesis. */
+  finalHeader: BlockHeader | undefined;
+  /** Final bodies kept for peers that still gather them, oldest first. */
+  readonly retained: BlockHash[];
+  /** Hashes that became final lately: late gossip must not order them again. */
+  readonly recentlyFinal: RecentSet<TransactionHash>;
+  readonly work: PendingWork;
+  tipView: View;
+  certifiedTip: { readonly view: View; readonly blockHash: BlockHash } | undefined;
+  /** A quorum certified a state that differs from ours. */
+  hasDiverged: boolean;
+  readonly catchUp: CatchUp;
+  readonly checkpoint: CheckpointWalk;
+  readonly syncPeers: SyncPeers;
+}

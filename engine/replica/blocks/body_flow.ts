@@ -1,0 +1,150 @@
+/** From a proposal's list of hashes to a verdict on its body: gather, ask for what is missing, judge, store.
+ *  R2/R4: the verdict "valid" leaves in the same step that hands the block to storage, so a body that we vote for is durable.
+ *  Header roots are checked against our own execution (deferred state root). */
+
+import type { ConsensusEffect } from "../../../consensus/interface.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import type { Proposal } from "../../../types/blocks/block.ts";
+import { type BlockHash, View } from "../../../types/ids.ts";
+import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
+import type { PeerKey, Sender } from "../../../types/sender.ts";
+import { judgeBid, tellBuildable } from "../builders/bid_flow.ts";
+import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
+import { isAnyTooEarly } from "../epochs/before_members.ts";
+import { isEndRight } from "../epochs/epoch_end.ts";
+import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
+import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
+import { type Body, blockOf } from "./bodies.ts";
+import { ROOTS_KEPT } from "./execution.ts";
+import { findListed, isBranchKnown } from "./held.ts";
+
+export function checkBody(context: Context, effect: Extract<ConsensusEffect, { type: "checkBody" }>): void {
+  const { blockHash, proposal, from } = effect;
+  const find = (hash: ParsedTransaction["hash"]) => context.blocks.atHand.find(hash) ?? findListed(context, hash);
+  noteContent(context, blockHash, proposal);
+  const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
+  if (body.state !== "incomplete") return settle(context, body);
+  body.graceEndMs ??= context.nowMs + context.config.bodyGraceMs;
+  armTimer(context, "bodies", context.config.bodyGraceMs);
+}
+
+/** What a block orders, lists and promises counts for its children, whether or not its body is here: without a QC it gets no child. */
+export function noteContent(context: Context, blockHash: BlockHash, { header, transactionHashes, lists, bid }: Proposal): void {
+  const { sealing, builders } = context;
+  builders?.history.note({ blockHash, header, bid });
+  if (sealing === undefined) return;
+  sealing.lanes.note({ blockHash, header, ids: laneIdsOf(header, transactionHashes), lists });
+  if (header.view > sealing.proposedView) sealing.proposedView = header.view;
+}
+
+/** Gives verified transactions to the bodies that wait for them. */
+export function offerToBodies(context: Context, transactions: readonly ParsedTransaction[]): void {
+  for (const transaction of transactions) {
+    for (const body of context.blocks.bodies.offer(transaction)) settle(context, body);
+  }
+}
+
+/** Judges complete bodies again that waited for an earlier block to come or to be executed. */
+export function settleAwaiting(context: Context): void {
+  for (const body of [...context.blocks.awaitingEarlier]) {
+    context.blocks.awaitingEarlier.delete(body);
+    settle(context, body);
+  }
+}
+
+/** Asks for the transactions that did not reach us: first the proposer, after that anyone. A proposal that has just come still has its time. */
+export function fetchMissing(context: Context): void {
+  const { nowMs, config } = context;
+  const incomplete = context.blocks.bodies.incomplete();
+  let againMs = config.bodyRetryMs;
+  for (const body of incomplete) {
+    const graceMs = (body.graceEndMs ?? nowMs) - nowMs;
+    if (graceMs > 0) againMs = Math.min(againMs, Math.ceil(graceMs));
+    if (graceMs > 0 || isRequested(context, "transactions", body.blockHash)) continue;
+    const hashes = [...body.missing.keys()].slice(0, BODY_REQUEST_TRANSACTIONS_MAX);
+    const candidates = body.fetches === 0 ? peersOf(body.from) : [];
+    body.fetches++;
+    sendRequest(context, { request: { type: "transactions", hashes }, candidates, blockHash: body.blockHash });
+  }
+  if (incomplete.length > 0) armTimer(context, "bodies", againMs);
+}
+
+/** Drops what can no longer become final. */
+export function abandonBodies(context: Context, blockHashes: readonly BlockHash[]): void {
+  for (const blockHash of blockHashes) {
+    const body = context.blocks.bodies.get(blockHash);
+    if (body === undefined) continue;
+    context.blocks.awaitingEarlier.delete(body);
+    context.blocks.bodies.delete(blockHash);
+    context.sealing?.lanes.forget(blockHash);
+    context.builders?.history.forget(blockHash);
+  }
+  forgetOpened(context, blockHashes);
+}
+
+function peersOf(sender: Sender): readonly PeerKey[] {
+  return sender.type === "self" ? [] : [sender.peer];
+}
+
+function settle(context: Context, body: Body): void {
+  if (body.state === "incomplete") return;
+  const { blockHash } = body;
+  if (body.proposal.header.height <= context.blocks.execution.final.height) {
+    // Executed already, or beside what was: nothing is left to judge, but consensus may wait to hear that its root is held.
+    if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
+    return;
+  }
+  if (isAnyTooEarly(context.application, body.transactions, body.proposal.header.height)) body.state = "invalid";
+  const verdict = body.state === "invalid" ? "invalid" : judgeRoot(context, body);
+  if (verdict === "skipped") return;
+  if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
+    context.blocks.awaitingEarlier.add(body);
+    return;
+  }
+  // SL1, SL2 and B2 rest on the state at the header's executed height, which is reached here.
+  const isRight = verdict === "valid" && isEndRight(context, body.proposal.header) && isLaneRight(context.sealing, body);
+  const built = isRight ? judgeBid(context, body) : "invalid";
+  // A state that we have forgotten is no state to judge by: others vote.
+  if (built === "unknown") return;
+  const isValid = built === "valid";
+  if (!isValid) body.state = "invalid";
+  else {
+    storeBody(context, body);
+    holdBlock(context, body);
+  }
+  if (isValid && body.proposal.header.view >= context.blocks.tipView) {
+    context.blocks.tipView = body.proposal.header.view;
+    context.blocks.work.setTip(blockHash);
+    recountWork(context);
+  }
+  context.feed({ type: "bodyChecked", blockHash, isValid });
+  if (!isValid || body.proposal.header.view < context.blocks.tipView) return;
+  const { height: parentHeight, view } = body.proposal.header;
+  tellBuildable(context, { parentHash: blockHash, parentHeight, view: View.next(view) });
+}
+
+/** SL2 and B2 rest on what the blocks below hold. */
+function isBranchAwaited(context: Context, { proposal: { header, bid } }: Body): boolean {
+  return (needsLists(header) || bid !== undefined) && !isBranchKnown(context, header.parentHash);
+}
+
+/** Hands a complete body to storage, once. */
+export function storeBody(context: Context, body: Body): void {
+  if (body.isStored) return;
+  body.isStored = true;
+  context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body) });
+}
+
+/** unknown: the root is of a height that we have not executed yet. skipped: of one that we never will, since we began with a snapshot above it (E31); others
+ *  vote. An unchanged claim is judged against the parent's. */
+function judgeRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
+  const { header } = body.proposal;
+  const ours = context.blocks.execution.rootAt(header.executedHeight);
+  if (ours !== undefined) return ours === header.executedRoot ? "valid" : "invalid";
+  if (header.executedHeight > context.blocks.execution.final.height) return "unknown";
+  const parent = context.blocks.bodies.get(header.parentHash)?.proposal.header ?? context.blocks.finalHeader;
+  const isUnchanged = parent?.executedHeight === header.executedHeight && parent.executedRoot === header.executedRoot;
+  if (isUnchanged) return "valid";
+  // Had we executed so recent a height, we would still know its root.
+  return context.blocks.execution.final.height - header.executedHeight < ROOTS_KEPT ? "skipped" : "invalid";
+}

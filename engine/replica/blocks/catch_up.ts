@@ -1,0 +1,64 @@
+/** Catching up, the one way there is: headers first, then the blocks that they name.
+ *
+ *  A certificate that is verified names a block; from it headers go down by hash, page by page, until they meet what we have (`header_flow.ts`).
+ *  Below a CC they are final: consensus hears so at once, and the blocks wait in the final queue. Below a QC that nobody has a CC for they are
+ *  ancestors that consensus lacks to vote. Either way blocks come by hash, from several peers at a time (`block_flow.ts`). Nothing that arrived is
+ *  asked for again, whoever sent it; after a restart the executed head is where it goes on.
+ *
+ *  Here is when to look: at once when we are far behind or a CC says so; else after a while, since near leads are mostly news in flight. */
+
+import { Height } from "../../../types/ids.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
+import { type Context, finalHeadOf } from "../context.ts";
+import { seekBlocks } from "./block_flow.ts";
+import { forgetLostAncestry, seekHeaders } from "./header_flow.ts";
+import { armSync } from "./sync_timer.ts";
+
+/** A peer this far ahead is asked at once; a smaller lead may be news still in flight and waits for the sync timer. */
+export const LEAD_AT_ONCE = 8;
+
+/** Consensus holds a certificate of a block whose ancestry it lacks. */
+export function onBehind(context: Context, certificate: Certificate): void {
+  const {
+    blocks: { catchUp },
+  } = context;
+  const { kind, height } = certificate.ballot;
+  const slot = kind === "commit" ? "commit" : "quorum";
+  if (height > (catchUp[slot]?.ballot.height ?? 0)) catchUp[slot] = certificate;
+  if (kind === "commit") seekHeaders(context);
+  armSync(context);
+}
+
+/** A peer said how far it is. */
+export function considerCatchUp(context: Context): void {
+  const lead = context.blocks.syncPeers.claimedHeight(context.nowMs) - finalHeadOf(context).height;
+  if (lead > LEAD_AT_ONCE) seekHeaders(context);
+  if (lead > 0) armSync(context);
+}
+
+export function onSyncTimer(context: Context): void {
+  const {
+    blocks: { catchUp, execution, finalQueue },
+  } = context;
+  const mark = { finalHeight: finalHeadOf(context).height, executedHeight: execution.final.height };
+  catchUp.isStuck = mark.finalHeight === catchUp.mark.finalHeight;
+  const isLate = finalQueue.length > 0 && mark.executedHeight === catchUp.mark.executedHeight;
+  // The chain moves on by CCs: whatever else was begun would only be more of the same.
+  if (!catchUp.isStuck) catchUp.certified = undefined;
+  catchUp.mark = mark;
+  forgetLostAncestry(context);
+  seekHeaders(context);
+  seekBlocks(context, { isLate });
+  if (isBehind(context)) armSync(context);
+}
+
+function isBehind(context: Context): boolean {
+  const {
+    nowMs,
+    blocks: { catchUp, finalQueue, syncPeers },
+  } = context;
+  const { height } = finalHeadOf(context);
+  const isAbove = (certificate: Certificate | undefined): boolean => (certificate?.ballot.height ?? Height.ZERO) > height;
+  const isClaimed = syncPeers.claimedHeight(nowMs) > height;
+  return isClaimed || finalQueue.length > 0 || catchUp.ancestry.length > 0 || isAbove(catchUp.commit) || isAbove(catchUp.quorum);
+}

@@ -1,0 +1,91 @@
+/** E25 for whoever executes every block: keys of long ago may be in other hands, so below a checkpoint a certificate is not enough. A block counts there only if
+ *  hashes lead to it from the checkpoint. The first walk down leaves a mark on each page of headers, and later ones begin at the nearest mark.
+ *  Above the checkpoint, or without one, the end of an epoch is believed only while it is young. Says what holds, and neither asks nor blames anybody. */
+
+import { isClosing } from "../../../types/blocks/block.ts";
+import { BOUNDARY_AGE_MS_MAX } from "../../../types/blocks/boundary.ts";
+import { Height, type TimestampMs } from "../../../types/ids.ts";
+import { PAGE_HEADERS_MAX } from "../../../types/limits.ts";
+import type { Checkpoint } from "../state_sync/interface.ts";
+import type { HashedHeader } from "./catch_up_state.ts";
+
+/** checkpointAwaited: the chain is not final here up to the checkpoint yet. checkpointNeeded: an epoch has ended too long ago to be believed without one.
+ *  otherChain: what is final here is not on the chain of the checkpoint. */
+export type CheckpointObstacle = "checkpointAwaited" | "checkpointNeeded" | "otherChain";
+
+/** unknown: hashes have to be followed first. foreign: they lead to another block. */
+export type ProvenVerdict = "right" | "unknown" | "foreign" | "tooOld";
+
+export interface CheckpointWalk {
+  isAbove(height: Height): boolean;
+  /** Of certified blocks, ascending. */
+  judge(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenVerdict;
+  /** After "unknown": the page that leads further, as a request names it. */
+  readonly wanted: { readonly fromHeight: Height; readonly last: Checkpoint["hash"] } | undefined;
+  /** That page, descending and checked by hash. False: it is of no use. */
+  follow(page: readonly HashedHeader[]): boolean;
+  /** How many were of use so far. */
+  readonly pages: number;
+  /** Blocks that were judged right do not stand on our final head. */
+  noteOtherChain(): void;
+  obstacleAt(finalHeight: Height, wallMs: TimestampMs): CheckpointObstacle | undefined;
+}
+
+export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefined): CheckpointWalk {
+  const checkpoint = configured === "genesis" ? undefined : configured;
+  const trustedHeight = checkpoint?.height ?? Height.ZERO;
+  /** Blocks of its chain, descending from it. */
+  const marks: Checkpoint[] = checkpoint === undefined ? [] : [checkpoint];
+  let target: Height | undefined;
+  let reached: Checkpoint | undefined;
+  let oldEndMs: TimestampMs | undefined;
+  let isOnOtherChain = false;
+  let pages = 0;
+
+  const isOld = (timeMs: TimestampMs, wallMs: TimestampMs): boolean => configured !== "genesis" && wallMs - timeMs > BOUNDARY_AGE_MS_MAX;
+
+  return {
+    isAbove: (height) => trustedHeight > height,
+    judge(blocks, wallMs) {
+      const highest = blocks.findLast(({ header }) => header.height <= trustedHeight);
+      target = highest?.header.height === reached?.height ? undefined : highest?.header.height;
+      while (target !== undefined && (marks.at(-1) as Checkpoint).height < target) marks.pop();
+      if (target !== undefined) return "unknown";
+      if (highest !== undefined && highest.blockHash !== reached?.hash) return "foreign";
+      oldEndMs = blocks.find(({ header }) => isClosing(header) && header.height > trustedHeight && isOld(header.timeMs, wallMs))?.header
+        .timeMs;
+      return oldEndMs === undefined ? "right" : "tooOld";
+    },
+    get wanted() {
+      return target === undefined ? undefined : { fromHeight: target, last: (marks.at(-1) as Checkpoint).hash };
+    },
+    follow(page) {
+      const [first, lowest, mark] = [page[0], page.at(-1), marks.at(-1)];
+      if (target === undefined || lowest === undefined || first?.blockHash !== mark?.hash || first?.header.height !== mark?.height)
+        return false;
+      pages++;
+      const found = page.find(({ header }) => header.height === target);
+      if (found !== undefined) {
+        reached = { height: target, hash: found.blockHash };
+        return true;
+      }
+      const height = Height.previous(lowest.header.height);
+      // Short pages leave no more marks than full ones.
+      if ((marks.at(-2)?.height ?? Number.POSITIVE_INFINITY) - height <= PAGE_HEADERS_MAX) marks.pop();
+      marks.push({ height, hash: lowest.header.parentHash });
+      return true;
+    },
+    get pages() {
+      return pages;
+    },
+    noteOtherChain() {
+      isOnOtherChain = true;
+    },
+    obstacleAt(finalHeight, wallMs) {
+      if (isOnOtherChain) return "otherChain";
+      // It is gone when a clock that was ahead is set right.
+      if (oldEndMs !== undefined && isOld(oldEndMs, wallMs)) return "checkpointNeeded";
+      return finalHeight < trustedHeight ? "checkpointAwaited" : undefined;
+    },
+  };
+}

@@ -1,0 +1,224 @@
+/** What happens once consensus or catch-up says that a block is final: fetch a missing body, execute in order, report,
+ *  clean up. R7 in order, exactly once. Divergence: a certified root that differs from ours stops all signing. */
+
+import { upToClosing } from "../../../consensus/finality.ts";
+import type { TransactionReceipt } from "../../../types/application.ts";
+import { type BlockHeader, isClosing, openingCountOf } from "../../../types/blocks/block.ts";
+import { Height } from "../../../types/ids.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
+import { noteBuilt } from "../builders/bid_flow.ts";
+import { leavePools } from "../builders/promises.ts";
+import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context.ts";
+import { tendAnswers } from "../epochs/answer_flow.ts";
+import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
+import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
+import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
+import { keepDropped } from "../sealing/list_flow.ts";
+import { forgetOpened, judgeServedOpenings, openAhead, openFinalBlock } from "../sealing/opening_flow.ts";
+import { seekBlocks, takeServed } from "./block_flow.ts";
+import type { QueuedFinal } from "./blocks.ts";
+import { heldTransactions } from "./bodies.ts";
+import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
+import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
+import type { ExecutableFinalBlock } from "./execution.ts";
+import { parseBody, proposalOf } from "./recovery.ts";
+import { armSync } from "./sync_timer.ts";
+
+/** Final bodies kept in memory for peers that still gather them. */
+export const RETAINED_BODIES = 16;
+/** Hashes of lately final transactions kept against late gossip: at least so many, at most twice. */
+export const RECENTLY_FINAL_MAX = 32_768;
+
+/** Final blocks, ascending, and what proves them: `tail` as in `Climb`. */
+interface Proven {
+  readonly blocks: readonly HashedHeader[];
+  readonly certificate: Certificate;
+  readonly tail?: BlockHeader | undefined;
+}
+
+export function queueFinal(context: Context, { blocks, certificate, tail }: Proven): void {
+  const ordered = blocks.map(({ blockHash, header: { height } }): OrderedBlock => {
+    return { blockHash, height, transactionHashes: context.blocks.bodies.get(blockHash)?.proposal.transactionHashes };
+  });
+  context.outbox.effects.push({ type: "ordered", blocks: ordered });
+  for (const { blockHash, header } of blocks) context.blocks.finalQueue.push({ blockHash, header, certificate, tail });
+  drainFinalQueue(context);
+  if (context.blocks.finalQueue.length > 0) recountWork(context);
+  // What has to wait for its turn is opened meanwhile: waits for openings run side by side.
+  for (const { blockHash } of blocks) {
+    const body = context.blocks.bodies.get(blockHash);
+    if (body?.state === "valid" && body.proposal.header.height > context.blocks.execution.final.height) openAhead(context, body);
+  }
+}
+
+/** Executes queued blocks as far as their bodies are held. */
+export function drainFinalQueue(context: Context): void {
+  const executed: FinalizedBlock[] = [];
+  for (let next = context.blocks.finalQueue[0]; next !== undefined && !context.blocks.hasDiverged; next = context.blocks.finalQueue[0]) {
+    if (next.header.height > context.blocks.execution.final.height) {
+      const finalized = executeQueued(context, next);
+      if (finalized === undefined) break;
+      executed.push(finalized);
+    }
+    context.blocks.finalQueue.shift();
+  }
+  afterExecution(context, executed);
+  if (context.blocks.finalQueue.length > 0) {
+    seekBlocks(context);
+    armSync(context);
+  }
+}
+
+/** Blocks that a CC proves though consensus lacks them, ascending from the one above our final head. Consensus goes on above them at once; here they wait
+ *  for their bodies. */
+export function queueProven(context: Context, proven: Proven): void {
+  const { certificate } = proven;
+  // E6: a chain that leads down from a tail block makes no more final than the closing block.
+  const ended = upToClosing(proven.blocks);
+  const { blocks, tail = proven.tail } = ended;
+  context.feed({ type: "synced", headers: blocks.map(({ header }) => header), certificate, ...(tail === undefined ? {} : { tail }) });
+  queueFinal(context, { blocks, certificate, tail });
+}
+
+function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | undefined {
+  const served = takeServed(context, next.blockHash);
+  if (served !== undefined) {
+    if (served.openings.length === openingCountOf(next.header)) return executeServed(context, next, served);
+    holdServed(context, next, served);
+  }
+  const body = context.blocks.bodies.get(next.blockHash);
+  if (body === undefined || body.state === "incomplete") return undefined;
+  if (body.state === "invalid" || differsFromOurs(context, next.header)) {
+    diverge(context, next.header);
+    return undefined;
+  }
+  storeBody(context, body);
+  const open = openFinalBlock(context, body);
+  if (open === undefined) return undefined;
+  context.blocks.finalHeader = next.header;
+  const { bid, lists } = body.proposal;
+  return execute(context, { ...next, bid, lists, transactions: heldTransactions(body), ...open });
+}
+
+/** With the openings that came along. */
+function executeServed(context: Context, next: QueuedFinal, { block, openings, from }: ServedBlock): FinalizedBlock | undefined {
+  const { blockHash, header } = next;
+  const transactions = parseBody(context.parse, block);
+  if (transactions === undefined || differsFromOurs(context, header)) {
+    diverge(context, header);
+    return undefined;
+  }
+  const { bid, lists } = block;
+  const opened = judgeServedOpenings(context, { header, bid, transactions }, openings);
+  if (opened === undefined) {
+    penalizePeer(context, from, "wrongResponse");
+    context.blocks.syncPeers.noteFailure(from, context.nowMs);
+    return undefined;
+  }
+  const ids = transactions.slice(0, header.sealedCount).map(({ hash }) => hash);
+  context.sealing?.lanes.note({ blockHash, header, ids, lists });
+  if (context.blocks.bodies.get(blockHash)?.isStored !== true) context.outbox.durable.blocks.push({ blockHash, block });
+  // Nobody has to gather it any more.
+  if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
+  context.blocks.finalHeader = header;
+  const finalized = execute(context, { ...next, bid, lists, transactions, opened, openings });
+  // Whoever is behind us may ask for them as if we had opened the block ourselves.
+  if (openings.length > 0) context.sealing?.openings.restoreOpenings({ blockHash, openings });
+  // Consensus may wait to hear that the body of its root is held.
+  if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
+  return finalized;
+}
+
+/** Its server had not opened it either: the shares will. */
+function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from: peer }: ServedBlock): void {
+  const transactions = parseBody(context.parse, block) ?? [];
+  const byHash = new Map(transactions.map((transaction) => [transaction.hash, transaction]));
+  const from = { type: "relay", peer } as const;
+  if (context.blocks.bodies.get(blockHash) !== undefined) offerToBodies(context, transactions);
+  else {
+    const proposal = proposalOf(block);
+    noteContent(context, blockHash, proposal);
+    context.blocks.bodies.open({ blockHash, proposal, from, find: (hash) => byHash.get(hash) });
+    settleAwaiting(context);
+  }
+}
+
+/** Executes a final block. What waits here with a nonce that the block has used can never be ordered any more: kept, it would look like work
+ *  that no other validator knows of, and this one would time out alone, waiting for it. */
+function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
+  const { finalized, applied } = context.blocks.execution.execute(next, context.outbox);
+  if (isClosing(next.header)) noteClosed(context, next);
+  context.builders?.history.execute({ ...next, changes: applied.changes });
+  noteBuilt(context, finalized);
+  const { sealing, application } = context;
+  sealing?.lanes.execute(next.blockHash);
+  const transactions = [...next.transactions, ...applied.bundleTransactions];
+  for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
+    for (const rival of pool.rivals(transactions)) {
+      const checked = application.check(rival);
+      if (checked.ok) continue;
+      pool.remove([rival.hash]);
+      keepDropped(context, rival);
+      context.outbox.effects.push({ type: "dropped", hash: rival.hash, refusal: checked.refusal });
+    }
+  }
+  leavePools(context, transactions);
+  if (sealing === undefined || application.checkSealed === undefined) return finalized;
+  const height = Height.next(next.header.height);
+  sealing.listed.advance({ height, transactions, checkPayable: application.checkSealed });
+  return finalized;
+}
+
+function receiptsOf(bundle: FinalizedBlock["bundle"]): readonly TransactionReceipt[] {
+  return (bundle ?? []).flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
+}
+
+/** What was opened is done with, and our part of the key generation may go on. */
+function afterSealedExecution(context: Context, executed: readonly FinalizedBlock[]): void {
+  if (context.sealing === undefined) return;
+  forgetOpened(
+    context,
+    executed.map(({ blockHash }) => blockHash),
+  );
+  dropReplacedKey(context);
+  dropLateMessages(context);
+  submitDueMessage(context);
+  poolEarlyMessages(context);
+}
+
+function differsFromOurs(context: Context, header: BlockHeader): boolean {
+  if (!isEndRight(context, header)) return true;
+  const ours = context.blocks.execution.rootAt(header.executedHeight);
+  return ours !== undefined && ours !== header.executedRoot;
+}
+
+/** A quorum certified something that our own execution contradicts: nothing more is signed, and the operator is told. */
+export function diverge(context: Context, header: BlockHeader): void {
+  if (context.blocks.hasDiverged) return;
+  context.blocks.hasDiverged = true;
+  const ours = context.blocks.execution.rootAt(header.executedHeight) ?? context.application.root;
+  context.outbox.effects.push({ type: "diverged", height: header.executedHeight, ours, certified: header.executedRoot });
+}
+
+function afterExecution(context: Context, executed: readonly FinalizedBlock[]): void {
+  const last = executed.at(-1);
+  if (last === undefined) return;
+  context.outbox.effects.push({ type: "finalized", blocks: executed });
+  for (const { blockHash, receipts, bundle } of executed) {
+    const hashes = [...receipts, ...receiptsOf(bundle)].map(({ hash }) => hash);
+    for (const hash of hashes) context.blocks.recentlyFinal.add(hash);
+    context.blocks.retained.push(blockHash);
+  }
+  for (const blockHash of context.blocks.retained.splice(0, Math.max(0, context.blocks.retained.length - RETAINED_BODIES)))
+    context.blocks.bodies.delete(blockHash);
+  const height = Height.next(last.header.height);
+  context.builders?.auction.advance(last.header);
+  for (const expired of [...context.pool.expire(height), ...(context.sealing?.pool.expire(height) ?? [])]) {
+    const refusal = { code: "expired", canRetry: false, advice: "sign it again with a later expiry height" };
+    context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });
+  }
+  afterSealedExecution(context, executed);
+  tendAnswers(context);
+  recountWork(context);
+  settleAwaiting(context);
+}

@@ -1,0 +1,265 @@
+/** Which blocks are there that we lack? Pages of headers, from a certified block down to what we have. Each page is checked by hash when it comes, so
+ *  it does not matter who sends it, and there is no limit to the length (failure 7, R7). One request at a time. */
+
+import { upToClosing } from "../../../consensus/finality.ts";
+import { hashHeader } from "../../../crypto/hashes.ts";
+import { type BlockHeader, isClosing, isTail } from "../../../types/blocks/block.ts";
+import { type BlockHash, Height } from "../../../types/ids.ts";
+import { PAGE_HEADERS_MAX } from "../../../types/limits.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { Certificate } from "../../../types/votes/vote.ts";
+import { type Context, finalHeadOf, isBelowCheckpoint, isRequested, penalizePeer, sendRequest } from "../context.ts";
+import { seekBlocks } from "./block_flow.ts";
+import type { Climb, HashedHeader } from "./catch_up_state.ts";
+import type { FinalPosition } from "./execution.ts";
+import { queueProven } from "./final_flow.ts";
+import { armSync } from "./sync_timer.ts";
+
+/** With so many final blocks waiting for their bodies no further headers are asked for. */
+const QUEUED_MAX = PAGE_HEADERS_MAX / 2;
+/** A proof that lies further than a page above may be a liar's choice: so many peers are asked for a nearer one at once, and one more after each
+ *  further pages, since all of them may have lied and the chain may be longer than memory. */
+const PROOFS_ASKED_AT_ONCE = 3;
+const PAGES_PER_PROOF = 2;
+
+type HeadersRequest = Extract<SyncRequest, { readonly type: "headers" }>;
+
+/** Asks for the next page, if there is something above our final head. What is final goes first. */
+export function seekHeaders(context: Context): void {
+  const {
+    blocks: { catchUp },
+  } = context;
+  if (context.blocks.hasDiverged || isRequested(context, "headers", undefined)) return;
+  const head = finalHeadOf(context);
+  const obstacle = context.blocks.checkpoint.obstacleAt(head.height, context.wallMs);
+  if (obstacle === "checkpointNeeded" || obstacle === "otherChain") return;
+  forgetPassed(context, head);
+  const queued = context.blocks.finalQueue.at(-1);
+  // Above a closing block is the next epoch, whose certificates count once the block is executed.
+  if (context.blocks.finalQueue.length >= QUEUED_MAX || (queued !== undefined && isClosing(queued.header))) return;
+  if (catchUp.final !== undefined && hasMet(catchUp.final, head)) {
+    if (isBelowCheckpoint(context)) return askBelowCheckpoint(context);
+    // Consensus has made final what it lacked, so no page will come that ends it.
+    catchUp.final = undefined;
+  }
+  const { commit, quorum } = catchUp;
+  const isClaimed = context.blocks.syncPeers.claimedHeight(context.nowMs) > head.height;
+  // A CC near enough is as good as any that peers could show.
+  const isNear = commit !== undefined && (!isClaimed || catchUp.isProofVain || commit.ballot.height - head.height <= PAGE_HEADERS_MAX);
+  if (catchUp.final === undefined && isNear) catchUp.final = { certificate: commit, chain: [] };
+  if (catchUp.final !== undefined && !isNearerSought(context, catchUp.final)) return askPage(context, catchUp.final);
+  const isCertifiedWanted = catchUp.isStuck && quorum !== undefined && catchUp.ancestry.length === 0;
+  // A liar may claim heights again and again, under one name after the other.
+  const isProofNext = isClaimed && !(catchUp.isProofVain && isCertifiedWanted);
+  if (isProofNext || catchUp.final !== undefined) return askProof(context);
+  if (!isCertifiedWanted) return;
+  catchUp.certified ??= { certificate: quorum, chain: [] };
+  askPage(context, catchUp.certified);
+}
+
+export function acceptHeaders(
+  context: Context,
+  request: HeadersRequest,
+  response: Extract<SyncResponse, { readonly type: "headers" }>,
+  peer: PeerKey,
+): void {
+  const {
+    blocks: { catchUp },
+  } = context;
+  if (request === catchUp.walking) return acceptBelowCheckpoint(context, { request, headers: response.headers, peer });
+  // A proof of its own may come in place of what leads to the block that was named: nodes of release 35ac78c have no other way.
+  const isProof = request.last === undefined || response.certificate !== undefined;
+  const climb = isProof
+    ? climbOf(context, request, { certificate: response.certificate, from: peer })
+    : [catchUp.final, catchUp.certified].find((each) => each !== undefined && nextOf(each) === request.last);
+  // What was asked for may have become final meanwhile.
+  if (climb === undefined && !isProof) return seekHeaders(context);
+  const page = climb === undefined ? undefined : judgePage(response.headers, nextOf(climb));
+  if (climb === undefined || page === undefined || page.length === 0) {
+    // A peer that claims heights and has nothing to show for them may be honest: it catches up itself. And one that began with a snapshot has one
+    // certificate for all blocks below it, which may be of a later epoch than ours (E11).
+    const isOfLaterEpoch = context.epochs !== undefined && (response.certificate?.ballot.epoch ?? 0) > context.place.domain.epoch;
+    if (response.headers.length > 0 && !isOfLaterEpoch) penalizePeer(context, peer, "wrongResponse");
+    context.blocks.syncPeers.noteFailure(peer, context.nowMs);
+    return failHeaders(context, request);
+  }
+  context.blocks.syncPeers.noteAnswer(peer);
+  if (isProof) catchUp.isProofVain = false;
+  climb.chain.push(...page);
+  const isNearer = climb.certificate.ballot.height < (catchUp.final?.certificate.ballot.height ?? Number.POSITIVE_INFINITY);
+  const isWhole = page.at(-1)?.header.height === finalHeadOf(context).height + 1;
+  if (isProof && (isNearer || isWhole)) catchUp.final = climb;
+  if (catchUp.final !== undefined) finish(context, catchUp.final);
+  if (catchUp.certified !== undefined) finishCertified(context, catchUp.certified);
+  seekHeaders(context);
+  seekBlocks(context);
+}
+
+/** It is asked for again by a timer, so that a failure at once is no loop. */
+export function failHeaders(context: Context, request: HeadersRequest): void {
+  const { catchUp } = context.blocks;
+  catchUp.isProofVain = request.last === undefined;
+  // E25: old keys can certify a block to which no headers lead.
+  if (isBelowCheckpoint(context) && catchUp.final !== undefined && request !== catchUp.walking) catchUp.final = undefined;
+  armSync(context);
+}
+
+/** A page as it is kept, descending: each header by its hash, the first by `last`. Undefined: it is not what was asked for. */
+export function judgePage(headers: readonly BlockHeader[], last: BlockHash): readonly HashedHeader[] | undefined {
+  const page: HashedHeader[] = [];
+  let expected = last;
+  for (const header of headers.toReversed()) {
+    const child = page.at(-1)?.header;
+    const isParent = child === undefined || (header.height === child.height - 1 && header.view === child.parentView);
+    if (!isParent || hashHeader(header) !== expected) return undefined;
+    page.push({ blockHash: expected, header });
+    expected = header.parentHash;
+  }
+  return page;
+}
+
+/** What a peer proves `fromHeight` by. */
+function climbOf(
+  context: Context,
+  { fromHeight }: HeadersRequest,
+  { certificate, from }: { readonly certificate: Certificate | undefined; readonly from: PeerKey },
+): Climb | undefined {
+  if (certificate?.ballot.kind !== "commit" || certificate.ballot.height < fromHeight) return undefined;
+  return context.isCertificateValid(certificate) ? { certificate, from, chain: [] } : undefined;
+}
+
+/** E11: a chain of headers that a proof begins. */
+export function adoptClimb(context: Context, climb: Climb): void {
+  context.blocks.catchUp.final = climb;
+  finish(context, climb);
+  seekHeaders(context);
+  seekBlocks(context);
+}
+
+const nextOf = ({ certificate, chain }: Climb): BlockHash => chain.at(-1)?.header.parentHash ?? certificate.ballot.blockHash;
+
+function askPage(context: Context, climb: Climb): void {
+  const fromHeight = Height.next(finalHeadOf(context).height);
+  const isFinal = climb.certificate.ballot.kind === "commit";
+  const holders = isFinal ? context.blocks.syncPeers.candidates(climb.certificate.ballot.height, context.nowMs) : [];
+  const candidates = climb.from !== undefined && isBelowCheckpoint(context) ? [climb.from] : holders;
+  sendRequest(context, { request: { type: "headers", fromHeight, last: nextOf(climb) }, candidates, blockHash: undefined });
+}
+
+function askProof(context: Context): void {
+  const fromHeight = Height.next(finalHeadOf(context).height);
+  context.blocks.catchUp.proofsAsked++;
+  const candidates = context.blocks.syncPeers.candidates(fromHeight, context.nowMs);
+  sendRequest(context, { request: { type: "headers", fromHeight, last: undefined }, candidates, blockHash: undefined });
+}
+
+/** E25: a climb has met our final head, and waits to be held against the checkpoint. */
+function askBelowCheckpoint(context: Context): void {
+  const { catchUp, checkpoint, syncPeers } = context.blocks;
+  const { wanted } = checkpoint;
+  if (wanted === undefined) return;
+  catchUp.walking = { type: "headers", ...wanted };
+  sendRequest(context, {
+    request: catchUp.walking,
+    candidates: syncPeers.candidates(wanted.fromHeight, context.nowMs),
+    blockHash: undefined,
+  });
+}
+
+function acceptBelowCheckpoint(
+  context: Context,
+  { request, headers, peer }: { readonly request: HeadersRequest; readonly headers: readonly BlockHeader[]; readonly peer: PeerKey },
+): void {
+  const { catchUp, checkpoint, syncPeers } = context.blocks;
+  const page = request.last === undefined ? undefined : judgePage(headers, request.last);
+  // Nobody is blamed: the checkpoint may be mistyped, and nodes of release 35ac78c show other headers than were named.
+  if (page === undefined || !checkpoint.follow(page)) {
+    syncPeers.noteFailure(peer, context.nowMs);
+    return failHeaders(context, request);
+  }
+  syncPeers.noteAnswer(peer);
+  if (catchUp.final !== undefined && hasMet(catchUp.final, finalHeadOf(context))) finish(context, catchUp.final);
+  seekHeaders(context);
+  seekBlocks(context);
+}
+
+const hasMet = ({ chain }: Climb, head: FinalPosition): boolean =>
+  (chain.at(-1)?.header.height ?? Number.POSITIVE_INFINITY) <= head.height + 1;
+
+function isNearerSought(context: Context, { chain }: Climb): boolean {
+  const pages = Math.floor(chain.length / PAGE_HEADERS_MAX);
+  return pages > 0 && context.blocks.catchUp.proofsAsked < PROOFS_ASKED_AT_ONCE + Math.floor(pages / PAGES_PER_PROOF);
+}
+
+/** The chain has met our final head: all of it is final, unless the checkpoint says otherwise (E25). */
+function finish(context: Context, { certificate, chain, tail, from }: Climb): void {
+  const {
+    blocks: { catchUp, checkpoint, syncPeers },
+  } = context;
+  const head = finalHeadOf(context);
+  while ((chain.at(-1)?.header.height ?? Number.POSITIVE_INFINITY) <= head.height) chain.pop();
+  const lowest = chain.at(-1);
+  if (lowest !== undefined && lowest.header.height > head.height + 1) return;
+  const blocks = chain.toReversed();
+  const verdict = checkpoint.judge(upToClosing(blocks).blocks, context.wallMs);
+  if (verdict === "unknown") return;
+  catchUp.final = undefined;
+  catchUp.proofsAsked = 0;
+  if (verdict === "foreign" && from !== undefined) {
+    penalizePeer(context, from, "wrongResponse");
+    syncPeers.noteOtherChain(from, context.nowMs);
+  }
+  if (verdict !== "right" || lowest === undefined) return;
+  if (lowest.header.parentHash !== head.blockHash && isBelowCheckpoint(context)) checkpoint.noteOtherChain();
+  // E6: under a valid certificate, too, a tail block never becomes final.
+  if (lowest.header.parentHash === head.blockHash && !isTail(lowest.header)) queueProven(context, { blocks, certificate, tail });
+  if (isBelowCheckpoint(context)) return;
+  for (const older of catchUp.olderValidators.values()) context.feed({ type: "signatures", from: older, held: undefined });
+  catchUp.olderValidators.clear();
+}
+
+/** The chain has met a block that consensus holds. */
+function finishCertified(context: Context, { chain }: Climb): void {
+  const {
+    blocks: { catchUp, bodies },
+  } = context;
+  const head = finalHeadOf(context);
+  const isHeld = (blockHash: BlockHash): boolean => blockHash === head.blockHash || bodies.get(blockHash) !== undefined;
+  const lowest = chain.findIndex(({ header }) => isHeld(header.parentHash));
+  const isLost = (chain.at(-1)?.header.height ?? 0) <= head.height + 1;
+  if (lowest < 0 && !isLost) return;
+  if (lowest < 0) catchUp.quorum = undefined;
+  catchUp.certified = undefined;
+  catchUp.ancestry = chain.slice(0, lowest + 1).reverse();
+}
+
+/** Finality has passed ancestors that we wait for, or has taken another way: then nobody has them any more, and consensus names what it needs now.
+ *  Not in a step that hands ancestors over: their bodies are opened at its end. */
+export function forgetLostAncestry(context: Context): void {
+  const {
+    blocks: { catchUp, bodies, finalQueue },
+  } = context;
+  const head = finalHeadOf(context);
+  const { ancestry, served } = catchUp;
+  const isChild = ({ header: { height, parentHash } }: HashedHeader): boolean =>
+    parentHash === head.blockHash || (height > head.height + 1 && bodies.get(parentHash) !== undefined);
+  const start = ancestry.findIndex(isChild);
+  if (start === 0 || ancestry.length === 0) return;
+  catchUp.ancestry = start < 0 ? [] : ancestry.slice(start);
+  if (start < 0) catchUp.quorum = undefined;
+  const waiting = new Set([...finalQueue, ...catchUp.ancestry].map(({ blockHash }) => blockHash));
+  for (const blockHash of served.keys()) if (!waiting.has(blockHash)) served.delete(blockHash);
+}
+
+/** What became final meanwhile needs no headers any more. */
+function forgetPassed(context: Context, { height }: FinalPosition): void {
+  const {
+    blocks: { catchUp, bodies },
+  } = context;
+  if (catchUp.quorum !== undefined && bodies.get(catchUp.quorum.ballot.blockHash) !== undefined) catchUp.quorum = undefined;
+  for (const slot of ["commit", "quorum"] as const) if ((catchUp[slot]?.ballot.height ?? 0) <= height) catchUp[slot] = undefined;
+  for (const slot of ["final", "certified"] as const) {
+    if ((catchUp[slot]?.certificate.ballot.height ?? 0) <= height) catchUp[slot] = undefined;
+  }
+}

@@ -1,0 +1,151 @@
+/** Is there anything to order? Pacing asks after every step. One rule: a further block is of use if it may carry something that waits, or if
+ *  a lost view left content behind that is not final yet. Beyond the execution lag a block carries nothing, so there is no use in more of them
+ *  than the heartbeat brings, whatever waits. What is final and waits to be opened is no work: blocks bring it no nearer. */
+
+import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
+import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import type { Bodies, Body } from "./bodies.ts";
+
+export interface PoolCounts {
+  readonly open: number;
+  readonly sealed: number;
+}
+
+export interface FinalHeads {
+  readonly executedHeight: Height;
+  /** The highest block that has a CC, executed or not. */
+  readonly finalHeight: Height;
+}
+
+export type Carried = Pick<ReadonlySet<TransactionHash>, "has">;
+
+export interface PendingWork {
+  /** The block that would be extended next: a valid proposal of the current view, else the highest certified block. */
+  setTip(blockHash: BlockHash): void;
+  /** Finality moved the heads, or the pools changed what they hold of the blocks under way: counted again when it is asked for. */
+  recount(heads: FinalHeads): void;
+  isAvailable(pools: PoolCounts): boolean;
+  /** May the next block carry anything? */
+  readonly mayCarry: boolean;
+  /** The last view that ended by a TC. */
+  noteViewLost(view: View): void;
+  /** What the blocks from the tip down to the head carry. */
+  carriedByTip(finalHash: BlockHash): Carried;
+  /** Hashes that the blocks from `tip` down to the head carry: a new block on `tip` must not repeat them. */
+  carriedBy(tip: BlockHash, finalHash: BlockHash): Carried;
+}
+
+/** What the blocks between the executed head and the tip hold. */
+interface UnderWay {
+  readonly bodies: readonly Body[];
+  /** All their transactions. */
+  readonly transactionCount: number;
+  /** Those that wait in the pools; counted when `transactionCount` does not answer the question. */
+  carried: PoolCounts | undefined;
+  /** Of the first block with content that is not final. */
+  readonly contentView: View | undefined;
+  /** E5: a closing block waits to become final. */
+  readonly isEnding: boolean;
+}
+
+/** So many blocks are asked one after the other whether they carry a transaction; the hashes of more are put together first. */
+const LISTS_ASKED_MAX = 3;
+
+export function createPendingWork(sources: {
+  readonly bodies: Bodies;
+  readonly isPooled: (hash: TransactionHash, pool: keyof PoolCounts) => boolean;
+}): PendingWork {
+  const { bodies, isPooled } = sources;
+  let tip: BlockHash | undefined;
+  let heads: FinalHeads = { executedHeight: Height.ZERO, finalHeight: Height.ZERO };
+  let underWay: UnderWay | undefined;
+  let lostView = View.ZERO;
+
+  function* bodiesDown(from: BlockHash | undefined, isEnd: (body: Body) => boolean): Generator<Body> {
+    for (let blockHash = from; blockHash !== undefined; ) {
+      const body = bodies.get(blockHash);
+      if (body === undefined || isEnd(body)) return;
+      yield body;
+      blockHash = body.proposal.header.parentHash;
+    }
+  }
+
+  function carriedBy(from: BlockHash | undefined, head: BlockHash): Carried {
+    const lists = [...bodiesDown(from, ({ blockHash }) => blockHash === head)].map(({ hashes }) => hashes).filter(({ size }) => size > 0);
+    if (lists.length <= LISTS_ASKED_MAX) return { has: (hash) => lists.some((hashes) => hashes.has(hash)) };
+    return new Set(lists.flatMap((hashes) => [...hashes.keys()]));
+  }
+
+  function survey(): UnderWay {
+    const under = [...bodiesDown(tip, (body) => body.proposal.header.height <= heads.executedHeight)];
+    let contentView: View | undefined;
+    let transactionCount = 0;
+    for (const { hashes, proposal } of under) {
+      const { height, view, bundleCount } = proposal.header;
+      // Nobody can name the transactions of a bundle yet, but it is content as well.
+      if (height > heads.finalHeight && (hashes.size > 0 || bundleCount > 0)) contentView = view;
+      transactionCount += hashes.size;
+    }
+    const tipHeader = tip === undefined ? undefined : bodies.get(tip)?.proposal.header;
+    const isEnding = tipHeader?.end !== undefined && tipHeader.height > heads.finalHeight;
+    return { bodies: under, transactionCount, carried: undefined, contentView, isEnding };
+  }
+
+  function isMoreThanCarried(under: UnderWay, pool: keyof PoolCounts, count: number): boolean {
+    if (count === 0 || count > under.transactionCount) return count > 0;
+    under.carried ??= countCarried(under.bodies);
+    return count > under.carried[pool];
+  }
+
+  function countCarried(under: readonly Body[]): PoolCounts {
+    const carried = { open: 0, sealed: 0 };
+    const above: Body["hashes"][] = [];
+    const seen = new Set<TransactionHash>();
+    for (const { hashes } of under) {
+      // Mostly one block is under way, and nothing has to be remembered.
+      for (const hash of above.pop()?.keys() ?? []) seen.add(hash);
+      above.push(hashes);
+      for (const hash of hashes.keys()) {
+        if (seen.has(hash)) continue;
+        if (isPooled(hash, "open")) carried.open++;
+        else if (isPooled(hash, "sealed")) carried.sealed++;
+      }
+    }
+    return carried;
+  }
+
+  /** Of the next block, behind what is executed. */
+  function lag(): number {
+    const tipHeight = tip === undefined ? heads.executedHeight : (bodies.get(tip)?.proposal.header.height ?? heads.executedHeight);
+    return Math.max(tipHeight, heads.finalHeight) + 1 - heads.executedHeight;
+  }
+
+  return {
+    setTip(blockHash) {
+      tip = blockHash;
+      underWay = undefined;
+    },
+    recount(next) {
+      heads = next;
+      underWay = undefined;
+    },
+    isAvailable({ open, sealed }) {
+      const behind = lag();
+      if (behind > EXECUTION_LAG_MAX) return false;
+      underWay ??= survey();
+      const { contentView, isEnding } = underWay;
+      const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && isMoreThanCarried(underWay, "sealed", sealed);
+      return (
+        isEnding || isSealedWork || isMoreThanCarried(underWay, "open", open) || (contentView !== undefined && contentView <= lostView)
+      );
+    },
+    get mayCarry() {
+      return lag() <= EXECUTION_LAG_MAX;
+    },
+    noteViewLost(view) {
+      lostView = view;
+    },
+    carriedByTip: (finalHash) => carriedBy(tip, finalHash),
+    carriedBy,
+  };
+}

@@ -1,0 +1,91 @@
+/** Answers to the machine's requests, and requests that nobody answered: each goes to the flow that asked (failure 7). */
+
+import { hashHeader } from "../../../crypto/hashes.ts";
+import type { BlockHash } from "../../../types/ids.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import { armTimer, type Context, penalizePeer } from "../context.ts";
+import { acceptBoundary } from "../epochs/epoch_flow.ts";
+import type { ReplicaInput } from "../interface.ts";
+import { acceptBlocks, connectAncestry, isBodyUnderRoot, seekBlocks } from "./block_flow.ts";
+import { offerToBodies } from "./body_flow.ts";
+import { drainFinalQueue } from "./final_flow.ts";
+import { acceptHeaders, failHeaders, seekHeaders } from "./header_flow.ts";
+import { parseBody, proposalOf } from "./recovery.ts";
+import { armSync } from "./sync_timer.ts";
+
+export function acceptResponse(context: Context, input: Extract<ReplicaInput, { type: "response" }>): void {
+  const pending = context.requests.get(input.requestId);
+  // The transport pairs answers with requests; a number that is not open any more is late, not wrong.
+  if (pending === undefined) return;
+  context.requests.delete(input.requestId);
+  const { request } = pending;
+  const { response, from: peer } = input;
+  noteUnhelpful(context, request, input.unhelpful);
+  if (request.type === "headers" && response.type === "headers") return acceptHeaders(context, request, response, peer);
+  if (request.type === "blocks" && response.type === "blocks") {
+    if (!acceptBlocks(context, request, response, peer)) return;
+    connectAncestry(context);
+    drainFinalQueue(context);
+    return proceed(context);
+  }
+  if (request.type === "block" && response.type === "block") return acceptBlock(context, response, request.hash, peer);
+  if (request.type === "transactions" && response.type === "transactions") {
+    const source = { type: "peer", sender: { type: "relay", peer } } as const;
+    const { transactions } = response;
+    if (transactions.length > 0) context.outbox.effects.push({ type: "verifyTransactions", source, transactions });
+    return;
+  }
+  if (request.type === "timeoutCertificates" && response.type === "timeoutCertificates") {
+    for (const certificate of response.certificates) {
+      const { view } = certificate.ballot;
+      if (view < request.fromView || view > request.toView) return penalizePeer(context, peer, "wrongResponse");
+      context.feed({ type: "certificate", from: { type: "relay", peer }, certificate });
+    }
+    return;
+  }
+  if (request.type === "boundaries" && response.type === "boundaries") {
+    const [first] = response.proofs;
+    return first === undefined ? undefined : acceptBoundary(context, first, peer);
+  }
+  penalizePeer(context, peer, "wrongResponse");
+}
+
+/** Room for more. */
+function proceed(context: Context): void {
+  seekHeaders(context);
+  seekBlocks(context);
+}
+
+/** A certified block that consensus asked for by hash, which covers header and body. What stands beside them is left out if it does not hold, and nobody
+ *  is blamed for it: whoever has the block from catching up could not know. */
+function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "block" }>, wanted: BlockHash, peer: PeerKey): void {
+  const { block } = response;
+  if (block === undefined) return armTimer(context, "bodies", context.config.bodyRetryMs);
+  const transactions = hashHeader(block.header) === wanted && isBodyUnderRoot(block) ? parseBody(context.parse, block) : undefined;
+  if (transactions === undefined) return penalizePeer(context, peer, "wrongResponse");
+  // Only certified blocks are asked for by hash: a quorum has checked their transactions' signatures.
+  context.blocks.atHand.keepFetched(transactions);
+  if (context.blocks.bodies.get(wanted) !== undefined) offerToBodies(context, transactions);
+  // A block that consensus wants gets its body when consensus has accepted the proposal; any other leaves nothing behind.
+  context.feed({ type: "fetchedBlock", from: { type: "relay", peer }, proposal: proposalOf(block) });
+}
+
+/** Who claims heights and does not show them is asked later than others. A transaction may be missing anywhere. */
+function noteUnhelpful(context: Context, request: SyncRequest, peers: readonly PeerKey[] | undefined): void {
+  if (request.type !== "headers" && request.type !== "blocks") return;
+  for (const peer of peers ?? []) context.blocks.syncPeers.noteFailure(peer, context.nowMs);
+}
+
+export function failRequest(context: Context, { requestId, unhelpful }: Extract<ReplicaInput, { type: "requestFailed" }>): void {
+  const request = context.requests.get(requestId)?.request;
+  context.requests.delete(requestId);
+  if (request === undefined) return;
+  noteUnhelpful(context, request, unhelpful);
+  // The rest of a block's openings is with one peer: without it the block is begun anew with another.
+  if (request.type === "blocks" && request.openingsFrom > 0) context.blocks.catchUp.served.delete(request.hashes[0] as BlockHash);
+  // What is still missing is asked for again by a timer: an answer that fails at once must not become a loop.
+  if (request.type === "headers") failHeaders(context, request);
+  if (request.type === "blocks") armSync(context);
+  if (request.type === "block") armTimer(context, "bodies", context.config.bodyRetryMs);
+}

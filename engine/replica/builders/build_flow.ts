@@ -1,0 +1,229 @@
+/** Builds our own block when we lead: the sealed lane ordered from the inclusion lists, the rest from a builder's bid or from the pool, without what unfinished ancestors
+ *  carry and under the limits. R1: one build per view; consensus decides when. Deferred root: the header names the latest height that we
+ *  executed, never below the parent's. SL2: with too few lists the build waits, since without them nobody would vote for it. */
+
+import type { ConsensusEffect } from "../../../consensus/interface.ts";
+import { bidHashOf, bodyRootOf, listsRootOf } from "../../../crypto/hashes.ts";
+import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { hasBundle } from "../../../types/blocks/bid.ts";
+import type { BlockHeader, EpochEnd } from "../../../types/blocks/block.ts";
+import { Height, type TransactionHash, type ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
+import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX, EXECUTION_LAG_MAX } from "../../../types/limits.ts";
+import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
+import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
+import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
+import { nameableAbove } from "../../../types/sync/common_heights.ts";
+import type { SigningDomain } from "../../../types/votes/signing.ts";
+import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
+import { findListed, isBranchKnown } from "../blocks/held.ts";
+import type { Context } from "../context.ts";
+import { answersFor } from "../epochs/answer_flow.ts";
+import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
+import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
+import { askForMissing } from "../sealing/list_flow.ts";
+import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
+import { chooseBid } from "./bid_flow.ts";
+import { createPurses, type Purses } from "./promises.ts";
+
+type BuildEffect = Extract<ConsensusEffect, { type: "build" }>;
+
+interface SealedLane {
+  readonly lists: readonly InclusionList[];
+  readonly transactions: readonly ParsedTransaction[];
+}
+
+/** So many times the transactions that a block may hold are judged for it: those that have to wait must not keep others out. */
+const JUDGED_SHARE = 4;
+
+/** Of a builder's tail so many bytes, or one part in so many, may be of transactions that cannot pay. */
+const UNPAID_TAIL_BYTES_MAX = 16 * 1024;
+const UNPAID_TAIL_SHARE = 8;
+
+const EMPTY_LANE: SealedLane = { lists: [], transactions: [] };
+
+export interface Author {
+  readonly domain: SigningDomain;
+  readonly self: ValidatorIndex;
+}
+
+export function buildBlock(context: Context, effect: BuildEffect, author: Author): void {
+  const executed = executedPosition(context, effect);
+  if (executed === undefined) {
+    context.feed({ type: "built", view: effect.view, header: undefined, transactionHashes: [], lists: [] });
+    return;
+  }
+  const { keyId, ...position } = executed;
+  const lane = needsLists({ height: effect.height, ...executed }) ? sealedLane(context, effect) : EMPTY_LANE;
+  if (lane === undefined) return;
+  // What the blocks below order would be ordered again where they are not known.
+  const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
+  const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
+  const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
+    isTailPaid(tail, () => createPurses(context, { parentHash: effect.parentHash, lane: lane.transactions }));
+  const built = isEmpty ? undefined : chooseBid(context, { ...effect, ...executed, isPaid });
+  const open = built?.tail ?? (isEmpty ? [] : selectTransactions(context, effect, lane.transactions));
+  const bid = built?.bid;
+  const transactions = [...lane.transactions, ...open];
+  const transactionHashes = transactions.map(({ hash }) => hash);
+  const header: BlockHeader = {
+    epoch: author.domain.epoch,
+    height: effect.height,
+    view: effect.view,
+    proposer: author.self,
+    parentHash: effect.parentHash,
+    parentView: effect.parentView,
+    timeMs: effect.timeMs,
+    bodyRoot: bodyRootOf(transactionHashes),
+    transactionCount: transactions.length,
+    bodyBytes: bytesOf(transactions),
+    ...position,
+    rules: effect.rules,
+    sealedCount: lane.transactions.length,
+    listsRoot: listsRootOf(lane.lists),
+    keyId,
+    bidHash: bidHashOf(bid),
+    bundleCount: hasBundle(bid) ? 1 : 0,
+  };
+  context.blocks.atHand.keepDraft(transactions);
+  context.feed({ type: "built", view: effect.view, header, transactionHashes, lists: lane.lists, bid });
+}
+
+/** Something came that a waiting build may have lacked. */
+export function resumeBuild(context: Context, author: Author | undefined): void {
+  const { sealing } = context;
+  const waiting = sealing?.waitingBuild;
+  if (sealing === undefined || waiting === undefined || author === undefined) return;
+  if (sealing.triedAt === newsOf(context, sealing)) return;
+  sealing.waitingBuild = undefined;
+  buildBlock(context, waiting, author);
+}
+
+/** Grows with the lists, the transactions and the executed blocks that a waiting build may have lacked. */
+function newsOf(context: Context, { inclusion, pool, listed }: Sealing): number {
+  return inclusion.addedCount + pool.firstSeenCount + listed.keptCount + context.blocks.execution.final.height;
+}
+
+/** What the new header says of execution; undefined when the parent is not held. */
+function executedPosition(
+  context: Context,
+  { parentHash, rules }: Pick<BuildEffect, "parentHash" | "rules">,
+): (Pick<BlockHeader, "executedHeight" | "executedRoot" | "keyId"> & { readonly end?: EpochEnd }) | undefined {
+  const { final } = context.blocks.execution;
+  const parent = parentHash === final.blockHash ? context.blocks.finalHeader : context.blocks.bodies.get(parentHash)?.proposal.header;
+  if (parent === undefined && (parentHash !== final.blockHash || final.height !== Height.ZERO)) return undefined;
+  if (parent?.end !== undefined && parent.epoch === context.place.domain.epoch) {
+    // E5.
+    const { executedHeight, executedRoot, keyId } = parent;
+    return { executedHeight, executedRoot, keyId, end: endAbove(parent.end, parentHash) };
+  }
+  // Our execution can be behind the parent's claim only while a CC or an opening is in flight; a quorum has checked that claim.
+  if (parent !== undefined && parent.executedHeight > final.height) {
+    const { executedHeight, executedRoot } = parent;
+    // No key that was made under other rules is whole.
+    return { executedHeight, executedRoot, keyId: parent.rules === rules ? parent.keyId : NO_KEY };
+  }
+  // E26: also under the first rules, where it is not asked for.
+  const nameable = nameableAbove(parent?.executedHeight ?? Height.ZERO, context.config.consensus.commonHeightsApart);
+  const executedHeight = Height.of(Math.min(final.height, nameable));
+  const root = context.blocks.execution.rootAt(executedHeight);
+  if (root === undefined) return undefined;
+  const end = endOfBlock(context, executedHeight);
+  return {
+    executedHeight,
+    executedRoot: root,
+    keyId: keyIdFor(context.sealing, { executedHeight, rules }),
+    ...(end === undefined ? {} : { end }),
+  };
+}
+
+/** SL2: n − f lists all of whose entries we hold, and the lane that follows from them. Undefined: too few, or a block below is not here yet; the build waits. */
+function sealedLane(context: Context, effect: BuildEffect): SealedLane | undefined {
+  const { sealing } = context;
+  assert(sealing !== undefined, "a chain without sealing has no key");
+  const { view, height, rules, parentHash } = effect;
+  const isHeld = (entry: ListEntry): boolean =>
+    entry.expiryHeight < height || sealing.lanes.isOrdered(parentHash, entry.id) || isDescribed(context, sealing, entry);
+  const isTold = isBranchKnown(context, parentHash);
+  const lists = isTold ? sealing.inclusion.choose({ view, quorumCount: sealing.quorumCount, isHeld }) : undefined;
+  if (lists === undefined) {
+    sealing.waitingBuild = effect;
+    sealing.triedAt = newsOf(context, sealing);
+    askForMissing(context, sealing, view);
+    return undefined;
+  }
+  const { lane } = sealing.lanes.laneOver(parentHash, { height, rules, lists });
+  const transactions = lane.map(({ id }) => {
+    const transaction = findListed(context, id);
+    assert(transaction !== undefined, "lists count only when all of their entries are held");
+    return transaction;
+  });
+  return { lists, transactions };
+}
+
+function isDescribed(context: Context, sealing: Sealing, entry: ListEntry): boolean {
+  const envelope = findListed(context, entry.id)?.sealed;
+  const keyId = sealing.keygen.live?.key.keyId;
+  return envelope !== undefined && envelope.keyId === keyId && isSameEntry(entry, entryOf(entry.id, envelope));
+}
+
+/** What pays, in the pool's order. What never will leaves the pool; what may, once earlier blocks are executed, waits and takes nobody's place. */
+function selectTransactions(context: Context, effect: BuildEffect, lane: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
+  const purses = createPurses(context, { parentHash: effect.parentHash, lane });
+  const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
+  const answers = answersFor(context, carried);
+  const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
+  const dropped: TransactionHash[] = [];
+  let keygenCount = 0;
+  let memberCount = answers.length;
+  let judgedCount = 0;
+
+  function isWorthy(transaction: ParsedTransaction): boolean {
+    const { hash, keygen } = transaction;
+    if (carried.has(hash) || judgedCount === JUDGED_SHARE * countMax) return false;
+    if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
+    judgedCount++;
+    const verdict = keygen === undefined ? purses.judge(transaction) : judgeKeygen(context, transaction, keygen);
+    if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;
+    if (verdict === "later" || verdict === "unclear") return false;
+    dropped.push(hash);
+    context.outbox.effects.push({ type: "dropped", hash, refusal: verdict });
+    return false;
+  }
+
+  const worthy = context.pool.select({
+    bytesMax: Math.min(context.config.blockBytesMax, BLOCK_BODY_BYTES_MAX - bytesOf(lane) - bytesOf(answers)),
+    countMax,
+    height: effect.height,
+    isExcluded: (_, transaction) => !isWorthy(transaction),
+  });
+  context.pool.remove(dropped);
+  return answers.length === 0 ? worthy : [...answers, ...worthy];
+}
+
+/** later: its phase has not begun. */
+function judgeKeygen(context: Context, transaction: ParsedTransaction, message: SignedKeygenMessage): "pays" | "later" | Refusal {
+  const refusal = refusalOfKeygen(context, transaction, message);
+  if (refusal !== undefined) return refusal;
+  return context.sealing?.keygen.check(message) === "counted" ? "pays" : "later";
+}
+
+/** A builder packs by the state that it has executed, and ours may have moved on since: so a little that no longer pays is nobody's fault. */
+function isTailPaid(tail: readonly ParsedTransaction[], createPursesHere: () => Purses): boolean {
+  if (bytesOf(tail) <= UNPAID_TAIL_BYTES_MAX) return true;
+  const purses = createPursesHere();
+  let unpaidBytes = 0;
+  for (const transaction of tail) {
+    if (transaction.keygen !== undefined) continue;
+    const verdict = purses.judge(transaction);
+    if (verdict !== "pays" && verdict !== "unclear") unpaidBytes += transaction.bytes.length;
+  }
+  return unpaidBytes <= Math.max(UNPAID_TAIL_BYTES_MAX, bytesOf(tail) / UNPAID_TAIL_SHARE);
+}
+
+function bytesOf(transactions: readonly ParsedTransaction[]): number {
+  let bytes = 0;
+  for (const transaction of transactions) bytes += transaction.bytes.length;
+  return bytes;
+}

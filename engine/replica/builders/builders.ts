@@ -1,0 +1,34 @@
+/** What a chain that takes builders adds to the machine. */
+
+import { type BlockHash, Height, type View } from "../../../types/ids.ts";
+import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { SigningDomain } from "../../../types/votes/signing.ts";
+import { AUCTION_LIMITS, type Auction, createAuction } from "../../builder/auction.ts";
+import { type BuilderCredit, createBuilderCredit } from "../../builder/credit.ts";
+import { type BuilderHistory, createBuilderHistory, type ExecutedHistoryBlock } from "./builder_history.ts";
+
+/** Present on a chain that takes builders. */
+export interface Builders {
+  readonly history: BuilderHistory;
+  readonly credit: BuilderCredit;
+  readonly auction: Auction;
+  readonly domain: SigningDomain;
+  readonly verifyEd25519: VerifyEd25519;
+  /** The block that was told last as one to build on, and the view for which. */
+  told: { readonly parentHash: BlockHash; readonly view: View } | undefined;
+}
+
+export function createBuilders(
+  options: Pick<Builders, "domain" | "verifyEd25519"> & {
+    readonly builderOf: Parameters<typeof createBuilderHistory>[0]["builderOf"];
+    readonly head: { readonly height: Height; readonly blockHash: BlockHash };
+    readonly recentlyExecuted: readonly ExecutedHistoryBlock[];
+  },
+): Builders {
+  const { domain, verifyEd25519, builderOf, head, recentlyExecuted } = options;
+  const [first] = recentlyExecuted;
+  const base = first === undefined ? head : { height: Height.previous(first.header.height), blockHash: first.header.parentHash };
+  const history = createBuilderHistory({ builderOf, base, executed: recentlyExecuted });
+  const credit = createBuilderCredit();
+  return { history, credit, auction: createAuction(AUCTION_LIMITS, credit.worthOf), domain, verifyEd25519, told: undefined };
+}

@@ -1,0 +1,67 @@
+/** From an opened bundle to what the application executes: decodes it, parses its transactions and checks their signatures, which nobody could
+ *  before it was open. A function of the block and of what its openings gave: every node finds the same.
+ *
+ *  B10 from rules 2 on a transaction may be signed for the group in which it stands. Signed for another one it fits nowhere. */
+
+import { groupChecksOf } from "../../../crypto/group.ts";
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import { type ParsedTransaction, type SignatureCheck, TRANSACTION_KINDS } from "../../../types/application.ts";
+import { decodeBundle } from "../../../types/blocks/bid.ts";
+import type { Height, TransactionHash } from "../../../types/ids.ts";
+import type { ProtocolRules } from "../../../types/protocol_rules.ts";
+import type { OpenResult } from "../../../types/sealing/sealing.ts";
+import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { ParseTransaction } from "../blocks/parse.ts";
+
+export interface OpenedBundle {
+  /** The bundle was FAILED, or no encoding of groups: it counts against its builder (B8). */
+  readonly hasFailed: boolean;
+  readonly groups: readonly OpenedGroup[];
+}
+
+export interface OpenedGroup {
+  readonly hashes: readonly TransactionHash[];
+  /** Undefined: one of them is not an open transaction of this chain, well signed and in time. */
+  readonly transactions: readonly ParsedTransaction[] | undefined;
+}
+
+const NO_GROUPS = { groups: [] } as const;
+
+export function readBundle(
+  opened: OpenResult,
+  tools: {
+    readonly parse: ParseTransaction;
+    readonly verifyEd25519: VerifyEd25519;
+    readonly height: Height;
+    readonly rules: ProtocolRules;
+  },
+): OpenedBundle {
+  // SL6: the validators lost the key, whatever the builder did.
+  if (!opened.ok && opened.reason === "returned") return { hasFailed: false, ...NO_GROUPS };
+  const content = opened.ok ? decodeBundle(opened.message) : undefined;
+  if (content === undefined) return { hasFailed: true, ...NO_GROUPS };
+  return { hasFailed: false, groups: content.groups.map((group) => readGroup(group, tools)) };
+}
+
+function readGroup(group: readonly Uint8Array[], tools: Parameters<typeof readBundle>[1]): OpenedGroup {
+  const hashes = group.map(hashTransaction);
+  const transactions: ParsedTransaction[] = [];
+  const checks: SignatureCheck[] = [];
+  for (const bytes of group) {
+    const parsed = tools.parse(bytes);
+    const isFit = parsed.ok && isOpen(parsed.transaction) && parsed.transaction.expiryHeight >= tools.height;
+    if (!isFit || parsed.signature === undefined) return { hashes, transactions: undefined };
+    transactions.push(parsed.transaction);
+    checks.push(parsed.signature);
+  }
+  return { hashes, transactions: areSigned(checks, tools) ? transactions : undefined };
+}
+
+function areSigned(checks: readonly SignatureCheck[], { verifyEd25519, rules }: Parameters<typeof readBundle>[1]): boolean {
+  const isValid = ({ publicKey, message, signature }: SignatureCheck): boolean => verifyEd25519(publicKey, message, signature);
+  if (rules === 1) return checks.every(isValid);
+  const inGroup = groupChecksOf(checks);
+  return checks.every((check, index) => isValid(inGroup[index] as SignatureCheck) || isValid(check));
+}
+
+const isOpen = ({ bytes }: ParsedTransaction): boolean => bytes[0] === TRANSACTION_KINDS.open;

@@ -1,0 +1,144 @@
+/** What the flows of the replica share: the parts, the step under way, and the inputs that consensus still has to see.
+ *  Flows never call the consensus core themselves; they `feed` it, and the replica drains the feed in order. */
+
+import type { Consensus, ConsensusConfig, ConsensusInput } from "../../consensus/interface.ts";
+import type { Application } from "../../types/application.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../../types/ids.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
+import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
+import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
+import type { Writable } from "../../types/writable.ts";
+import type { AuthorShares } from "../mempool/author_shares.ts";
+import type { OpenPool, OpenPoolLimits } from "../mempool/open_pool.ts";
+import type { Blocks } from "./blocks/blocks.ts";
+import type { FinalPosition } from "./blocks/execution.ts";
+import type { ParseTransaction } from "./blocks/parse.ts";
+import type { Republisher } from "./blocks/republish.ts";
+import type { Builders } from "./builders/builders.ts";
+import type { Place } from "./epoch_context.ts";
+import type { Epochs } from "./epochs/epochs.ts";
+import type { ReplicaTimer } from "./interface.ts";
+import type { Outbox } from "./outbox.ts";
+import type { Sealing } from "./sealing/sealing.ts";
+import type { Checkpoint } from "./state_sync/interface.ts";
+
+/** Bounds and paces of one replica. Times in ms, sizes in bytes. */
+export interface ReplicaConfig {
+  readonly consensus: ConsensusConfig;
+  readonly pool: OpenPoolLimits;
+  /** What our own proposals may hold; never above the protocol's limits. */
+  readonly blockBytesMax: number;
+  readonly blockTransactionsMax: number;
+  readonly snapshotBlocks: number;
+  readonly requestDeadlineMs: number;
+  /** A lead of a peer that is still there after this long is not news in flight: catch up. */
+  readonly syncDelayMs: number;
+  /** Gossip gets this long before missing transactions of a proposal are asked for. */
+  readonly bodyGraceMs: number;
+  readonly bodyRetryMs: number;
+  /** Both of these for an observer: no vote waits for its bodies, and on a busy machine signatures are checked long after the proposal has come. */
+  readonly observerGraceMs: number;
+  /** A client's transaction that is still not final after this long is published again. */
+  readonly republishMs: number;
+  /** SL6: sealed lanes of these heights are executed unopened; both ends included. */
+  readonly returnedLanes?: { readonly fromHeight: Height; readonly toHeight: Height } | undefined;
+  /** E25: a final block that the operator trusts. "genesis": the ends of all epochs are believed, however old. */
+  readonly checkpoint?: Checkpoint | "genesis" | undefined;
+  /** Do we let builders build our blocks? */
+  readonly takesBids: boolean;
+}
+
+export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
+
+export interface Context {
+  /** Of the present epoch. `config`, `authors`, `consensus` and what judges certificates are its: see `moveTo`. */
+  readonly place: Place;
+  /** Undefined on a chain with one validator set for good. */
+  readonly epochs: Epochs | undefined;
+  readonly config: ReplicaConfig;
+  /** It follows the chain and never signs. */
+  readonly isObserver: boolean;
+  readonly application: Application;
+  readonly parse: ParseTransaction;
+  /** Undefined on a chain without sealed transactions. */
+  readonly sealing: Sealing | undefined;
+  /** Undefined on a chain without builders. */
+  readonly builders: Builders | undefined;
+  readonly pool: OpenPool;
+  readonly authors: AuthorShares;
+  readonly blocks: Blocks;
+  readonly republisher: Republisher;
+  readonly consensus: Consensus;
+  readonly isCertificateValid: (certificate: Certificate) => boolean;
+  /** Signature, parent's certificate and shape of what justifies the block, none of which its hash covers. */
+  readonly isJustified: (block: Block) => boolean;
+  readonly requests: Map<number, PendingRequest>;
+  readonly armed: Set<ReplicaTimer>;
+  nextRequestId: number;
+  /** The step under way. */
+  outbox: Outbox;
+  nowMs: MonotonicMs;
+  wallMs: TimestampMs;
+  readonly feed: (input: ConsensusInput) => void;
+}
+
+/** E8: the next epoch begins. */
+export function moveTo(context: Writable<Context>, place: Place): void {
+  context.place = place;
+  context.config = place.config;
+  context.isObserver = place.self === undefined;
+  context.authors = place.authors;
+  context.consensus = place.consensus;
+}
+
+/** Counts again what the blocks under way carry. */
+export function recountWork(context: Context): void {
+  context.blocks.work.recount({ executedHeight: context.blocks.execution.final.height, finalHeight: finalHeadOf(context).height });
+}
+
+/** The last block that a CC proves, executed or not. */
+export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): FinalPosition {
+  const last = finalQueue.at(-1);
+  return last === undefined ? execution.final : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
+}
+
+/** E25: there a certificate proves nothing by itself. */
+export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);
+
+/** Do the claims of peers put us below this height? Anybody may claim heights, under many names, so claims count only where our last block is not of this moment. */
+export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }: Context, height: Height): boolean {
+  const isFresh = finalHeader !== undefined && Math.abs(wallMs - finalHeader.timeMs) <= BLOCK_TIME_DRIFT_MS_MAX;
+  return !isFresh && syncPeers.isPassed(height);
+}
+
+/** Asks for something once; the answer or the failure comes back under the request's number. */
+export function sendRequest(
+  context: Context,
+  query: { readonly request: SyncRequest; readonly candidates: readonly PeerKey[]; readonly blockHash: BlockHash | undefined },
+): void {
+  const requestId = context.nextRequestId++;
+  context.requests.set(requestId, { request: query.request, blockHash: query.blockHash });
+  const { requestDeadlineMs: deadlineMs } = context.config;
+  context.outbox.effects.push({ type: "request", requestId, candidates: query.candidates, request: query.request, deadlineMs });
+}
+
+/** Is such a request under way already? */
+export function isRequested(context: Context, type: SyncRequest["type"], blockHash: BlockHash | undefined): boolean {
+  for (const pending of context.requests.values()) {
+    if (pending.request.type === type && pending.blockHash === blockHash) return true;
+  }
+  return false;
+}
+
+/** Arms a timer of the replica's own unless it is armed; consensus timers have their own rule. */
+export function armTimer(context: Context, timer: "sync" | "bodies" | "republish" | "lists", afterMs: number): void {
+  if (context.armed.has(timer)) return;
+  context.armed.add(timer);
+  context.outbox.effects.push({ type: "setTimer", timer, afterMs });
+}
+
+export function penalizePeer(context: Context, peer: PeerKey, reason: PenaltyReason): void {
+  context.outbox.effects.push({ type: "penalize", sender: { type: "relay", peer }, reason });
+}

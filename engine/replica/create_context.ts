@@ -1,0 +1,187 @@
+/** Puts the machine's parts together as its store left them. */
+
+import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { Application } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import { createRecentHashes } from "../../types/collections/hash_list.ts";
+import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
+import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { createOpenPool } from "../mempool/open_pool.ts";
+import { createAtHand } from "./blocks/at_hand.ts";
+import type { Blocks } from "./blocks/blocks.ts";
+import { createBodies } from "./blocks/bodies.ts";
+import { createCatchUp } from "./blocks/catch_up_state.ts";
+import { createCheckpointWalk } from "./blocks/checkpoint.ts";
+import { createExecution } from "./blocks/execution.ts";
+import { RECENTLY_FINAL_MAX } from "./blocks/final_flow.ts";
+import { createParser } from "./blocks/parse.ts";
+import { createPendingWork } from "./blocks/pending_work.ts";
+import { laneBlockOf, parseBody, proposalOf, type RecoveredReplica } from "./blocks/recovery.ts";
+import { createRepublisher } from "./blocks/republish.ts";
+import { createSyncPeers } from "./blocks/sync_peers.ts";
+import { createBuilders } from "./builders/builders.ts";
+import { openPoolFees } from "./builders/promises.ts";
+import type { Context, ReplicaConfig } from "./context.ts";
+import { createPlace, type Place, type Seating } from "./epoch_context.ts";
+import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, seatingOf } from "./epochs/epochs.ts";
+import { createReports } from "./epochs/report_flow.ts";
+import { createOutbox } from "./outbox.ts";
+import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
+
+export interface ReplicaOptions {
+  readonly domain: SigningDomain;
+  readonly validators: ValidatorSetContext;
+  /** Undefined for an observer. */
+  readonly self: ValidatorIndex | undefined;
+  readonly bls: BlsSuite;
+  readonly verifyEd25519: VerifyEd25519;
+  /** Stands at the final head, as `recoverReplica` leaves it. */
+  readonly application: Application;
+  /** Undefined on a chain without sealed transactions. */
+  readonly sealing: SealingOptions | undefined;
+  /** On a chain whose validator set can change. What is above says where the first epoch stands, this where the machine does. */
+  readonly epochs?: EpochOptions | undefined;
+  readonly config: ReplicaConfig;
+  readonly recovered: RecoveredReplica;
+  /** R17: an operator vouches that nobody else uses our key now, and wants it to sign again. */
+  readonly resumesSigning?: boolean;
+}
+
+export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
+  const { application, recovered, domain, validators } = options;
+  /** R17: an operator vouches for one start. What stopped us since then stays, until the chain names this store (E24). */
+  const nextPlace: Epochs["placeOf"] = (seating, before) =>
+    createPlace({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
+  const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
+  const seating: Seating =
+    options.epochs === undefined ? { domain, validators, self: options.self, start: undefined } : seatingOf(options.epochs, domain.chainId);
+  const place = createPlace(options, seating, recovered.consensus);
+  const { config } = place;
+  const { finalHead } = recovered.consensus;
+  const pool = createOpenPool(
+    config.pool,
+    openPoolFees(application, () => sealing?.pool),
+  );
+  pool.expire(Height.next(finalHead.height));
+  const bodies = createBodies();
+  const sealing = sealingOf({ ...options, ...seating });
+  for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
+  const parse = createParser({ application, keygen: sealing?.keygen });
+  const { builderOf } = application;
+  const builders = builderOf === undefined ? undefined : createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
+  holdPending({ parse, bodies, sealing, builders }, recovered, seating.domain);
+  const blocks = createBlocks(options, { place, epochs, parse, bodies, pool, sealing });
+  const context: Context = {
+    place,
+    config,
+    isObserver: place.self === undefined,
+    authors: place.authors,
+    consensus: place.consensus,
+    epochs,
+    isCertificateValid: (certificate) => context.place.isCertificateValid(certificate),
+    isJustified: (block) => context.place.isJustified(block),
+    application,
+    parse,
+    pool,
+    blocks,
+    sealing,
+    builders,
+    republisher: createRepublisher({
+      intervalMs: config.republishMs,
+      countMax: config.pool.countMax,
+      find: (hash) => pool.get(hash) ?? sealing?.pool.get(hash) ?? epochs?.answers.get(hash),
+    }),
+    requests: new Map(),
+    nextRequestId: 1,
+    armed: new Set(),
+    outbox: createOutbox(),
+    nowMs: MonotonicMs.of(0),
+    wallMs: TimestampMs.of(0),
+    feed,
+  };
+  return context;
+}
+
+function createBlocks(
+  { application, recovered, verifyEd25519, validators }: ReplicaOptions,
+  {
+    place,
+    epochs,
+    parse,
+    bodies,
+    pool,
+    sealing,
+  }: Pick<Context, "place" | "epochs" | "parse" | "pool" | "sealing"> & Pick<Blocks, "bodies">,
+): Blocks {
+  const { config } = place;
+  const { finalHead, recentFinalHeaders } = recovered.consensus;
+  return {
+    bodies,
+    atHand: createAtHand(),
+    awaitingEarlier: new Set(),
+    finalQueue: [],
+    execution: createExecution({
+      parts: {
+        application,
+        keygen: sealing?.keygen,
+        epochs: epochs?.machine,
+        parse,
+        verifyEd25519: verifyEd25519,
+        validators: validators.set,
+      },
+      final: finalHead,
+      roots: recovered.roots,
+      snapshotBlocks: config.snapshotBlocks,
+      commonHeightsApart: config.consensus.commonHeightsApart,
+    }),
+    finalHeader: recentFinalHeaders.at(-1),
+    retained: [],
+    recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
+    work: createPendingWork({
+      bodies,
+      isPooled: (hash, which) =>
+        (which === "open" ? pool : sealing?.pool)?.has(hash) === true || (which === "open" && epochs?.answers.has(hash) === true),
+    }),
+    tipView: View.ZERO,
+    certifiedTip: undefined,
+    hasDiverged: false,
+    catchUp: createCatchUp(finalHead.height),
+    checkpoint: createCheckpointWalk(config.checkpoint),
+    syncPeers: createSyncPeers({ pauseMs: config.syncDelayMs }),
+  };
+}
+
+/** E8: what the core of the next epoch starts from. It has signed nothing yet as far as this store knows; what others know it hears (R16). */
+function recoveredAt({ blocks, application }: Context, { consensus }: Place, seating: Seating): RecoveredConsensus {
+  const { finalHeader, execution } = blocks;
+  assert(finalHeader !== undefined && finalHeader.height === application.height, "the closing block was executed last");
+  const finalHead = { ...finalHeader, blockHash: execution.final.blockHash };
+  const stop = isNewlyNamed(seating) ? undefined : consensus.status.stop;
+  return { records: [], finalHead, finalCertificate: undefined, proposals: [], recentFinalHeaders: [], stop };
+}
+
+function sealingOf(options: ReplicaOptions): Sealing | undefined {
+  const { shares, recentLanes: executed, consensus } = options.recovered;
+  if (options.sealing === undefined) return undefined;
+  return createSealing({ ...options, ...options.sealing, shares, executed, head: consensus.finalHead.blockHash });
+}
+
+/** Stored blocks that are not final: those that we voted for are not judged again, yet what their children may be depends on them. */
+function holdPending(
+  { parse, bodies, sealing, builders }: Pick<Context, "parse" | "sealing" | "builders"> & Pick<Blocks, "bodies">,
+  { pendingBlocks }: RecoveredReplica,
+  { epoch }: SigningDomain,
+): void {
+  for (const { blockHash, block } of pendingBlocks) {
+    if (block.header.epoch !== epoch) continue;
+    const transactions = parseBody(parse, block);
+    assert(transactions !== undefined, "a stored block parses");
+    const byHash = new Map(transactions.map((transaction) => [transaction.hash, transaction]));
+    const body = bodies.open({ blockHash, proposal: proposalOf(block), from: { type: "self" }, find: (hash) => byHash.get(hash) });
+    body.isStored = true;
+    sealing?.lanes.note(laneBlockOf(blockHash, block));
+    builders?.history.note({ blockHash, header: block.header, bid: block.bid });
+  }
+}

@@ -1,0 +1,79 @@
+/** What the machine is in one epoch: the validator set, its own seat, and the consensus core, which knows this epoch alone. With the next epoch all of it is
+ *  replaced (E8); whatever the machine keeps of blocks, transactions and peers stays. */
+
+import { isBlockJustified, isCertificateValid } from "../../consensus/certificate_check.ts";
+import { createConsensus } from "../../consensus/core.ts";
+import type { EpochStart } from "../../consensus/epoch_start.ts";
+import type { Consensus, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
+import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { SigningDomain } from "../../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
+import { type AuthorLimits, type AuthorShares, createAuthorShares } from "../mempool/author_shares.ts";
+import type { ReplicaConfig } from "./context.ts";
+
+export interface Seating {
+  readonly domain: SigningDomain;
+  readonly validators: ValidatorSetContext;
+  /** Undefined: it follows the chain and never signs. */
+  readonly self: ValidatorIndex | undefined;
+  /** Undefined: the epoch begins with genesis. */
+  readonly start: EpochStart | undefined;
+}
+
+export interface Place extends Seating {
+  readonly config: ReplicaConfig;
+  readonly consensus: Consensus;
+  readonly authors: AuthorShares;
+  readonly isCertificateValid: (certificate: Certificate) => boolean;
+  /** Signature, parent's certificate and shape of what justifies the block, none of which its hash covers. */
+  readonly isJustified: (block: Block) => boolean;
+}
+
+export function createPlace(
+  parts: {
+    readonly bls: BlsSuite;
+    readonly verifyEd25519: VerifyEd25519;
+    readonly config: ReplicaConfig;
+    readonly resumesSigning?: boolean;
+  },
+  seating: Seating,
+  recovered: RecoveredConsensus,
+): Place {
+  const { bls, verifyEd25519 } = parts;
+  const config = seating.self === undefined ? observerConfig(parts.config) : parts.config;
+  const context = { ...seating, bls, verifyEd25519 };
+  return {
+    ...seating,
+    config,
+    consensus: createConsensus({
+      ...context,
+      config: config.consensus,
+      recovered: seating.start === undefined ? recovered : ofEpoch(recovered, seating.domain),
+      resumesSigning: parts.resumesSigning,
+    }),
+    authors: createAuthorShares(shareOf(config.pool, seating.validators.set.validators.length)),
+    isCertificateValid: (certificate) => isCertificateValid(certificate, context),
+    isJustified: (block) => isBlockJustified(block, context),
+  };
+}
+
+/** What came before the epoch is nothing to its core but the block that it begins with. */
+function ofEpoch(recovered: RecoveredConsensus, { epoch }: SigningDomain): RecoveredConsensus {
+  const { finalCertificate, recentFinalHeaders } = recovered;
+  return {
+    ...recovered,
+    finalCertificate: finalCertificate?.ballot.epoch === epoch ? finalCertificate : undefined,
+    recentFinalHeaders: recentFinalHeaders.filter((header) => header.epoch === epoch),
+  };
+}
+
+function shareOf({ countMax, bytesMax }: AuthorLimits, authorCount: number): AuthorLimits {
+  return { countMax: Math.ceil(countMax / authorCount), bytesMax: Math.ceil(bytesMax / authorCount) };
+}
+
+function observerConfig(config: ReplicaConfig): ReplicaConfig {
+  return { ...config, bodyGraceMs: config.observerGraceMs, bodyRetryMs: config.observerGraceMs };
+}

@@ -1,0 +1,178 @@
+/** E15, E16: which members have seats in the next epoch. Pure, and a function of what is final alone, so all validators choose the same.
+ *
+ *  Who wants to go or has to, goes; then other keys and new members come, each by the time of its request, over and over until none fits. A set fits if so few
+ *  are new that it works without all of them, if so few have gone that the old one did, and if it does not shrink below four. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import { isBarred, type Member, type MembersParameters, type Voice } from "../../../types/members/members.ts";
+import { isQuorum, seatOf, type Validator } from "../../../types/votes/validator_set.ts";
+
+export { seatOf };
+
+/** E16. */
+export const SEATS_MIN = 4;
+
+export interface Choice {
+  readonly present: readonly Validator[];
+  /** Before the block that asks. */
+  readonly members: readonly Member[];
+  readonly nowMs: number;
+  /** E2: members that did not answer, and until when they are passed over. */
+  readonly absent: ReadonlyMap<AccountId, number>;
+  readonly parameters: MembersParameters;
+  /** E43: a member that was passed over queues again behind all who have asked before its wait ended. */
+  readonly isRequeuing?: boolean;
+  /** E43: what a selection that has just become void has shown. */
+  readonly observed?: Readiness | undefined;
+  /** E44: the epoch has to end even if no validator changes. */
+  readonly isEndDue?: boolean;
+  /** E43: no change is made but the removal of convicted members. */
+  readonly isConvictedOnly?: boolean;
+}
+
+/** Validators of a void selection, by their Ed25519 keys. */
+export interface Readiness {
+  /** Newcomers that did all that they could. */
+  readonly ready: ReadonlySet<string>;
+  /** Validators of the present set that did not. */
+  readonly silent: ReadonlySet<string>;
+}
+
+/** Of n seats so many may be lost. */
+export const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
+
+/** Do those that count have more than two thirds of the weight? */
+export function haveQuorum(validators: readonly Validator[], counts: (validator: Validator) => boolean): boolean {
+  const total = (some: readonly Validator[]): number => some.reduce((sum, { weight }) => sum + weight, 0);
+  return isQuorum(total(validators.filter(counts)), total(validators));
+}
+
+/** E15: seats of `next` whose key or store `present` lacks, as places in `next`. */
+export function newcomersOf(next: readonly Validator[], present: readonly Validator[]): readonly number[] {
+  const known = new Set(present.map(nameOf));
+  return next.flatMap((validator, index) => (known.has(nameOf(validator)) ? [] : [index]));
+}
+
+/** Undefined: the present set stays. */
+export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
+  const worth = new Map(choice.members.map(({ id, weight }) => [id, weight]));
+  const chosen = chooseByWorth(choice, worth);
+  if (chosen !== undefined || choice.observed === undefined) return chosen;
+  // E43: new weights apply to every set, and may be what leaves each of them without a quorum.
+  for (const validator of choice.present) worth.set(seatOf(validator).member, validator.weight);
+  return chooseByWorth(choice, worth);
+}
+
+function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): readonly Validator[] | undefined {
+  const { present } = choice;
+  let seats = present;
+  const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isConvictedOnly !== true || rank === 0));
+  function take(...changes: readonly Change[]): boolean {
+    const next = changes.reduce((before, change) => change.apply(before), seats);
+    const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);
+    if (isWeaker || !isFit(next, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
+    if (!hasQuorumWithoutSilent(weighed(next, worth), choice)) return false;
+    seats = next;
+    for (const change of changes) waiting.delete(change);
+    return true;
+  }
+  for (let count = Number.POSITIVE_INFINITY; waiting.size < count; ) {
+    count = waiting.size;
+    for (const change of waiting) take(change);
+    // A set that may neither grow nor shrink takes the successor in the same step.
+    const successor = [...waiting].find(({ type }) => type === "joining");
+    if (successor !== undefined)
+      [...waiting].some((change) => (change.type === "going" || change.type === "absence") && take(change, successor));
+  }
+  const next = weighed(seats, worth);
+  const isSame = seats === present && next.every(({ weight }, place) => weight === present[place]?.weight);
+  return (isSame && choice.isEndDue !== true) || !hasQuorumWithoutSilent(next, choice) ? undefined : next;
+}
+
+/** E1: a conviction does not wait until the epoch is old enough. Undefined: no seat of a convicted member can go now. */
+export function chooseSeatsEarly(choice: Choice): readonly Validator[] | undefined {
+  const convicted = choice.members.filter((member) => member.isSeated && isBarred(member));
+  const seats = convicted.length === 0 ? undefined : chooseSeats(choice);
+  return convicted.some(({ id }) => seats?.every((validator) => seatOf(validator).member !== id)) ? seats : undefined;
+}
+
+interface Change {
+  readonly type: "going" | "absence" | "rotation" | "joining";
+  /** Lower ones are tried first: the convicted, others who go, and then who comes. */
+  readonly rank: number;
+  readonly atMs: number;
+  readonly member: AccountId;
+  readonly apply: (seats: readonly Validator[]) => readonly Validator[];
+}
+
+function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed }: Choice): readonly Change[] {
+  const byMember = new Map(present.map((validator) => [seatOf(validator).member, validator]));
+  const quorum = (voices: readonly Voice[]): number | undefined => {
+    const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
+    // E14: more than two thirds, as of the last voice that was needed.
+    return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];
+  };
+  function changeOf(member: Member): Omit<Change, "member"> | undefined {
+    const { id, leavingMs, requestedMs, convictedMs, absentMs, weight } = member;
+    const seated = byMember.get(id);
+    const seat = seatFor(member);
+    const expelledMs = quorum(member.expelling);
+    const isGoing = leavingMs > 0 || expelledMs !== undefined || weight === 0;
+    const untilMs = absent.get(id) ?? 0;
+    const mayCome = !isGoing && !isBarred(member) && untilMs <= nowMs && observed?.ready.has(seat.ed25519PublicKey) !== false;
+    const coming = { rank: 2, atMs: isRequeuing === true ? Math.max(requestedMs, untilMs) : requestedMs };
+    if (seated === undefined) {
+      const isAdmitted = parameters.bondMin !== undefined || member.isAdmitted || quorum(member.admitting) !== undefined;
+      return mayCome && isAdmitted && absentMs === 0 ? { type: "joining", ...coming, apply: (seats) => [...seats, seat] } : undefined;
+    }
+    if (mayCome && nameOf(seat) !== nameOf(seated)) {
+      return { type: "rotation", ...coming, apply: (seats) => seats.map((validator) => (validator === seated ? seat : validator)) };
+    }
+    const apply: Change["apply"] = (seats) => seats.filter((validator) => validator !== seated);
+    if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, apply };
+    if (isGoing) return { type: "going", rank: 1, atMs: leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs), apply };
+    return absentMs > 0 ? { type: "absence", rank: 1, atMs: absentMs, apply } : undefined;
+  }
+  const changes = members.flatMap((member) => {
+    const change = changeOf(member);
+    return change === undefined ? [] : [{ ...change, member: member.id }];
+  });
+  return changes.sort((left, right) => left.rank - right.rank || left.atMs - right.atMs || (left.member < right.member ? -1 : 1));
+}
+
+/** E14: what their bonds are worth, cut so that nobody has a third. Who only waits for a successor has 1. */
+function weighed(seats: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
+  const weights = seats.map((validator) => Math.max(1, worth.get(seatOf(validator).member) ?? 0));
+  const totalUnder = (most: number): number => weights.reduce((sum, weight) => sum + Math.min(weight, most), 0);
+  let cap = Math.max(...weights);
+  while (cap > 1 && 3 * cap >= totalUnder(cap)) cap--;
+  return seats.map((validator, place) => ({ ...validator, weight: Math.min(weights[place] as number, cap), seat: seatOf(validator) }));
+}
+
+/** Each set can do without the weight that the other one lacks. */
+function isFitByWeight(next: readonly Validator[], present: readonly Validator[]): boolean {
+  const weightOf = (seats: readonly (Validator | undefined)[]): number => seats.reduce((sum, seat) => sum + (seat?.weight ?? 0), 0);
+  const canSpare = (set: readonly Validator[], other: readonly Validator[]): boolean =>
+    weightOf(newcomersOf(set, other).map((place) => set[place])) <= faultsOf(weightOf(set));
+  return canSpare(next, present) && canSpare(present, next);
+}
+
+/** E43. */
+function hasQuorumWithoutSilent(next: readonly Validator[], { observed }: Choice): boolean {
+  return observed === undefined || haveQuorum(next, ({ ed25519PublicKey }) => !observed.silent.has(ed25519PublicKey));
+}
+
+function isFit(next: readonly Validator[], { present, parameters }: Choice): boolean {
+  const countMin = Math.min(SEATS_MIN, present.length);
+  if (next.length < countMin || next.length > Math.max(parameters.seatsMax, present.length)) return false;
+  const keys = new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey));
+  return keys.size === next.length;
+}
+
+const seatFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 1, seat: { member: id, store } });
+
+/** Keys and store together. */
+function nameOf(validator: Validator): string {
+  const { blsPublicKey, ed25519PublicKey, sealingPublicKey } = validator;
+  return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${seatOf(validator).store}`;
+}

@@ -1,0 +1,120 @@
+/** From one epoch to the next inside the machine.
+ *
+ *  E8 the core is replaced. E10 whoever gets the proof spreads it once; whoever speaks of an ended epoch is told how it ended, and who
+ *  speaks of a later one is asked. */
+
+import { nextSetOf, provenHeaderOf } from "../../../crypto/boundary.ts";
+import { hashHeader } from "../../../crypto/hashes.ts";
+import { assert } from "../../../types/assert.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
+import { type Epoch, ValidatorIndex } from "../../../types/ids.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import type { HashedHeader } from "../blocks/catch_up_state.ts";
+import { createCatchUp } from "../blocks/catch_up_state.ts";
+import { adoptClimb } from "../blocks/header_flow.ts";
+import { type Context, finalHeadOf, isBelowCheckpoint, moveTo, penalizePeer, sendRequest } from "../context.ts";
+import type { ReplicaInput } from "../interface.ts";
+import { reseatSealing } from "../sealing/sealing.ts";
+import type { Epochs } from "./epochs.ts";
+import { seatingOf } from "./epochs.ts";
+
+/** E8. What is under way was for the core that has ended. */
+export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
+  const { blocks, requests, outbox } = context;
+  epochs.ended = undefined;
+  const hadStopped = context.consensus.status.hasStoppedSigning;
+  moveTo(context, epochs.placeOf(seatingOf(epochs, context.place.domain.chainId), context.place));
+  if (hadStopped && !context.consensus.status.hasStoppedSigning) {
+    outbox.durable.stop = { type: "resumed" };
+    outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
+  }
+  const { validators, self } = context.place;
+  if (context.sealing !== undefined) reseatSealing(context.sealing, context.place);
+  const blockHash = hashHeader(proof.closing);
+  blocks.tipView = proof.closing.view;
+  blocks.certifiedTip = undefined;
+  blocks.work.setTip(blockHash);
+  Object.assign(blocks.catchUp, createCatchUp(proof.closing.height));
+  for (const [id, { request }] of requests) if (request.type !== "transactions") requests.delete(id);
+  tellEpoch(context);
+  outbox.effects.push({ type: "spreadBoundary", proof });
+  context.feed({ type: "start" });
+  // R16: the others have asked while we were not here yet.
+  for (const index of validators.set.validators.keys()) {
+    if (self !== undefined && index !== self) context.feed({ type: "signaturesAsked", by: ValidatorIndex.of(index) });
+  }
+}
+
+/** Whoever drives the machine signs for this epoch from here on. */
+export function tellEpoch({ place: { domain, validators, self }, outbox }: Context): void {
+  outbox.effects.push({ type: "epochBegan", domain, validators, self });
+}
+
+/** E10: is this of another epoch? Then it says nothing to our core, but whoever sent it stands elsewhere. */
+export function isOfOtherEpoch(context: Context, input: ReplicaInput): boolean {
+  const epoch = epochOf(context, input);
+  const own = context.place.domain.epoch;
+  if (epoch === undefined || epoch === own || !("from" in input) || typeof input.from === "string") return false;
+  const { from } = input;
+  if (from.type === "self") return true;
+  if (epoch > own) askForBoundary(context, from.peer);
+  else if (from.type === "validator") tellBoundary(context, { to: from.validator, peer: from.peer, epoch });
+  return true;
+}
+
+function epochOf({ epochs }: Context, input: ReplicaInput): Epoch | undefined {
+  switch (input.type) {
+    case "proposal":
+      return input.proposal.header.epoch;
+    case "vote":
+      return input.vote.ballot.epoch;
+    case "certificate":
+      return input.certificate.ballot.epoch;
+    case "sealing":
+      return input.message.type === "list" ? input.message.list.epoch : undefined;
+    case "signatures":
+      return input.held?.epoch ?? epochs?.machine.firstEpoch;
+    default:
+      return undefined;
+  }
+}
+
+export function askForBoundary(context: Context, peer: PeerKey): void {
+  const { epochs, nowMs, config, place } = context;
+  // Others are asked meanwhile: whoever spoke up first may not answer.
+  if (epochs === undefined || nowMs - (epochs.askedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
+  epochs.askedMs.set(peer, nowMs);
+  const request = { type: "boundaries", fromEpoch: place.domain.epoch } as const;
+  sendRequest(context, { request, candidates: [peer], blockHash: undefined });
+}
+
+function tellBoundary(context: Context, told: { readonly to: ValidatorIndex; readonly peer: PeerKey; readonly epoch: Epoch }): void {
+  const { epochs, nowMs, config, outbox } = context;
+  const { to, peer, epoch } = told;
+  if (epochs === undefined || nowMs - (epochs.toldMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
+  epochs.toldMs.set(peer, nowMs);
+  outbox.effects.push({ type: "tellBoundary", to, epoch });
+}
+
+/** E6, E11: what is final by it, however far we are. Blocks that we lack are caught up with. */
+export function acceptBoundary(context: Context, proof: BoundaryProof, peer: PeerKey): void {
+  const { epochs, place, blocks } = context;
+  const { closing, certificate, tail } = proof;
+  if (epochs === undefined || closing.epoch !== place.domain.epoch || closing.height <= finalHeadOf(context).height) return;
+  // We are on the way down from it, or from a block below.
+  const climbedFrom = blocks.catchUp.final?.chain[0]?.header.height;
+  if (climbedFrom !== undefined && climbedFrom <= closing.height) return;
+  // E25: whoever has old keys must not take the place of others again and again.
+  if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
+  if (nextSetOf(proof) === undefined || !context.isCertificateValid(certificate)) return penalizePeer(context, peer, "invalidCertificate");
+  assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");
+  const chain: HashedHeader[] = [{ blockHash: hashHeader(closing), header: closing }];
+  // What consensus holds needs not be fetched again.
+  for (let hash = closing.parentHash; ; ) {
+    const header = blocks.bodies.get(hash)?.proposal.header;
+    if (header === undefined || header.height <= finalHeadOf(context).height) break;
+    chain.push({ blockHash: hash, header });
+    hash = header.parentHash;
+  }
+  adoptClimb(context, { certificate, chain, tail, from: peer });
+}

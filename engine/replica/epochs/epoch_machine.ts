@@ -1,0 +1,326 @@
+/** Which epoch it is, who has a seat, and whether the next one is under way (E1 to E4). Takes each final block just before the application does, and knows
+ *  nothing else, so all who have executed a height agree. Its digest is part of the state.
+ *
+ *    present set … cut: N is fixed … all newcomers have answered: R … closing block: N is the present set
+ *
+ *  Who does not answer in time is passed over for a while, and the cut is void. With sealing, N gets its shares of the key after the answers (E17, E18), and R comes
+ *  when all that the present shares have to open is executed (E3).
+ *
+ *  Under epoch rules 2 (E41) a quorum of N has to prove readiness too (E42), a void selection is followed at once by one without those who made it void
+ *  (E43), and N makes a fresh sealing key when too many former holders know the present one (E44). */
+
+import { sha256, validatorSetContext } from "../../../crypto/hashes.ts";
+import { assert } from "../../../types/assert.ts";
+import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
+import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
+import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import type { SignedSeatAnswer } from "../../../types/members/member_request.ts";
+import type { Member, MembersParameters } from "../../../types/members/members.ts";
+import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
+import type { Custody } from "../../sealing/keygen/interface.ts";
+import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../sealing/keygen/key_holders.ts";
+import { chooseSeats, chooseSeatsEarly, haveQuorum, newcomersOf, type Readiness, seatOf } from "./choose_set.ts";
+import { type EpochRules2, isAsConfigured, rules2At } from "./epoch_rules.ts";
+import { epochStateCodec } from "./epoch_state.ts";
+
+/** N, from the cut on. */
+export interface Cut {
+  readonly timeMs: TimestampMs;
+  readonly nextSet: ValidatorSet;
+  /** Keys of those who have proven readiness: newcomers, and under epoch rules 2 the others of N as well. */
+  readonly answered: readonly string[];
+  /** E43: keys of the present validators that failed in the void selections which led to this one, ascending. Left out: none did. */
+  readonly down?: readonly string[];
+  /** E3: R; undefined while answers or shares are missing. */
+  readonly readyHeight: Height | undefined;
+}
+
+export interface EpochState {
+  readonly set: ValidatorSet;
+  /** The closing block of the epoch before; of the first epoch, where members begin. */
+  readonly startHeight: Height;
+  readonly startView: number;
+  readonly startMs: TimestampMs;
+  /** Places in `set` that the one before did not have. */
+  readonly newcomers: readonly ValidatorIndex[];
+  readonly cut: Cut | undefined;
+  /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
+  readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
+  /** E19: after a handover that failed there is no cut before this time. */
+  readonly retryMs: TimestampMs;
+  /** Where the sealing key stands, encoded; empty without sealing. */
+  readonly custody: Uint8Array;
+  /** E41. Left out: the chain follows epoch rules 1. */
+  readonly rules2?: EpochRules2;
+}
+
+export interface EpochBlock {
+  readonly header: BlockHeader;
+  readonly answers: readonly SignedSeatAnswer[];
+  /** As they were before the block. */
+  readonly members: readonly Member[];
+}
+
+export interface EpochMachine {
+  /** Of the chain. */
+  readonly firstEpoch: Epoch;
+  readonly state: EpochState;
+  /** Of the present set. */
+  readonly validators: ValidatorSetContext;
+  /** N, while it waits to take over. */
+  readonly next: ValidatorSetContext | undefined;
+  /** E4: what a header names that names this executed height; undefined: no set. */
+  nextSetHashAt(executedHeight: Height): ValidatorSetHash | undefined;
+  /** Would it count in the next block? */
+  isAwaited(answer: SignedSeatAnswer): boolean;
+  /** Returns for each answer whether it counted, and who has seats from here on, if that changes. */
+  apply(block: EpochBlock): { readonly verdicts: readonly boolean[]; readonly seated: readonly AccountId[] | undefined };
+  readonly digest: Uint8Array;
+  encode(): Uint8Array;
+  /** False, and nothing changed, unless the bytes are a state that this configuration allows after `height`. */
+  restore(bytes: Uint8Array, height?: Height): boolean;
+}
+
+/** Where the first epoch begins. */
+export function createEpochMachine(options: {
+  readonly genesis: ValidatorSet;
+  readonly timeMs: TimestampMs;
+  readonly parameters: MembersParameters;
+  /** Of a chain with sealed transactions. Its key generation takes each block before this machine does. */
+  readonly custody?: Custody | undefined;
+}): EpochMachine {
+  const { parameters, custody } = options;
+  let state = firstStateOf(options);
+  let validators = validatorSetContext(state.set);
+  let next: ValidatorSetContext | undefined;
+  let digest: Uint8Array | undefined;
+
+  function enter(entered: EpochState): void {
+    if (entered.set !== state.set) validators = validatorSetContext(entered.set);
+    if (entered.cut?.nextSet !== state.cut?.nextSet) next = entered.cut && validatorSetContext(entered.cut.nextSet);
+    state = entered;
+    digest = undefined;
+  }
+
+  function isAwaited({ answer }: SignedSeatAnswer): boolean {
+    const isOfCut = answer.epoch === state.cut?.nextSet.epoch && answer.nextSetHash === next?.hash;
+    return isOfCut && answer.cutMs === state.cut?.timeMs && awaitedKeysOf(state).includes(answer.key);
+  }
+
+  function count(answers: readonly SignedSeatAnswer[]): readonly boolean[] {
+    return answers.map((answer) => {
+      const { cut } = state;
+      if (cut === undefined || !isAwaited(answer)) return false;
+      enter({ ...state, cut: { ...cut, answered: [...cut.answered, answer.answer.key].sort() } });
+      return true;
+    });
+  }
+
+  /** E41. */
+  function switchIfDue({ height }: BlockHeader): void {
+    if (state.rules2 !== undefined) return;
+    const rules2 = rules2At(height, { parameters, state, firstEpoch: options.genesis.epoch, isSealing: custody !== undefined });
+    if (rules2 !== undefined) enter({ ...state, rules2 });
+  }
+
+  /** E3: once the readiness proofs are in. */
+  function getReady(block: EpochBlock): void {
+    const { cut, set } = state;
+    const { height, timeMs } = block.header;
+    if (cut?.readyHeight !== undefined) return;
+    if (cut === undefined || next === undefined || !isProven(cut, state)) return custody?.abandon();
+    if (custody === undefined) return enter({ ...state, cut: { ...cut, readyHeight: height } });
+    const { validators: seats } = cut.nextSet;
+    const newcomers = newcomersOf(seats, set.validators).map(ValidatorIndex.of);
+    // A handover that fails forgets both.
+    const { nextSharing, laggards } = custody;
+    const outcome = custody.handOver({ next, newcomers, height, timeMs, patienceMs: parameters.answerMs, isFresh: isKeySpent(cut) });
+    if (outcome.type === "settled") enter({ ...state, cut: { ...cut, readyHeight: Height.plus(height, UNOPENED_BLOCKS_MAX) } });
+    if (outcome.type !== "failed") return;
+    const { rules2 } = state;
+    if (rules2?.keyHolders !== undefined)
+      enter({ ...state, rules2: { ...rules2, keyHolders: withSharing(rules2.keyHolders, nextSharing) } });
+    const failing = rules2 === undefined ? outcome.absent : [...outcome.absent, ...laggards];
+    const silent = failing.flatMap((index) => seats[index]?.ed25519PublicKey ?? []);
+    if (silent.length > 0) makeVoid(cut, new Set(silent), block);
+    else enter({ ...state, cut: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
+  }
+
+  /** E44: is the sealing key not to be dealt to this set? */
+  function isKeySpent({ nextSet }: Cut): boolean {
+    const { rules2 } = state;
+    if (rules2 === undefined) return false;
+    return rules2.keyHolders === undefined || needsFreshKey(withSharing(rules2.keyHolders, custody?.sharing), nextSet.validators);
+  }
+
+  /** E44: the next set is the present one already, and has not taken its shares over yet. */
+  function noteDeparted(): void {
+    const { rules2, set } = state;
+    if (rules2 === undefined || custody === undefined) return;
+    const former = rules2.keyHolders && withOthersExposed(withSharing(rules2.keyHolders, custody.sharing), set.validators);
+    enter({ ...state, rules2: { ...rules2, keyHolders: custody.nextSharing === undefined ? NO_KEY_HOLDERS : former } });
+  }
+
+  /** E27: the digest covers the sealing key. */
+  function noteCustody(): void {
+    if (custody !== undefined && custody.encoded !== state.custody) enter({ ...state, custody: custody.encoded });
+  }
+
+  /** E2: time is over. */
+  function giveUp(block: EpochBlock): void {
+    const { cut } = state;
+    if (cut === undefined || cut.readyHeight !== undefined || block.header.timeMs < cut.timeMs + parameters.answerMs) return;
+    if (!isProven(cut, state)) makeVoid(cut, new Set(awaitedKeysOf(state)), block);
+  }
+
+  /** E2, E43: the selection has failed for the validators that have these keys. The newcomers among them are passed over. */
+  function makeVoid(cut: Cut, silent: ReadonlySet<string>, block: EpochBlock): void {
+    const { absent, set, rules2 } = state;
+    const nowMs = block.header.timeMs;
+    const isUnproven = !isProven(cut, state);
+    const newcomers = newcomerKeysOf(cut, set);
+    const down = new Set([...silent].filter((key) => !newcomers.includes(key)));
+    const passed = cut.nextSet.validators
+      .filter(({ ed25519PublicKey }) => silent.has(ed25519PublicKey) && newcomers.includes(ed25519PublicKey))
+      .map((each) => seatOf(each).member);
+    // A newcomer sends no proof while it reaches no quorum (E2), so it is not to blame where the others have left the set without one.
+    const isExcused = rules2 !== undefined && !haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => !down.has(ed25519PublicKey));
+    const untilMs = TimestampMs.of(isExcused ? nowMs : nowMs + parameters.absentMs);
+    const all = [...absent.filter(({ member }) => !passed.includes(member)), ...passed.map((member) => ({ member, untilMs }))];
+    const registered = new Set(block.members.map(({ id }) => id));
+    const kept = all.filter((entry) => (rules2 === undefined ? entry.untilMs > nowMs : registered.has(entry.member)));
+    enter({ ...state, cut: undefined, absent: kept.sort((left, right) => (left.member < right.member ? -1 : 1)) });
+    if (rules2 === undefined) return;
+    const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
+    cutIfDue(block, { ready, silent: new Set([...(cut.down ?? []), ...down]) });
+    if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
+  }
+
+  /** E1: is another set asked for, and is it time? */
+  function cutIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
+    if (state.cut !== undefined || timeMs < state.retryMs) return;
+    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseSeatsEarly : chooseSeats;
+    const { set, absent, rules2 } = state;
+    const seats = choose({
+      present: set.validators,
+      members,
+      nowMs: timeMs,
+      absent: new Map(absent.map(({ member, untilMs }) => [member, untilMs])),
+      parameters,
+      isRequeuing: rules2 !== undefined,
+      observed,
+      isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
+    });
+    if (seats === undefined) return;
+    const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators: seats };
+    const down = [...(observed?.silent ?? [])].sort();
+    enter({ ...state, cut: { timeMs, nextSet, answered: [], ...(down.length > 0 && { down }), readyHeight: undefined } });
+  }
+
+  /** E4: the closing block. */
+  function close({ height, view, timeMs }: BlockHeader): readonly AccountId[] {
+    const { cut, set } = state;
+    assert(cut?.readyHeight !== undefined, "E4: an epoch closes when the next set is ready");
+    const { nextSet } = cut;
+    const newcomers = newcomersOf(nextSet.validators, set.validators).map(ValidatorIndex.of);
+    enter({ ...state, set: nextSet, startHeight: height, startView: view, startMs: timeMs, newcomers, cut: undefined });
+    noteDeparted();
+    custody?.takeOver(height);
+    noteCustody();
+    return nextSet.validators.map((validator) => seatOf(validator).member);
+  }
+
+  return {
+    firstEpoch: options.genesis.epoch,
+    get state() {
+      return state;
+    },
+    get validators() {
+      return validators;
+    },
+    get next() {
+      return next;
+    },
+    nextSetHashAt(executedHeight) {
+      const readyHeight = state.cut?.readyHeight;
+      return readyHeight !== undefined && executedHeight >= readyHeight ? next?.hash : undefined;
+    },
+    isAwaited,
+    apply(block) {
+      const { header, answers } = block;
+      switchIfDue(header);
+      const verdicts = count(answers);
+      if (isClosing(header)) return { verdicts, seated: close(header) };
+      giveUp(block);
+      cutIfDue(block, undefined);
+      getReady(block);
+      noteCustody();
+      return { verdicts, seated: undefined };
+    },
+    get digest() {
+      digest ??= sha256(epochStateCodec.encode(state));
+      return digest;
+    },
+    encode: () => epochStateCodec.encode(state),
+    restore(bytes, height = Height.ZERO) {
+      const decoded = epochStateCodec.decode(bytes);
+      if (!decoded.ok || !isAsConfigured(decoded.value.rules2, height, parameters) || custody?.restore(decoded.value.custody) === false)
+        return false;
+      enter(decoded.value);
+      return true;
+    },
+  };
+}
+
+/** E43: a selection that only removes convicted members. Validators that take their turns to lead (E23) count as ready in it, so nobody shields a convicted
+ *  member by withholding a proof. Undefined: nobody can be removed, or those validators would be no quorum. */
+function removalOfConvicted(
+  set: ValidatorSet,
+  { header: { timeMs }, members }: EpochBlock,
+  parameters: MembersParameters,
+): Cut | undefined {
+  const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
+  const silent = new Set(set.validators.filter((each) => losing.has(seatOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey));
+  const observed = { ready: new Set<string>(), silent };
+  const present = set.validators;
+  const validators = chooseSeatsEarly({ present, members, nowMs: timeMs, absent: new Map(), parameters, observed, isConvictedOnly: true });
+  if (validators === undefined) return undefined;
+  const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators };
+  const answered = keysOf(nextSet).filter((key) => !silent.has(key));
+  return { timeMs, nextSet, answered: answered.sort(), readyHeight: undefined };
+}
+
+/** E2, E42: whose readiness proof would still count. */
+function awaitedKeysOf({ cut, set, rules2 }: EpochState): readonly string[] {
+  if (cut === undefined || cut.readyHeight !== undefined) return [];
+  const asked = rules2 === undefined ? newcomerKeysOf(cut, set) : keysOf(cut.nextSet);
+  return asked.filter((key) => !cut.answered.includes(key));
+}
+
+/** E2, E42: are enough readiness proofs in? */
+function isProven(cut: Cut, state: EpochState): boolean {
+  const hasProven = (key: string): boolean => cut.answered.includes(key);
+  if (!newcomerKeysOf(cut, state.set).every(hasProven)) return false;
+  return state.rules2 === undefined || haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => hasProven(ed25519PublicKey));
+}
+
+const keysOf = ({ validators }: ValidatorSet): readonly string[] => validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
+
+function newcomerKeysOf({ nextSet }: Cut, present: ValidatorSet): readonly string[] {
+  const keys = keysOf(nextSet);
+  return newcomersOf(nextSet.validators, present.validators).map((index) => keys[index] as string);
+}
+
+function firstStateOf({ genesis, timeMs, custody }: Parameters<typeof createEpochMachine>[0]): EpochState {
+  return {
+    set: genesis,
+    startHeight: Height.ZERO,
+    startView: 0,
+    startMs: timeMs,
+    newcomers: [],
+    cut: undefined,
+    absent: [],
+    retryMs: TimestampMs.of(0),
+    custody: custody?.encoded ?? new Uint8Array(0),
+  };
+}

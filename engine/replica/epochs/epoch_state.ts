@@ -1,0 +1,147 @@
+/** The encoding of where the change of epochs stands: hashed into the state, and carried by snapshots. Version 1 is the state under epoch rules 1.
+ *  Version 2 holds one of version 1, and what epoch rules 2 add (E41). */
+
+import { assert } from "../../../types/assert.ts";
+import { fromHex, toHex } from "../../../types/bytes.ts";
+import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../../../types/codec.ts";
+import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
+import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../../types/limits.ts";
+import { MEMBERS_MAX } from "../../../types/members/members.ts";
+import { validatorSetCodec } from "../../../types/votes/validator_set.ts";
+import type { Cut, EpochState } from "./epoch_machine.ts";
+
+const CUSTODY_BYTES_MAX = KEYGEN_STATE_BYTES_MAX / 2;
+
+const setType = ssz.byteList(validatorSetCodec.bytesMax);
+
+const stateType = ssz.container(
+  {
+    set: setType,
+    startHeight: ssz.uint64,
+    startView: ssz.uint64,
+    startMs: ssz.uint64,
+    retryMs: ssz.uint64,
+    custody: ssz.byteList(CUSTODY_BYTES_MAX),
+    newcomers: ssz.numbers(ssz.uint16, VALIDATORS_MAX),
+    cuts: ssz.list(
+      ssz.container(
+        {
+          timeMs: ssz.uint64,
+          nextSet: setType,
+          answered: ssz.list(ssz.bytes(32), VALIDATORS_MAX),
+          /** 0: answers are missing. */
+          readyHeight: ssz.uint64,
+        },
+        "Cut",
+      ),
+      1,
+    ),
+    absent: ssz.list(ssz.container({ member: ssz.bytes(32), untilMs: ssz.uint64 }, "Absent"), MEMBERS_MAX),
+  },
+  "EpochState",
+);
+
+type CutSsz = ReturnType<typeof stateType.defaultValue>["cuts"][number];
+
+const cutToSsz = ({ timeMs, nextSet, answered, readyHeight }: Cut): CutSsz => ({
+  timeMs,
+  nextSet: validatorSetCodec.encode(nextSet),
+  answered: answered.map(hashToBytes),
+  readyHeight: readyHeight ?? 0,
+});
+
+function cutFromSsz({ timeMs, nextSet, answered, readyHeight }: CutSsz): Cut | undefined {
+  const decoded = validatorSetCodec.decode(nextSet);
+  if (!decoded.ok) return undefined;
+  return {
+    timeMs: TimestampMs.of(timeMs),
+    nextSet: decoded.value,
+    answered: answered.map((key) => hashFromBytes<string>(key)),
+    readyHeight: readyHeight === 0 ? undefined : Height.of(readyHeight),
+  };
+}
+
+const firstCodec: Codec<EpochState> = defineCodec({
+  name: "EpochState",
+  version: 1,
+  type: stateType,
+  bytesMax: CUSTODY_BYTES_MAX + 2 * validatorSetCodec.bytesMax + 64 * 1024,
+  toSsz: ({ set, cut, absent, newcomers, ...state }: EpochState) => ({
+    ...state,
+    set: validatorSetCodec.encode(set),
+    newcomers: [...newcomers],
+    cuts: cut === undefined ? [] : [cutToSsz(cut)],
+    absent: absent.map(({ member, untilMs }) => ({ member: hashToBytes(member), untilMs })),
+  }),
+  fromSsz: (value) => {
+    const set = validatorSetCodec.decode(value.set);
+    const [first] = value.cuts;
+    const cut = first === undefined ? undefined : cutFromSsz(first);
+    if (!set.ok || (first !== undefined && cut === undefined)) return undefined;
+    return {
+      set: set.value,
+      startHeight: Height.of(value.startHeight),
+      startView: value.startView,
+      startMs: TimestampMs.of(value.startMs),
+      retryMs: TimestampMs.of(value.retryMs),
+      custody: value.custody,
+      newcomers: value.newcomers.map(ValidatorIndex.of),
+      cut,
+      absent: value.absent.map(({ member, untilMs }) => ({ member: hashFromBytes<AccountId>(member), untilMs: TimestampMs.of(untilMs) })),
+    };
+  },
+});
+
+/** E44: a key is dealt to a set only while at most f of its holders are outside of that set. */
+const KEY_HOLDERS_MAX = 2 * VALIDATORS_MAX;
+
+const keyHoldersType = ssz.container(
+  {
+    holders: ssz.list(ssz.container({ id: ssz.bytes(64), isExposed: ssz.uint8 }, "KeyHolder"), KEY_HOLDERS_MAX),
+    sharingSizeMin: ssz.uint16,
+  },
+  "KeyHolders",
+);
+
+const secondCodec: Codec<EpochState> = defineCodec({
+  name: "EpochState",
+  version: 2,
+  type: ssz.container(
+    {
+      first: ssz.byteList(firstCodec.bytesMax),
+      fromHeight: ssz.uint64,
+      keyHolders: ssz.list(keyHoldersType, 1),
+      down: ssz.list(ssz.bytes(32), VALIDATORS_MAX),
+    },
+    "EpochState2",
+  ),
+  bytesMax: firstCodec.bytesMax + 65 * KEY_HOLDERS_MAX + 32 * VALIDATORS_MAX + 64,
+  toSsz({ rules2, ...first }: EpochState) {
+    assert(rules2 !== undefined, "this version is for chains that follow epoch rules 2");
+    const keyHolders = (rules2.keyHolders === undefined ? [] : [rules2.keyHolders]).map(({ holders, sharingSizeMin }) => ({
+      holders: holders.map(({ id, isExposed }) => ({ id: fromHex(id), isExposed: Number(isExposed) })),
+      sharingSizeMin,
+    }));
+    return { first: firstCodec.encode(first), fromHeight: rules2.fromHeight, keyHolders, down: (first.cut?.down ?? []).map(hashToBytes) };
+  },
+  fromSsz({ first, fromHeight, keyHolders: [known], down }) {
+    const decoded = firstCodec.decode(first);
+    if (!decoded.ok || known?.holders.some(({ isExposed }) => isExposed > 1) === true) return undefined;
+    const keyHolders = known && {
+      holders: known.holders.map(({ id, isExposed }) => ({ id: toHex(id), isExposed: isExposed === 1 })),
+      sharingSizeMin: known.sharingSizeMin,
+    };
+    const { cut } = decoded.value;
+    if (cut === undefined && down.length > 0) return undefined;
+    const selected = cut === undefined || down.length === 0 ? cut : { ...cut, down: down.map((key) => hashFromBytes<string>(key)) };
+    return { ...decoded.value, cut: selected, rules2: { fromHeight: Height.of(fromHeight), keyHolders } };
+  },
+});
+
+export const epochStateCodec: Codec<EpochState> = {
+  name: secondCodec.name,
+  version: secondCodec.version,
+  bytesMax: secondCodec.bytesMax,
+  encode: (state) => (state.rules2 === undefined ? firstCodec : secondCodec).encode(state),
+  decode: (bytes) => (bytes[0] === secondCodec.version ? secondCodec : firstCodec).decode(bytes),
+};

@@ -1,0 +1,101 @@
+/** What a chain whose validator set can change adds to the machine, and how the machine stands to it. Seats are numbered anew with each epoch, links are not:
+ *  who drives the machine knows validators by numbers of its own, behind each of which stands a key (E12). */
+
+import type { EpochStart } from "../../../consensus/epoch_start.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import { type BoundedMap, createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { type ChainId, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import type { Accusation } from "../../../types/members/member_report.ts";
+import { ANY_STORE } from "../../../types/members/members.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import { domainOf } from "../../../types/votes/signing.ts";
+import type { Validator } from "../../../types/votes/validator_set.ts";
+import type { Place, Seating } from "../epoch_context.ts";
+import { seatOf } from "./choose_set.ts";
+import type { EpochMachine } from "./epoch_machine.ts";
+import type { Reports } from "./report_flow.ts";
+
+export interface LinkNumbers {
+  /** Ed25519 public key, hex, of the validator that the driver knows by this number. */
+  keyOf(link: ValidatorIndex): string | undefined;
+  numberOf(key: string): ValidatorIndex | undefined;
+}
+
+/** The validator keys of this node, whether they have a seat or not. */
+export interface OwnKeys {
+  readonly ed25519PublicKey: string;
+  readonly blsPublicKey: Uint8Array;
+  /** E24: of the store that this node writes to. */
+  readonly store: StoreId;
+  /** Ed25519, 64 bytes. */
+  readonly sign: (message: Uint8Array) => Uint8Array;
+}
+
+export interface EpochOptions {
+  /** Stands at the final head, as `recoverReplica` leaves it. */
+  readonly machine: EpochMachine;
+  readonly links: LinkNumbers;
+  /** Undefined: the node has no validator's keys. */
+  readonly own: OwnKeys | undefined;
+  /** E21: the evidence in our store. */
+  readonly accusations?: readonly Accusation[] | undefined;
+}
+
+export interface Epochs extends EpochOptions {
+  /** The present epoch's core was made with it. */
+  readonly placeOf: (seating: Seating, before: Place) => Place;
+  readonly reports: Reports;
+  /** Answers of newcomers, and reports, that wait to be ordered. */
+  readonly answers: Map<TransactionHash, ParsedTransaction>;
+  /** E2: Ed25519 public keys of the validators with a working link. */
+  linked: ReadonlySet<string>;
+  /** The epoch has ended in this step: its successor begins when the step has done everything else. */
+  ended: BoundaryProof | undefined;
+  /** E10: when a peer was asked how an epoch ended, and when it was told. */
+  readonly askedMs: BoundedMap<PeerKey, number>;
+  readonly toldMs: BoundedMap<PeerKey, number>;
+}
+
+const PEERS_MAX = 256;
+
+export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], reports: Reports): Epochs {
+  return {
+    ...options,
+    placeOf,
+    reports,
+    answers: new Map(),
+    linked: new Set(),
+    ended: undefined,
+    askedMs: createBoundedMap(PEERS_MAX),
+    toldMs: createBoundedMap(PEERS_MAX),
+  };
+}
+
+/** E24: is it the seat of both these keys, and may this store sign for it? */
+export function isOwnSeat(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
+  const { store } = seatOf(validator);
+  const hasKeys = validator.ed25519PublicKey === own?.ed25519PublicKey && bytesEqual(validator.blsPublicKey, own.blsPublicKey);
+  return hasKeys && (store === ANY_STORE || store === own.store);
+}
+
+/** E9: where we are in the epoch that the machine stands in. */
+export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): Seating {
+  const { validators, state } = machine;
+  const self = validators.set.validators.findIndex((validator) => isOwnSeat(own, validator));
+  const { startHeight: height, startView, newcomers } = state;
+  const start: EpochStart | undefined = height === 0 ? undefined : { height, view: View.of(startView), newcomers };
+  return {
+    domain: domainOf(chainId, validators),
+    validators,
+    self: self < 0 ? undefined : ValidatorIndex.of(self),
+    start,
+  };
+}
+
+/** E24: does this epoch give the seat to our store by name, which the one before did not? Then nothing that our key has signed so far counts in it. */
+export function isNewlyNamed({ self, validators, start }: Seating): boolean {
+  if (self === undefined || start?.newcomers.includes(self) !== true) return false;
+  return seatOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
+}

@@ -1,0 +1,123 @@
+/** Reports on their way to the chain: evidence that we have found (E21), that we are back (E23), and what others report. They are free, so they wait beside the
+ *  answers of newcomers: only what would count, and one about each key. Checking evidence is costly, so it is taken from validators alone, and from none that
+ *  has brought a wrong one in this epoch. */
+
+import { type EvidenceContext, judgeEvidence } from "../../../crypto/evidence.ts";
+import { validatorSetContext } from "../../../crypto/hashes.ts";
+import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
+import { type BoundedMap, createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { Epoch } from "../../../types/ids.ts";
+import {
+  type Accusation,
+  BLOCK_REPORTS_MAX,
+  type Report,
+  type ReportContent,
+  reportCodec,
+  reportSigningBytes,
+} from "../../../types/members/member_report.ts";
+import { ANY_STORE, MEMBERS_MAX } from "../../../types/members/members.ts";
+import { type Evidence, offenceOf } from "../../../types/votes/evidence.ts";
+import { domainOf } from "../../../types/votes/signing.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { Carried } from "../blocks/pending_work.ts";
+import { armTimer, type Context } from "../context.ts";
+import { isBeforeMembers } from "./before_members.ts";
+
+type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
+
+export interface Reports extends Suites {
+  /** Our own evidence, by the accused key, until the next block is executed. */
+  readonly found: Map<string | undefined, Accusation>;
+  /** In which epoch a key has reported what proves nothing. */
+  readonly liars: BoundedMap<string, Epoch>;
+}
+
+const NOT_TAKEN: Refusal = {
+  code: "reportVoid",
+  canRetry: false,
+  advice: "The report is of no validator, proves nothing, or waits already. Validators report by themselves; nothing is to be sent again.",
+};
+
+export function createReports({ bls, verifyEd25519 }: Suites, stored: readonly Accusation[]): Reports {
+  return { bls, verifyEd25519, found: new Map(stored.map((each) => [accusedBy(each), each])), liars: createBoundedMap(MEMBERS_MAX) };
+}
+
+/** What a store holds: the process may have ended before the chain heard of it. */
+export function storedAccusations(
+  store: { evidence(): readonly Evidence[]; boundary(epoch: Epoch): BoundaryProof | undefined },
+  genesis: ValidatorSet,
+): readonly Accusation[] {
+  return store.evidence().flatMap((evidence): Accusation[] => {
+    const { epoch } = offenceOf(evidence);
+    const set = epoch <= genesis.epoch ? genesis : store.boundary(Epoch.of(epoch - 1))?.nextSet;
+    return set === undefined ? [] : [{ type: "accusation", evidence, set }];
+  });
+}
+
+/** R12: consensus has found it, in the present epoch. */
+export function noteEvidence({ epochs, place }: Context, evidence: Evidence): void {
+  const accusation: Accusation = { type: "accusation", evidence, set: place.validators.set };
+  epochs?.reports.found.set(accusedBy(accusation), accusation);
+}
+
+/** Undefined: it is kept until it is ordered. */
+export function admitReport(context: Context, transaction: ParsedTransaction, report: Report): Refusal | undefined {
+  const { epochs, application, place } = context;
+  if (epochs?.answers.has(transaction.hash) === true) return undefined;
+  if (epochs === undefined || isHeld(context, report)) return NOT_TAKEN;
+  const checked = application.check(transaction);
+  if (!checked.ok) return checked.refusal;
+  const { key, content } = report;
+  if (content.type === "accusation") {
+    const { reports } = epochs;
+    const isValidator = [...place.validators.set.validators, ...content.set.validators].some((seat) => seat.ed25519PublicKey === key);
+    if (!isValidator || reports.liars.get(key) === place.domain.epoch) return NOT_TAKEN;
+    const validators = validatorSetContext(content.set);
+    if (judgeEvidence(content.evidence, { ...reports, validators, domain: domainOf(application.chainId, validators) }) === undefined) {
+      reports.liars.set(key, place.domain.epoch);
+      return NOT_TAKEN;
+    }
+  }
+  epochs.answers.set(transaction.hash, transaction);
+  return undefined;
+}
+
+/** What a block of ours may carry of them. */
+export function reportsFor({ epochs }: Context, carried: Carried): readonly ParsedTransaction[] {
+  const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, report }) => report !== undefined && !carried.has(hash));
+  return waiting.slice(0, BLOCK_REPORTS_MAX);
+}
+
+/** After each executed block. */
+export function tendReports(context: Context, { isInStep }: { readonly isInStep: boolean }): void {
+  const { epochs, application } = context;
+  if (epochs === undefined || isBeforeMembers(application, application.height)) return;
+  const { answers, reports, own } = epochs;
+  for (const [hash, waiting] of answers) if (waiting.report !== undefined && !application.check(waiting).ok) answers.delete(hash);
+  for (const accusation of reports.found.values()) send(context, accusation);
+  reports.found.clear();
+  const member = application.members?.all.find(({ keys, absentMs }) => absentMs > 0 && keys.ed25519PublicKey === own?.ed25519PublicKey);
+  if (member === undefined || member.isSeated || !isInStep || context.consensus.status.hasStoppedSigning) return;
+  if (member.store === ANY_STORE || member.store === own?.store) send(context, { type: "back", absentMs: member.absentMs });
+}
+
+function send(context: Context, content: ReportContent): void {
+  const { epochs, application, outbox, republisher, nowMs, config } = context;
+  if (epochs?.own === undefined) return;
+  const unsigned = { chainId: application.chainId, key: epochs.own.ed25519PublicKey, content };
+  if (isHeld(context, unsigned)) return;
+  const report = { ...unsigned, signature: epochs.own.sign(reportSigningBytes(unsigned)) };
+  const parsed = context.parse(reportCodec.encode(report));
+  if (!parsed.ok || admitReport(context, parsed.transaction, report) !== undefined) return;
+  outbox.effects.push({ type: "gossipTransactions", transactions: [parsed.transaction.bytes] });
+  republisher.note(parsed.transaction.hash, nowMs);
+  armTimer(context, "republish", config.republishMs);
+}
+
+function isHeld({ epochs }: Context, wanted: Omit<Report, "signature">): boolean {
+  const subjectOf = ({ key, content }: typeof wanted): string => `${content.type} ${content.type === "back" ? key : accusedBy(content)}`;
+  return [...(epochs?.answers.values() ?? [])].some(({ report }) => report !== undefined && subjectOf(report) === subjectOf(wanted));
+}
+
+const accusedBy = ({ evidence, set }: Accusation): string | undefined => set.validators[offenceOf(evidence).validator]?.ed25519PublicKey;

@@ -1,0 +1,51 @@
+/** What a snapshot carries beside the application's state on a chain whose validator set can change: where the change of epochs stands, and the members. Both
+ *  are named by the state itself, so whoever has a state root can check them. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import type { EpochDigests, MembersTable } from "../../../types/application.ts";
+import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { ReplicaSnapshot } from "../interface.ts";
+import type { EpochMachine } from "./epoch_machine.ts";
+import { epochStateCodec } from "./epoch_state.ts";
+
+const LENGTH_BYTES = 4;
+
+export function encodeEpochPart(machine: EpochMachine, members: MembersTable): Uint8Array {
+  const state = machine.encode();
+  const length = new Uint8Array(LENGTH_BYTES);
+  new DataView(length.buffer).setUint32(0, state.length, true);
+  return concatBytes([length, state, members.encode()]);
+}
+
+interface EpochPart {
+  readonly state: Uint8Array;
+  readonly members: Uint8Array;
+}
+
+function splitEpochPart(bytes: Uint8Array): EpochPart | undefined {
+  if (bytes.length < LENGTH_BYTES) return undefined;
+  const end = LENGTH_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
+  return { state: bytes.slice(LENGTH_BYTES, end), members: bytes.slice(end) };
+}
+
+/** For whoever loads a snapshot from others: the validator set that the part names. Undefined: it does not belong to the state that has these digests. */
+export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): ValidatorSet | undefined {
+  const part = splitEpochPart(bytes);
+  const isNamed = part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.members);
+  const decoded = isNamed ? epochStateCodec.decode(part.state) : undefined;
+  return decoded?.ok === true ? decoded.value.set : undefined;
+}
+
+/** After the application's own state was restored; false unless that state names both. */
+export function restoreEpochPart(
+  { keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">,
+  machine: EpochMachine,
+  members: MembersTable,
+): boolean {
+  // A snapshot of before there were members.
+  if (members.epochDigest === undefined) return bytes.length === 0;
+  const part = splitEpochPart(bytes);
+  if (part === undefined || !bytesEqual(sha256(part.state), members.epochDigest)) return false;
+  return members.restore(part.members) && machine.restore(part.state, height);
+}

@@ -1,0 +1,327 @@
+/** The composed machine: consensus, pool, bodies, execution and catch-up behind one `step`. Pure: what it needs from the
+ *  outside comes in as inputs, what it wants done goes out as durable writes and effects. R1–R12 and R14 live in
+ *  `consensus/`; here they meet bodies and the ledger. */
+
+import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.ts";
+import { assert, unreachable } from "../../types/assert.ts";
+import { Height, type Moment, View } from "../../types/ids.ts";
+import { acceptTransactions, refusalOf, republish } from "./admission.ts";
+import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
+import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
+import { diverge, drainFinalQueue, queueFinal } from "./blocks/final_flow.ts";
+import { acceptResponse, failRequest } from "./blocks/responses.ts";
+import { acceptBid, isBundleWaiting, materialFor, tellBuildable } from "./builders/bid_flow.ts";
+import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
+import type { Context } from "./context.ts";
+import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
+import { createContext, type ReplicaOptions } from "./create_context.ts";
+import { tendAnswers } from "./epochs/answer_flow.ts";
+import { effectToLink, inputFromLink } from "./epochs/border.ts";
+import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
+import { noteEvidence } from "./epochs/report_flow.ts";
+import type { Replica, ReplicaInput, Step } from "./interface.ts";
+import { createOutbox, toStep } from "./outbox.ts";
+import { submitDueMessage } from "./sealing/keygen_flow.ts";
+import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
+import { acceptOpeningMessage, onOpeningTimer, tendOpenings } from "./sealing/opening_flow.ts";
+import { isLanePaused } from "./sealing/sealing.ts";
+import { answer, heldBlock, statusOf } from "./status.ts";
+
+export type { ReplicaOptions } from "./create_context.ts";
+
+export function createReplica(options: ReplicaOptions): Replica {
+  return new Machine(options);
+}
+
+class Machine implements Replica {
+  /** What waits for consensus within a step. */
+  readonly #inputs: ConsensusInput[] = [];
+  readonly #context: Context;
+  #isWorkTold = false;
+  #isStarted = false;
+
+  constructor(options: ReplicaOptions) {
+    this.#context = createContext(options, (input) => this.#inputs.push(input));
+  }
+
+  step(input: ReplicaInput, { nowMs, wallMs }: Moment): Step {
+    const context = this.#context;
+    context.outbox = createOutbox();
+    context.nowMs = nowMs;
+    context.wallMs = wallMs;
+    this.#isStarted ||= input.type === "start";
+    takeIn(context, input);
+    this.#drain();
+    this.#tendSealing();
+    this.#tellWork();
+    context.blocks.atHand.endStep();
+    return goOut(context);
+  }
+
+  get status(): Replica["status"] {
+    return statusOf(this.#context);
+  }
+
+  get deltaMs(): number {
+    return this.#context.consensus.deltaMs;
+  }
+
+  get waiting(): Replica["waiting"] {
+    return this.#context.pool;
+  }
+
+  get waitingSealed(): Replica["waitingSealed"] {
+    return this.#context.sealing?.pool ?? { count: 0, bytes: 0 };
+  }
+
+  get sealingKey(): Replica["sealingKey"] {
+    return this.#context.sealing?.keygen.live;
+  }
+
+  readonly answer: Replica["answer"] = (request) => answer(this.#context, request);
+  readonly heldBlock: Replica["heldBlock"] = (blockHash) => heldBlock(this.#context, blockHash);
+  readonly isJustified: Replica["isJustified"] = (block) => this.#context.isJustified(block);
+  readonly isPending: Replica["isPending"] = (hash) => this.#context.pool.has(hash) || this.#context.sealing?.pool.has(hash) === true;
+  readonly expiryOf: Replica["expiryOf"] = (hash) => (this.#context.pool.get(hash) ?? this.#context.sealing?.pool.get(hash))?.expiryHeight;
+  readonly waitingNoncesOf: Replica["waitingNoncesOf"] = (sender) => {
+    const { pool, sealing } = this.#context;
+    return [...pool.noncesOf(sender), ...(sealing?.pool.noncesOf(sender) ?? [])].sort((left, right) => left - right);
+  };
+  readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
+  readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
+  readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
+
+  #drain(): void {
+    const context = this.#context;
+    const inputs = this.#inputs;
+    for (let input = inputs.shift(); input !== undefined; input = inputs.shift()) {
+      for (const effect of context.consensus.step(input, context)) perform(context, effect);
+    }
+    const ended = context.epochs?.ended;
+    if (context.epochs === undefined || ended === undefined) return;
+    // E8: what waits was for the core that has ended.
+    inputs.length = 0;
+    this.#isWorkTold = false;
+    beginNextEpoch(context, context.epochs, ended);
+    this.#drain();
+  }
+
+  /** What sealed transactions ask for at the end of a step: a block may be executable, a build may go on, a list may be due. */
+  #tendSealing(): void {
+    const context = this.#context;
+    const { sealing } = context;
+    if (sealing === undefined) return;
+    while (sealing.isOpeningNews) {
+      sealing.isOpeningNews = false;
+      drainFinalQueue(context);
+      this.#drain();
+    }
+    if (sealing.isEntryNews) {
+      sealing.isEntryNews = false;
+      sendListOnEntry(context, context.consensus.view);
+    }
+    refreshList(context);
+    const { domain, self } = context.place;
+    resumeBuild(context, self === undefined ? undefined : { domain, self });
+    this.#drain();
+    tendOpenings(context);
+  }
+
+  #tellWork(): void {
+    const context = this.#context;
+    const { execution, tipView, work } = context.blocks;
+    // A young chain has its first block to order: with it users see that the network lives, and consensus need not idle until then.
+    const isYoung = this.#isStarted && execution.final.height === Height.ZERO && tipView === View.ZERO;
+    const waiting = { open: context.pool.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
+    // E3: only blocks bring the sealed lane back.
+    const isPaused = isLanePaused(context.sealing, execution.final.height);
+    const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
+    if (isAvailable === this.#isWorkTold) return;
+    this.#isWorkTold = isAvailable;
+    context.feed({ type: "work", isAvailable });
+    this.#drain();
+  }
+}
+
+/** From links to seats, where these are not the same for good. */
+function takeIn(context: Context, input: ReplicaInput): void {
+  if (context.epochs === undefined) return accept(context, input);
+  if (isOfOtherEpoch(context, input)) return;
+  const seated = inputFromLink(context, input);
+  if (seated !== undefined) accept(context, seated);
+}
+
+function goOut(context: Context): Step {
+  const step = toStep(context.outbox);
+  if (context.epochs === undefined) return step;
+  return { ...step, effects: step.effects.flatMap((effect) => effectToLink(context, effect) ?? []) };
+}
+
+function accept(context: Context, input: ReplicaInput): void {
+  switch (input.type) {
+    case "start":
+      if (context.epochs !== undefined) tellEpoch(context);
+      submitDueMessage(context);
+      return context.feed(input);
+    case "sealing":
+      return acceptSealing(context, input);
+    case "proposal":
+    case "vote":
+    case "certificate":
+    case "signatures":
+      if (!isBelowCheckpoint(context)) return context.feed(input);
+      // E25: up to the checkpoint blocks come by catching up alone, and there is nothing left to sign.
+      if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
+        context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
+      return;
+    case "signaturesAsked":
+      sendListAgain(context, input.by);
+      return context.feed(input);
+    case "signedVote":
+      return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
+    case "signedProposal":
+      return context.feed({ type: "proposal", from: { type: "self" }, proposal: input.proposal });
+    case "bid":
+      return acceptBid(context, input.from, input.offered);
+    case "transactions":
+      return acceptTransactions(context, input);
+    case "response":
+      return acceptResponse(context, input);
+    case "requestFailed":
+      return failRequest(context, input);
+    case "boundary":
+      return input.from.type === "self" ? undefined : acceptBoundary(context, input.proof, input.from.peer);
+    case "peerStatus":
+      context.blocks.syncPeers.noteStatus(input.peer, input.status);
+      if (input.status.epoch > context.place.domain.epoch) askForBoundary(context, input.peer);
+      return considerCatchUp(context);
+    case "peerGone":
+      return context.blocks.syncPeers.forget(input.peer);
+    case "validatorLinks":
+      if (context.epochs === undefined) return;
+      context.epochs.linked = new Set(input.keys);
+      return context.epochs.machine.next === undefined ? undefined : tendAnswers(context);
+    case "timer":
+      return acceptTimer(context, input);
+    default:
+      return unreachable(input);
+  }
+}
+
+function acceptSealing(context: Context, { from, message }: Extract<ReplicaInput, { type: "sealing" }>): void {
+  if (message.type === "list") acceptList(context, from, message.list);
+  else acceptOpeningMessage(context, from, message);
+}
+
+function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "timer" }>): void {
+  const { timer } = input;
+  context.armed.delete(timer);
+  if (timer === "sync") onSyncTimer(context);
+  else if (timer === "bodies") onBodiesTimer(context);
+  else if (timer === "republish") republish(context);
+  else if (timer === "opening") onOpeningTimer(context);
+  // What a list timer is for happens at the end of every step.
+  else if (timer === "lists") return;
+  else context.feed({ type: "timer", timer });
+}
+
+function onBodiesTimer(context: Context): void {
+  fetchMissing(context);
+  askAgainForMissing(context);
+  drainFinalQueue(context);
+}
+
+function perform(context: Context, effect: ConsensusEffect): void {
+  const { effects, durable } = context.outbox;
+  switch (effect.type) {
+    case "persistRecord":
+      durable.records.push(effect.record);
+      return;
+    case "persistEvidence":
+      durable.evidence.push(effect.evidence);
+      return noteEvidence(context, effect.evidence);
+    case "persistStop":
+      durable.stop = effect.change;
+      effects.push({ type: "signingStop", change: effect.change });
+      return;
+    case "castVote":
+      return castVote(context, effect);
+    case "castProposal":
+      if (!context.blocks.hasDiverged) effects.push({ ...effect, type: "signProposal" });
+      return;
+    case "forwardCertificate":
+      effects.push({ type: "broadcastCertificate", certificate: effect.certificate });
+      return;
+    case "build": {
+      const { domain, self } = context.place;
+      assert(self !== undefined, "an observer never builds");
+      return buildBlock(context, effect, { domain, self });
+    }
+    case "checkBody":
+      return checkBody(context, effect);
+    case "fetchBlock":
+      if (isRequested(context, "block", effect.blockHash)) return;
+      return sendRequest(context, { request: { type: "block", hash: effect.blockHash }, candidates: [], blockHash: effect.blockHash });
+    case "fetchTimeoutCertificates": {
+      if (isRequested(context, "timeoutCertificates", undefined)) return;
+      const { fromView, toView } = effect;
+      return sendRequest(context, { request: { type: "timeoutCertificates", fromView, toView }, candidates: [], blockHash: undefined });
+    }
+    case "finalize":
+      return queueFinal(context, effect);
+    case "behind":
+      return onBehind(context, effect.certificate);
+    case "abandon":
+      return abandonBodies(context, effect.blockHashes);
+    case "certified":
+      return onCertified(context, effect);
+    case "enteredView":
+      return onEnteredView(context, effect);
+    case "askSignatures":
+    case "tellSignatures":
+    case "penalize":
+    case "setTimer":
+    case "cancelTimer":
+      effects.push(effect);
+      return;
+    default:
+      return unreachable(effect);
+  }
+}
+
+/** Every vote and timeout takes our list for the next view along. SL3: no share leaves with a commit vote (docs/decisions/0023). */
+function castVote(context: Context, { ballot, isResend }: Extract<ConsensusEffect, { type: "castVote" }>): void {
+  if (context.blocks.hasDiverged) return;
+  context.outbox.effects.push({ type: "signVote", ballot, isResend });
+  if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);
+}
+
+function onCertified(context: Context, effect: Extract<ConsensusEffect, { type: "certified" }>): void {
+  context.outbox.effects.push(effect);
+  if (context.blocks.certifiedTip === undefined || effect.view > context.blocks.certifiedTip.view) context.blocks.certifiedTip = effect;
+  if (effect.view >= context.blocks.tipView) {
+    context.blocks.tipView = effect.view;
+    context.blocks.work.setTip(effect.blockHash);
+    recountWork(context);
+  }
+  const body = context.blocks.bodies.get(effect.blockHash);
+  if (body?.state === "invalid") diverge(context, body.proposal.header);
+}
+
+function onEnteredView(context: Context, effect: Extract<ConsensusEffect, { type: "enteredView" }>): void {
+  context.outbox.effects.push(effect);
+  if (context.sealing !== undefined) context.sealing.isEntryNews = true;
+  if (effect.by !== "TC") return;
+  // The view was lost: its proposal, if any, no longer counts as carrying our transactions.
+  const tip = context.blocks.certifiedTip ?? {
+    view: context.blocks.execution.final.view,
+    blockHash: context.blocks.execution.final.blockHash,
+  };
+  context.blocks.tipView = tip.view;
+  context.blocks.work.setTip(tip.blockHash);
+  context.blocks.work.noteViewLost(View.previous(effect.view));
+  recountWork(context);
+  const { final } = context.blocks.execution;
+  const parentHeight = tip.blockHash === final.blockHash ? final.height : context.blocks.bodies.get(tip.blockHash)?.proposal.header.height;
+  if (parentHeight !== undefined) tellBuildable(context, { parentHash: tip.blockHash, parentHeight, view: effect.view });
+}

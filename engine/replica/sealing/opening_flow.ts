@@ -1,0 +1,221 @@
+/** Opening in the machine: a block is held when its body is judged right, released under a CC (SL3), its shares stored
+ *  first (SL4), and executed when all of it is open (SL5). Carries out what the openings ask for; decides nothing about them.
+ *  SL6 lanes that can never be opened, since too few shares of their key exist, are executed unopened where the operators of all validators say so: the
+ *  same heights for all, none of which anybody has executed. Their shares stay where they are. */
+
+import type { ParsedTransaction } from "../../../types/application.ts";
+import { assert, unreachable } from "../../../types/assert.ts";
+import { type Bid, bundleLabelOf, hasBundle } from "../../../types/blocks/bid.ts";
+import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
+import type { BlockHash, ChainId, ValidatorIndex } from "../../../types/ids.ts";
+import { labelOf } from "../../../types/sealing/envelope.ts";
+import type { OpeningMessage } from "../../../types/sealing/opening_message.ts";
+import { type Opening, type OpenResult, RETURNED } from "../../../types/sealing/sealing.ts";
+import type { Sender } from "../../../types/sender.ts";
+import type { OpeningEffect, SealedItem } from "../../sealing/opening/interface.ts";
+import { judgeOpenings, resultOf } from "../../sealing/opening/judge.ts";
+import { type Body, heldTransactions } from "../blocks/bodies.ts";
+import type { Context } from "../context.ts";
+import type { Sealing } from "./sealing.ts";
+
+/** The body is judged right: get ready to open it. */
+export function holdBlock(context: Context, body: Body): void {
+  const { sealing } = context;
+  const { header } = body.proposal;
+  if (sealing === undefined || openingCountOf(header) === 0 || sealing.openings.isHeld(body.blockHash)) return;
+  const live = sealing.keygen.live;
+  assert(live !== undefined && live.key.keyId === header.keyId, "SL1, B3: a block that has something to open names the live key");
+  const { blockHash } = body;
+  const { height, view } = header;
+  const items = itemsToOpen({ header, bid: body.proposal.bid, transactions: heldTransactions(body) }, sealing);
+  const { isHeld, effects } = sealing.openings.hold({ blockHash, height, view, key: live.key, items });
+  if (isHeld) sealing.unheld.delete(blockHash);
+  else sealing.unheld.add(blockHash);
+  carryOut(context, sealing, { blockHash, height }, effects);
+  const stored = sealing.storedShares.get(blockHash);
+  if (stored === undefined || !isHeld || sealing.self === undefined) return;
+  sealing.storedShares.delete(blockHash);
+  const { secretShare } = sealing.keygen;
+  carryOut(context, sealing, { blockHash, height }, sealing.openings.restoreShares({ blockHash, bytes: stored, secretShare }));
+}
+
+/** What a block has to open. */
+export interface OpenableBlock {
+  readonly header: BlockHeader;
+  readonly bid: Bid | undefined;
+  readonly transactions: readonly ParsedTransaction[];
+}
+
+/** The sealed lane in its order, then the bundle. */
+export function itemsOf({ header, bid, transactions }: OpenableBlock, chainId: ChainId): readonly SealedItem[] {
+  const items: SealedItem[] = transactions.slice(0, header.sealedCount).map(({ sealed: envelope }) => {
+    assert(envelope !== undefined, "a sealed lane holds sealed transactions");
+    return { label: labelOf(envelope), sealed: envelope.sealed };
+  });
+  if (bid !== undefined && hasBundle(bid)) items.push({ label: bundleLabelOf(chainId, bid), sealed: bid.bundle });
+  return items;
+}
+
+/** With our shares that came ready. E17: one under another key, or of another epoch, is passed over. */
+function itemsToOpen(block: OpenableBlock, { domain: { chainId }, keygen }: Sealing): readonly SealedItem[] {
+  const { keyId, sealedCount } = block.header;
+  return itemsOf(block, chainId).map((item, position) => {
+    const ownShare = position < sealedCount ? block.transactions[position]?.ownShare : undefined;
+    return ownShare?.keyId === keyId && ownShare.epoch === keygen.live?.handed?.epoch ? { ...item, share: ownShare.share } : item;
+  });
+}
+
+/** SL3: a CC of the block or of a descendant is held, and its body. Returns what it holds once it is open, in order. */
+export function openFinalBlock(
+  context: Context,
+  body: Body,
+): { readonly opened: readonly OpenResult[]; readonly openings: readonly Opening[] } | undefined {
+  const { sealing, nowMs } = context;
+  const { header } = body.proposal;
+  if (sealing === undefined || openingCountOf(header) === 0) return NOTHING_SEALED;
+  if (isReturned(context, header)) return returnedLaneOf(header);
+  const block = { blockHash: body.blockHash, height: header.height };
+  const { blockHash } = block;
+  holdBlock(context, body);
+  // E24: our keys give the share also where another store has the seat.
+  const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
+  carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
+  carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs }));
+  const opened = sealing.openings.resultsOf(blockHash);
+  const openings = sealing.openings.openingsOf(blockHash);
+  return opened === undefined || openings === undefined ? undefined : { opened, openings };
+}
+
+/** The block is final, others come before it. Where its key is not live here yet it waits for its turn. */
+export function openAhead(context: Context, body: Body): void {
+  if (context.sealing?.keygen.live?.key.keyId === body.proposal.header.keyId) openFinalBlock(context, body);
+}
+
+const NOTHING_SEALED = { opened: [], openings: [] } as const;
+
+/** SL6. */
+function isReturned({ config: { returnedLanes } }: Context, { height }: BlockHeader): boolean {
+  return returnedLanes !== undefined && height >= returnedLanes.fromHeight && height <= returnedLanes.toHeight;
+}
+
+function returnedLaneOf(header: BlockHeader): { readonly opened: readonly OpenResult[]; readonly openings: readonly Opening[] } {
+  const openings = Array.from({ length: openingCountOf(header) }, () => RETURNED);
+  return { openings, opened: openings.map(() => ({ ok: false, reason: "returned" })) };
+}
+
+/** Openings that came with a final block: undefined when they are not right. */
+export function judgeServedOpenings(
+  context: Context,
+  block: OpenableBlock,
+  openings: readonly Opening[],
+): readonly OpenResult[] | undefined {
+  const { sealing } = context;
+  const { header } = block;
+  if (openingCountOf(header) === 0) return openings.length === 0 ? [] : undefined;
+  if (isReturned(context, header)) {
+    const { opened, openings: expected } = returnedLaneOf(header);
+    const isAlike =
+      openings.length === expected.length && openings.every((opening) => opening.type === "failed" && opening.shares.length === 0);
+    return isAlike ? opened : undefined;
+  }
+  const key = sealing?.keygen.live?.key;
+  if (sealing === undefined || key === undefined || key.keyId !== header.keyId) return undefined;
+  const { suite } = sealing;
+  const items = itemsOf(block, sealing.domain.chainId);
+  if (!judgeOpenings({ suite, key, items, openings })) return undefined;
+  return items.map((item, position) => resultOf({ suite, key, item, opening: openings[position] as Opening }));
+}
+
+export function acceptOpeningMessage(context: Context, from: Sender, message: OpeningMessage): void {
+  const { sealing, nowMs } = context;
+  // Shares and seeds travel on direct links only: nobody else's word says whose share it is.
+  if (sealing === undefined || from.type !== "validator" || from.validator === sealing.self) return;
+  sealing.links.set(from.validator, from.peer);
+  const { blockHash } = message;
+  const height = context.blocks.bodies.get(blockHash)?.proposal.header.height;
+  carryOut(context, sealing, { blockHash, height }, sealing.openings.receive({ from: from.validator, message, nowMs }));
+}
+
+export function onOpeningTimer(context: Context): void {
+  const { sealing, nowMs } = context;
+  if (sealing === undefined) return;
+  sealing.openingDueMs = undefined;
+  carryOut(context, sealing, undefined, sealing.openings.proceed());
+  const { dueMs } = sealing.openings;
+  if (dueMs !== undefined && dueMs <= nowMs) carryOut(context, sealing, undefined, sealing.openings.timer(nowMs));
+}
+
+/** The end of each step: the openings' own timer, and blocks that found no room. */
+export function tendOpenings(context: Context): void {
+  const { sealing } = context;
+  if (sealing === undefined) return;
+  const { dueMs } = sealing.openings;
+  if (dueMs !== undefined) armOpeningTimer(context, sealing, dueMs);
+}
+
+/** Executed or abandoned. Makes room for blocks that found none. */
+export function forgetOpened(context: Context, blockHashes: readonly BlockHash[]): void {
+  const { sealing } = context;
+  if (sealing === undefined) return;
+  for (const blockHash of blockHashes) {
+    sealing.openings.forget(blockHash);
+    sealing.unheld.delete(blockHash);
+    sealing.storedShares.delete(blockHash);
+  }
+  for (const blockHash of [...sealing.unheld]) {
+    const body = context.blocks.bodies.get(blockHash);
+    if (body === undefined) sealing.unheld.delete(blockHash);
+    else holdBlock(context, body);
+  }
+}
+
+function carryOut(
+  context: Context,
+  sealing: Sealing,
+  block: { readonly blockHash: BlockHash; readonly height: BlockHeader["height"] | undefined } | undefined,
+  effects: readonly OpeningEffect[],
+): void {
+  const { outbox } = context;
+  for (const effect of effects) {
+    switch (effect.type) {
+      case "storeShares": {
+        const height =
+          effect.blockHash === block?.blockHash ? block.height : context.blocks.bodies.get(effect.blockHash)?.proposal.header.height;
+        assert(height !== undefined, "shares are of a block that is held");
+        outbox.durable.shares.push({ blockHash: effect.blockHash, height, shares: effect.bytes });
+        break;
+      }
+      case "send":
+        outbox.effects.push({ type: "sendDirect", to: effect.to, message: effect.message });
+        break;
+      case "broadcast":
+        outbox.effects.push({ type: "sendDirect", to: undefined, message: effect.message });
+        break;
+      case "opened":
+        outbox.effects.push({ type: "opened", blockHash: effect.blockHash });
+        sealing.isOpeningNews = true;
+        break;
+      case "penalize":
+        blame(context, sealing, effect.validator);
+        break;
+      case "proceed":
+        armOpeningTimer(context, sealing, context.nowMs);
+        break;
+      default:
+        unreachable(effect);
+    }
+  }
+}
+
+function blame(context: Context, sealing: Sealing, validator: ValidatorIndex): void {
+  const peer = sealing.links.get(validator);
+  if (peer === undefined) return;
+  context.outbox.effects.push({ type: "penalize", sender: { type: "validator", validator, peer }, reason: "invalidOpening" });
+}
+
+/** Arms the openings' timer, or brings it forward. */
+function armOpeningTimer(context: Context, sealing: Sealing, atMs: number): void {
+  if (sealing.openingDueMs !== undefined && sealing.openingDueMs <= atMs) return;
+  sealing.openingDueMs = atMs;
+  context.outbox.effects.push({ type: "setTimer", timer: "opening", afterMs: Math.max(0, Math.ceil(atMs - context.nowMs)) });
+}

@@ -1,0 +1,229 @@
+/** What a chain with sealed transactions adds to the machine: the pool of those that wait, inclusion lists, lanes, openings and the key
+ *  generation, and the rules that tie them to headers. A chain without has no `Sealing`, and its blocks no sealed lane.
+ *
+ *  SL1 a header names the key that was live at its executed height; from rules 2 on, only one that is whole (KG7). SL2 a block carries n − f inclusion lists for its view exactly when it names
+ *  a key and is at most UNOPENED_BLOCKS_MAX above its executed height; its sealed lane follows from them (`engine/sealing/lane.ts`). Otherwise it has neither.
+ *  SL3 shares leave when a CC is held; SL4 they are stored first; SL5 a block is executed when it is opened. */
+
+import type { ConsensusEffect } from "../../../consensus/interface.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import { type BlockHash, type Height, type TransactionHash, type ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
+import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
+import { type InclusionList, listSigningBytes } from "../../../types/sealing/inclusion_list.ts";
+import type { KeyId, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { PeerKey } from "../../../types/sender.ts";
+import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { SigningDomain } from "../../../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
+import { createListedStore, type ListedStore } from "../../mempool/listed_store.ts";
+import type { OpenPoolLimits } from "../../mempool/open_pool.ts";
+import { createSealedPool, type SealedPool } from "../../mempool/sealed_pool.ts";
+import { createInclusionKeeper, type InclusionKeeper, judgeLists } from "../../sealing/inclusion_lists.ts";
+import type { Keygen } from "../../sealing/keygen/interface.ts";
+import type { OpeningConfig, Openings } from "../../sealing/opening/interface.ts";
+import { createOpenings } from "../../sealing/opening/openings.ts";
+import type { Body } from "../blocks/bodies.ts";
+import type { StoredShares } from "../interface.ts";
+import { createLanes, type LaneBlock, type Lanes } from "./lanes.ts";
+
+export interface SealingConfig {
+  readonly pool: OpenPoolLimits;
+  readonly opening: OpeningConfig;
+  /** A validator that sees something new sends a newer list at most this often, in ms. */
+  readonly listIntervalMs: number;
+}
+
+export interface SealingOptions {
+  readonly suite: SealingSuite;
+  /** Stands at the final head, as `recoverReplica` leaves it. */
+  readonly keygen: Keygen;
+  /** Ed25519 by our validator key, 64 bytes, for inclusion lists; undefined for an observer. */
+  readonly sign: ((message: Uint8Array) => Uint8Array) | undefined;
+  readonly config: SealingConfig;
+}
+
+export interface AskedEntries {
+  readonly ids: ReadonlySet<TransactionHash>;
+  readonly atMs: number;
+  /** How often in a row: the maker first, then anybody. */
+  readonly rounds: number;
+}
+
+export interface Sealing extends SealingOptions {
+  readonly verifyEd25519: VerifyEd25519;
+  readonly domain: SigningDomain;
+  readonly self: ValidatorIndex | undefined;
+  readonly validatorCount: number;
+  /** n − f: lists that count, and shares that open. */
+  readonly quorumCount: number;
+  readonly pool: SealedPool;
+  readonly inclusion: InclusionKeeper;
+  /** What lists name and our pool does not hold: fetched because of a list, or let go by our pool. */
+  readonly listed: ListedStore;
+  /** What was last asked of the makers of lists, until it is asked again. */
+  readonly asked: Map<ValidatorIndex, AskedEntries>;
+  readonly lanes: Lanes;
+  readonly openings: Openings;
+  /** Peers at the other end of direct links, as far as they have spoken. */
+  readonly links: Map<ValidatorIndex, PeerKey>;
+  readonly verifyList: (list: InclusionList) => boolean;
+  /** What waits in the pool is sealed to this key; undefined before there was one. */
+  pooledKeyId: KeyId | undefined;
+  /** Numbers our lists; only the order within one view matters. */
+  listSequence: number;
+  /** The list that we sent last. */
+  sentList: { readonly view: View; readonly leader: ValidatorIndex; readonly changes: number; readonly atMs: number } | undefined;
+  /** The highest view of which a proposal was seen: lists for it come too late. */
+  proposedView: View;
+  /** Our own build, while too few lists are here. */
+  waitingBuild: Extract<ConsensusEffect, { type: "build" }> | undefined;
+  /** Grows with all that a waiting build may have lacked: what it was when the build was last tried. */
+  triedAt: number;
+  /** Valid blocks that the openings had no room for. */
+  readonly unheld: Set<BlockHash>;
+  /** Our shares of blocks that are not executed, as the store gave them back, until their blocks are held. */
+  readonly storedShares: Map<BlockHash, Uint8Array>;
+  /** When the timer of the openings fires, if it is armed. */
+  openingDueMs: number | undefined;
+  /** A block was opened in this step: final ones may be executable now. */
+  isOpeningNews: boolean;
+  /** A view was entered in this step. */
+  isEntryNews: boolean;
+  /** Key generation messages that wait in the open pool, by validator. */
+  readonly keygenWaiting: Map<ValidatorIndex, Set<TransactionHash>>;
+  /** Messages of a handover from validators that have executed more than we have: the last of each, by its key. */
+  readonly earlyMessages: Map<string, ParsedTransaction>;
+}
+
+export function createSealing(
+  options: SealingOptions & {
+    readonly domain: SigningDomain;
+    readonly validators: ValidatorSetContext;
+    readonly self: ValidatorIndex | undefined;
+    readonly verifyEd25519: VerifyEd25519;
+    /** See `createLanes`. */
+    readonly executed: readonly LaneBlock[];
+    /** Our shares of blocks that are not executed. */
+    readonly shares: readonly StoredShares[];
+    readonly head: BlockHash;
+  },
+): Sealing {
+  const { suite, keygen, sign, config, domain, verifyEd25519 } = options;
+  const seated = seatedPartOf(options, options);
+  return {
+    ...{ suite, keygen, sign, config, verifyEd25519 },
+    ...seated,
+    pool: createSealedPool({ limits: config.pool, chainId: domain.chainId, suite: suite.suite }),
+    lanes: createLanes({ ...options, threshold: laneThresholdOf(seated) }),
+    pooledKeyId: keygen.live?.key.keyId,
+    listSequence: 0,
+    triedAt: 0,
+    unheld: new Set(),
+    storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
+    openingDueMs: undefined,
+    isOpeningNews: false,
+    isEntryNews: false,
+    keygenWaiting: new Map(),
+    earlyMessages: new Map(),
+  };
+}
+
+/** E17: the next epoch begins. What waits in the pool stays, and so does the memory of lanes; nothing is left to open (E3). */
+export function reseatSealing(sealing: Sealing, seats: Seats): void {
+  Object.assign(sealing, seatedPartOf(sealing, seats));
+  sealing.lanes.setThreshold(laneThresholdOf(sealing));
+}
+
+type Seats = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
+
+/** E12: all that knows validators by their seats, or is kept by view. */
+function seatedPartOf(
+  { suite, config, verifyEd25519 }: Pick<Sealing, "suite" | "config" | "verifyEd25519">,
+  { domain, validators, self }: Seats,
+) {
+  const { validators: members, epoch } = validators.set;
+  const validatorCount = members.length;
+  const createRoom = (limits: OpenPoolLimits): SealedPool => createSealedPool({ limits, chainId: domain.chainId, suite: suite.suite });
+  return {
+    domain,
+    self,
+    validatorCount,
+    quorumCount: listQuorumOf(validatorCount),
+    inclusion: createInclusionKeeper({ epoch, validatorCount, self, view: View.ZERO }),
+    listed: createListedStore({ validatorCount, createRoom }),
+    asked: new Map<ValidatorIndex, AskedEntries>(),
+    openings: createOpenings({ suite, self, validatorCount, config: config.opening }),
+    links: new Map<ValidatorIndex, PeerKey>(),
+    verifyList: (list: InclusionList) => {
+      const key = members[list.validator]?.ed25519PublicKey;
+      return key !== undefined && verifyEd25519(fromHex(key), listSigningBytes(domain, list), list.signature);
+    },
+    sentList: undefined,
+    proposedView: View.ZERO,
+    waitingBuild: undefined,
+  } satisfies Partial<Sealing>;
+}
+
+/** f + 1. */
+const laneThresholdOf = ({ validatorCount, quorumCount }: Pick<Sealing, "validatorCount" | "quorumCount">): number =>
+  validatorCount - quorumCount + 1;
+
+/** n − f by count: sealing asks for equal weights (E20). */
+export function listQuorumOf(validatorCount: number): number {
+  return validatorCount - Math.floor((validatorCount - 1) / 3);
+}
+
+/** The key that is live at this height; ZERO_HASH before there is one. Asked only of heights that we have executed. */
+export function keyIdAt(sealing: Sealing | undefined, executedHeight: Height): KeyId {
+  const live = sealing?.keygen.live;
+  return live !== undefined && live.activationHeight <= executedHeight + 1 ? live.key.keyId : NO_KEY;
+}
+
+/** E3: the key is about to change hands. Sealed transactions are taken and listed as ever, and wait. */
+export function isLanePaused(sealing: Sealing | undefined, executedHeight: Height): boolean {
+  return sealing?.keygen.custody?.isPausedAt(executedHeight) === true;
+}
+
+/** SL1: what a header names. A key that may lack somebody's share opens what was sealed to it before rules 2, and nothing after. */
+export function keyIdFor(sealing: Sealing | undefined, { executedHeight, rules }: Pick<BlockHeader, "executedHeight" | "rules">): KeyId {
+  if (isLanePaused(sealing, executedHeight)) return NO_KEY;
+  return rules === 1 || sealing?.keygen.live?.isWhole === true ? keyIdAt(sealing, executedHeight) : NO_KEY;
+}
+
+export const NO_KEY = ZERO_HASH as string as KeyId;
+
+/** SL2. */
+export function needsLists(header: Pick<BlockHeader, "keyId" | "height" | "executedHeight">): boolean {
+  return header.keyId !== NO_KEY && header.height - header.executedHeight <= UNOPENED_BLOCKS_MAX;
+}
+
+/** SL1 and SL2 of a complete body whose executed height we have reached. */
+export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
+  const { header, lists, transactionHashes } = body.proposal;
+  if (header.keyId !== keyIdFor(sealing, header)) return false;
+  if (!needsLists(header)) return lists.length === 0 && header.sealedCount === 0;
+  assert(sealing !== undefined, "a chain without sealing has no key");
+  const { validatorCount, quorumCount, verifyList, lanes, domain } = sealing;
+  const { view, height, rules, parentHash, keyId } = header;
+  // What we built ourselves is made of lists that were verified when they came.
+  const verify = body.from.type === "self" ? () => true : verifyList;
+  if (judgeLists({ lists, view, epoch: domain.epoch, quorumCount, validatorCount, verify }) !== undefined) return false;
+  const { lane } = lanes.laneOver(parentHash, { height, rules, lists });
+  if (lane.length !== header.sealedCount) return false;
+  return lane.every((entry, index) => transactionHashes[index] === entry.id && isEntryTrue(body, index, { entry, keyId }));
+}
+
+/** Does the held envelope say what its list entry says, and is it sealed to the live key? */
+function isEntryTrue(body: Body, index: number, named: { readonly entry: ListEntry; readonly keyId: KeyId }): boolean {
+  const envelope = body.transactions[index]?.sealed;
+  return envelope?.keyId === named.keyId && isSameEntry(named.entry, entryOf(named.entry.id, envelope));
+}
+
+/** Ids of the sealed lane that a proposal names. */
+export function laneIdsOf(header: BlockHeader, transactionHashes: readonly TransactionHash[]): readonly TransactionHash[] {
+  return transactionHashes.slice(0, header.sealedCount);
+}

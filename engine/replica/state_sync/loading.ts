@@ -1,0 +1,214 @@
+/** What is still to be loaded of one snapshot, in portions for one request each, and the judgement of what comes. Each part is checked by itself, so it does
+ *  not matter who sends it, and nothing that came is asked for again. */
+
+import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
+import { assert } from "../../../types/assert.ts";
+import { blockCodec } from "../../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
+import { concatBytes, toHex } from "../../../types/bytes.ts";
+import { Height } from "../../../types/ids.ts";
+import { JOINING_BLOCKS, RANGE_BLOCKS_MAX } from "../../../types/limits.ts";
+import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import { isBodyUnderRoot } from "../blocks/block_flow.ts";
+import type { HashedHeader } from "../blocks/catch_up_state.ts";
+import { judgePage } from "../blocks/header_flow.ts";
+import type { KeptPart, LoadedHistory } from "./interface.ts";
+import type { KnownBlocks } from "./known_blocks.ts";
+import type { Offer } from "./offers.ts";
+
+/** 64 KiB each, as a rule. */
+export const PORTION_PARTS = 16;
+/** Of bodies. A full node may ask four times a second, so small blocks come in as few requests as can name them. */
+const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
+
+/** wrong: its sender lies. foreign: the snapshot is not on the chain of the checkpoint and of the proved ends of epochs. */
+export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
+
+export interface Loading {
+  /** The next portion of pages that nobody was asked for; undefined: there is none now. */
+  nextPages(): SyncRequest | undefined;
+  /** The same of all else. `withoutBlocks`: for a peer that gives no blocks at the moment. */
+  next(wanted?: { readonly withoutBlocks: boolean }): SyncRequest | undefined;
+  /** An answer to one of them. What is missing of it comes again. */
+  accept(request: SyncRequest, response: SyncResponse): Accepted;
+  /** Nobody answered. */
+  putBack(request: SyncRequest): void;
+  /** Names that became known and may be here from an earlier attempt; each once. */
+  takeUnsought(): readonly string[];
+  noteFound(names: ReadonlySet<string>): void;
+  /** Hashes lead from the highest known block down to the header that names the snapshot. */
+  readonly isLinked: boolean;
+  /** Undefined until everything is there. */
+  readonly history: Omit<LoadedHistory, "fromEpoch"> | undefined;
+  readonly counts: { readonly partsLoaded: number; readonly parts: number };
+}
+
+/** `ends`: of all epochs from ours up to that of the offer's certificate. Where the state names the part about epochs, the caller has checked and kept it. */
+export function createLoading(
+  { snapshot, plan, certificate, last, lastHeight }: Offer,
+  { known, ends }: { readonly known: KnownBlocks; readonly ends: readonly BoundaryProof[] },
+): Loading {
+  const firstHeight = Height.of(Math.max(1, snapshot.height - JOINING_BLOCKS + 1));
+  /** Headers come from the highest of what is known by hash, down to the lowest that is needed. */
+  let next = known.highest.hash;
+  let lowest = Number.POSITIVE_INFINITY;
+  const targetHeight = Math.min(firstHeight, known.lowestHeight ?? firstHeight);
+  const descending: HashedHeader[] = [];
+  /** By name: its place in the plan. */
+  const parts = new Map(plan.names.map((name, index) => [name as string, index]));
+  /** Those of them that are not here, in that order. */
+  const missingParts = new Set(parts.keys());
+  const blocks = new Map<string, HashedHeader>();
+  const missing = new Set<string>([...parts.keys(), snapshot.keygenName]);
+  const asked = new Set<string>();
+  let unsought: readonly string[] = [...missing];
+  /** What is looked for, or will be, may be here. */
+  const uncertain = new Set(unsought);
+  if (plan.epochs !== undefined) missing.delete(snapshot.keygenName);
+  let sought: readonly string[] | undefined;
+  let isHeadersAsked = false;
+  const isClimbed = (): boolean => lowest === targetHeight;
+
+  const isFree = (name: string): boolean => missing.has(name) && !asked.has(name) && !uncertain.has(name);
+
+  function takeParts(): string[] {
+    const taken: string[] = [];
+    for (const name of missingParts) {
+      if (taken.length === PORTION_PARTS) break;
+      if (isFree(name)) taken.push(name);
+    }
+    for (const name of taken) asked.add(name);
+    return taken;
+  }
+
+  /** In a row of heights. */
+  function takeBlocks(): HashedHeader["blockHash"][] {
+    const taken: HashedHeader["blockHash"][] = [];
+    let bytes = 0;
+    for (const { blockHash, header } of blocks.values()) {
+      if (taken.length === RANGE_BLOCKS_MAX || bytes >= PORTION_BLOCK_BYTES || (!isFree(blockHash) && taken.length > 0)) break;
+      if (!isFree(blockHash)) continue;
+      taken.push(blockHash);
+      bytes += header.bodyBytes;
+    }
+    for (const name of taken) asked.add(name);
+    return taken;
+  }
+
+  function acceptHeaders(response: Extract<SyncResponse, { readonly type: "headers" }>): "wrong" | "foreign" | readonly [] {
+    const page = judgePage(response.headers, next);
+    if (page === undefined) return "wrong";
+    for (const entry of page) {
+      const { height, parentHash } = entry.header;
+      if (!known.fits(entry)) return "foreign";
+      if (height <= snapshot.height && height >= firstHeight) descending.push(entry);
+      lowest = height;
+      next = parentHash;
+      if (isClimbed()) break;
+    }
+    if (!isClimbed()) return [];
+    for (const entry of descending.toReversed()) blocks.set(entry.blockHash, entry);
+    for (const name of blocks.keys()) for (const set of [missing, uncertain]) set.add(name);
+    unsought = [...unsought, ...blocks.keys()];
+    return [];
+  }
+
+  function noteHere(name: string): void {
+    missing.delete(name);
+    missingParts.delete(name);
+  }
+
+  function keep(entries: readonly KeptPart[]): readonly KeptPart[] {
+    for (const { name } of entries) noteHere(name);
+    return entries;
+  }
+
+  function accept(request: SyncRequest, response: SyncResponse): Accepted {
+    putBack(request);
+    // Who was late was asked for what another peer has shown since.
+    if (request.type === "headers" && response.type === "headers") return request.last === next ? acceptHeaders(response) : [];
+    if (request.type === "parts" && response.type === "parts") {
+      const named = response.parts.map((bytes, index) => ({ name: request.names[index] as string, bytes }));
+      return named.every(({ name, bytes }) => plan.isChunk(parts.get(name) ?? -1, bytes)) ? keep(named) : "wrong";
+    }
+    if (request.type === "keygen" && response.type === "keygen") {
+      const bytes = concatBytes(response.pieces);
+      if (toHex(sha256(bytes)) === request.name) return keep([{ name: request.name, bytes }]);
+      // A peer that lacks the part sends no bytes.
+      return bytes.length === 0 ? [] : "wrong";
+    }
+    if (request.type !== "blocks" || response.type !== "blocks") return "wrong";
+    const isRight = response.blocks.every((block, index) => hashHeader(block.header) === request.hashes[index] && isBodyUnderRoot(block));
+    return isRight
+      ? keep(response.blocks.map((block, index) => ({ name: request.hashes[index] as string, bytes: blockCodec.encode(block) })))
+      : "wrong";
+  }
+
+  function putBack(request: SyncRequest): void {
+    if (request.type === "headers") isHeadersAsked = false;
+    const names = request.type === "parts" ? request.names : request.type === "blocks" ? request.hashes : [];
+    for (const name of request.type === "keygen" ? [request.name] : names) asked.delete(name);
+  }
+
+  return {
+    nextPages() {
+      const names = takeParts() as (typeof plan.names)[number][];
+      return names.length === 0 ? undefined : { type: "parts", names };
+    },
+    next({ withoutBlocks } = { withoutBlocks: false }) {
+      const { keygenName: name } = snapshot;
+      if (isFree(name)) {
+        asked.add(name);
+        return { type: "keygen", name };
+      }
+      if (!isClimbed() && !isHeadersAsked) {
+        isHeadersAsked = true;
+        return { type: "headers", fromHeight: Height.of(targetHeight), last: next };
+      }
+      const hashes = withoutBlocks || missing.size === missingParts.size ? [] : takeBlocks();
+      const first = blocks.get(hashes[0] ?? "");
+      return first && { type: "blocks", fromHeight: first.header.height, hashes, openingsFrom: 0 };
+    },
+    accept,
+    putBack,
+    takeUnsought() {
+      if (sought !== undefined || unsought.length === 0) return [];
+      sought = unsought;
+      unsought = [];
+      return sought;
+    },
+    noteFound(names) {
+      for (const name of sought ?? []) uncertain.delete(name);
+      sought = undefined;
+      for (const name of names) noteHere(name);
+    },
+    get isLinked() {
+      return known.highest.hash === last || lowest <= lastHeight + 1;
+    },
+    get history() {
+      return isClimbed() && missing.size === 0 ? historyOf({ snapshot, certificate }, [...blocks.values()], ends) : undefined;
+    },
+    get counts() {
+      const blockCount = snapshot.height - firstHeight + 1;
+      return { partsLoaded: parts.size + 1 + blocks.size - missing.size, parts: parts.size + 1 + blockCount };
+    },
+  };
+}
+
+function historyOf(
+  { snapshot, certificate }: Pick<Offer, "snapshot" | "certificate">,
+  blocks: readonly HashedHeader[],
+  ends: readonly BoundaryProof[],
+): Loading["history"] {
+  const epoch = blocks.at(-1)?.header.epoch;
+  if (epoch === undefined) return undefined;
+  // A certificate that is stored with a block is of its epoch.
+  const stored = certificate.ballot.epoch === epoch ? certificate : ends.find(({ closing }) => closing.epoch === epoch)?.certificate;
+  assert(stored !== undefined, "the epochs before that of the certificate were followed");
+  return {
+    snapshot,
+    blocks: blocks.map(({ blockHash }) => blockHash),
+    certificate: stored,
+    boundaries: ends.filter(({ closing }) => closing.height <= snapshot.height),
+  };
+}

@@ -1,0 +1,127 @@
+/** What the machine tells of itself: status for people, and answers to peers from what it holds in memory. Changes nothing. */
+
+import type { ConsensusStatus } from "../../consensus/interface.ts";
+import { unreachable } from "../../types/assert.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import type { BlockHash, TransactionHash } from "../../types/ids.ts";
+import { RANGE_BYTES_MAX } from "../../types/limits.ts";
+import { LATEST_RULES } from "../../types/protocol_rules.ts";
+import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import { blockOf } from "./blocks/bodies.ts";
+import { LEAD_AT_ONCE } from "./blocks/catch_up.ts";
+import { findListed } from "./blocks/held.ts";
+import { type Context, isPassedByClaims, isRequested } from "./context.ts";
+import type { ReplicaStatus, SealingStatus } from "./interface.ts";
+import { keyIdAt } from "./sealing/sealing.ts";
+
+export function statusOf(context: Context): ReplicaStatus {
+  const { status } = context.consensus;
+  const { final } = context.blocks.execution;
+  const obstacle = context.blocks.checkpoint.obstacleAt(final.height, context.wallMs);
+  const isCatchingUp =
+    obstacle !== undefined ||
+    isSeekingHeaders(context) ||
+    (isRequested(context, "blocks", undefined) && context.blocks.finalQueue.length > LEAD_AT_ONCE);
+  return {
+    epoch: status.epoch,
+    finalHeight: status.finalHeight,
+    executedHeight: final.height,
+    executedHash: final.blockHash,
+    stateRoot: context.application.root,
+    rules: context.blocks.finalHeader?.rules ?? LATEST_RULES,
+    view: status.view,
+    leader: status.leader,
+    poolTransactions: context.pool.count,
+    poolBytes: context.pool.bytes,
+    votesHeld: status.votesHeld,
+    isCatchingUp,
+    checkpointPages: context.blocks.checkpoint.pages,
+    hasDiverged: context.blocks.hasDiverged,
+    hasStoppedSigning: status.hasStoppedSigning,
+    stop: status.stop,
+    resumesAbove: status.resumesAbove,
+    isResuming: status.isResuming,
+    sealing: sealingStatusOf(context),
+    deltaMs: status.deltaMs,
+    consecutiveTimeouts: status.consecutiveTimeouts,
+    heardFrom: status.heardFrom,
+    awaitedVotes: status.awaitedVotes,
+    awaitedTimeMs: status.awaitedTimeMs,
+    waitingFor: waitingForOf(context, status, isCatchingUp),
+    ...(obstacle === undefined ? {} : { obstacle }),
+  };
+}
+
+/** Below a certificate, or because enough peers claim more. A few liars make us ask, and are no reason to call ourselves behind. */
+function isSeekingHeaders(context: Context): boolean {
+  for (const { request } of context.requests.values()) {
+    if (request.type === "headers") return request.last !== undefined || isPassedByClaims(context, context.blocks.execution.final.height);
+  }
+  return false;
+}
+
+function waitingForOf(
+  context: Context,
+  { waitingFor, hasStoppedSigning }: ConsensusStatus,
+  isCatchingUp: boolean,
+): ReplicaStatus["waitingFor"] {
+  if (context.blocks.hasDiverged || hasStoppedSigning) return "stopped";
+  if (isCatchingUp) return "catchUp";
+  if (waitingFor === "proposal" && context.sealing?.waitingBuild !== undefined) return "lists";
+  if (waitingFor !== "idle") return waitingFor;
+  const isUnopened = context.sealing?.openings.status().some(({ isFinal }) => isFinal) === true;
+  return isUnopened ? "openings" : waitingFor;
+}
+
+function sealingStatusOf({ sealing, blocks: { execution } }: Context): SealingStatus | undefined {
+  if (sealing === undefined) return undefined;
+  return {
+    keygen: sealing.keygen.status,
+    keyId: keyIdAt(sealing, execution.final.height),
+    waiting: sealing.pool.count,
+    waitingBytes: sealing.pool.bytes,
+    lists: sealing.inclusion.count,
+    openings: sealing.openings.status(),
+  };
+}
+
+export function answer(context: Context, request: SyncRequest): SyncResponse | undefined {
+  switch (request.type) {
+    case "transactions":
+      return { type: "transactions", transactions: findTransactions(context, request.hashes) };
+    case "timeoutCertificates": {
+      const countMax = request.toView - request.fromView + 1;
+      return { type: "timeoutCertificates", certificates: context.consensus.timeoutCertificates({ ...request, countMax }) };
+    }
+    case "status":
+    case "finalBlocks":
+    case "headers":
+    case "blocks":
+    case "block":
+    case "boundaries":
+    case "snapshot":
+    case "parts":
+    case "keygen":
+      return undefined;
+    default:
+      return unreachable(request);
+  }
+}
+
+export function heldBlock(context: Context, blockHash: BlockHash): Block | undefined {
+  const body = context.blocks.bodies.get(blockHash);
+  return body?.state === "valid" ? blockOf(body) : undefined;
+}
+
+function findTransactions(context: Context, hashes: readonly TransactionHash[]): readonly Uint8Array[] {
+  const found: Uint8Array[] = [];
+  let bytes = 0;
+  for (const hash of hashes) {
+    const transaction = findListed(context, hash);
+    if (transaction === undefined) continue;
+    bytes += transaction.bytes.length;
+    if (bytes > RANGE_BYTES_MAX) break;
+    found.push(transaction.bytes);
+  }
+  return found;
+}

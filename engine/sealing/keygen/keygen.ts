@@ -1,0 +1,339 @@
+/** Key generation without a dealer, on chain, and resharing of a key to other holders. A state machine that reads nothing but final blocks, in
+ *  order: every validator and observer comes to the same state. It never learns x, and never asks who relayed a message or who checked it.
+ *
+ *  KG1 what counts depends on the chain alone: known validator, this session, round and phase, one deal and one answer each, the first in chain order,
+ *     signature right (checked here too: a leader may order what nobody checked), deal good, complaint judged. Phases move at the end of a block, by its time.
+ *  KG2 dealing ends when every dealer that is not barred has dealt, or when enough have and the window since the first deal has passed.
+ *  KG3 answering ends when every validator has answered, or when n − f have and the window has passed. Without n − f holders the key could open nothing.
+ *  KG4 a dealer that signs a bad deal, or against whom a complaint is proven, is barred for the session. A complaint that proves nothing ends the
+ *     reading of its message and harms nobody.
+ *  KG5 the key is made of the first deals in chain order whose dealers are not barred, as many as are needed, and is live from the next height.
+ *     With fewer, a new round begins. Each lost round bars a dealer, so there are at most as many rounds as dealers.
+ *  KG6 a resharing counts a deal only when it deals the holder's own share (A_0 = Y_i); Y stays.
+ *  From rules 2 on, no key becomes live that lacks an honest validator's share (it is `whole`):
+ *  KG7 validators that did not answer may have been cheated, so dealers reveal what they dealt to them: at most f shares, which are public from then on. Deals
+ *     whose dealers do not reveal in time leave the key; a wrong reveal bars the dealer. Those who were away find their shares in the chain.
+ *  KG8 a live key that was made under rules 1 may not be whole. The first block with rules 2 puts it out of use, and its deals are answered and revealed
+ *     again: it comes back as it was, or a new one takes its place. */
+
+import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
+import { assert } from "../../../types/assert.ts";
+import { compareBytes, toHex } from "../../../types/bytes.ts";
+import { Height, TimestampMs, type ValidatorIndex } from "../../../types/ids.ts";
+import {
+  complaintsOf,
+  type KeyComplaint,
+  keygenSigningBytes,
+  type RevealedShare,
+  type SignedKeygenMessage,
+} from "../../../types/sealing/keygen.ts";
+import type { KeyDeal } from "../../../types/sealing/sealing.ts";
+import {
+  KEYGEN_BLOCK_MESSAGES_MAX,
+  type Keygen,
+  type KeygenBlock,
+  type KeygenOptions,
+  type KeygenStatus,
+  type KeygenVerdict,
+  type LiveSealingKey,
+} from "./interface.ts";
+import { createOwnPart, type DueMessage, type OwnPart } from "./own.ts";
+import { createKeygenSession, indicesOf, type KeygenSession } from "./session.ts";
+import { decodeState, encodeState, INITIAL_STATE, type KeygenState, uncaughtDeals, unrevealedDeals, withIndex } from "./state.ts";
+
+export function createKeygen(options: KeygenOptions): Keygen {
+  const session = createKeygenSession(options);
+  return new ChainKeygen(session, options.self === undefined ? undefined : createOwnPart(session, options.self));
+}
+
+class ChainKeygen implements Keygen {
+  readonly #session: KeygenSession;
+  readonly #own: OwnPart | undefined;
+  #state: KeygenState = INITIAL_STATE;
+  #live: LiveSealingKey | undefined;
+  #height: Height | undefined;
+  /** Of a live state, made when first asked for. */
+  #ownShare: { readonly share: Uint8Array | undefined } | undefined;
+  #encoded: { readonly state: KeygenState; readonly bytes: Uint8Array } | undefined;
+
+  constructor(session: KeygenSession, own: OwnPart | undefined) {
+    this.#session = session;
+    this.#own = own;
+  }
+
+  get live(): LiveSealingKey | undefined {
+    return this.#live;
+  }
+
+  get secretShare(): Uint8Array | undefined {
+    if (this.#live === undefined || this.#own === undefined) return undefined;
+    this.#ownShare ??= { share: this.#own.secretShareOf(this.#state) };
+    return this.#ownShare.share;
+  }
+
+  get status(): KeygenStatus {
+    const { options, dealerKeys, validatorKeys, dealsNeeded } = this.#session;
+    const { phase, round, deals, barred, answered, silent, isWhole } = this.#state;
+    const isInDeal = (index: ValidatorIndex): boolean => barred.includes(index) || deals.some(({ dealer }) => dealer === index);
+    const missing = {
+      dealing: () => indicesOf(dealerKeys.length, (index) => !isInDeal(index)),
+      answering: () => indicesOf(validatorKeys.length, (index) => !answered.includes(index)),
+      revealing: () => unrevealedDeals(this.#state).map(({ dealer }) => dealer),
+      live: () => [],
+    }[phase]();
+    return {
+      phase,
+      round,
+      deals: uncaughtDeals(this.#state).length,
+      dealsNeeded,
+      answers: answered.length,
+      answersNeeded: options.threshold,
+      missing,
+      barred,
+      revealed: silent,
+      isWhole,
+      ownShare: this.#ownShareStatus(),
+    };
+  }
+
+  #ownShareStatus(): KeygenStatus["ownShare"] {
+    if (this.#live === undefined || this.#session.options.self?.index === undefined) return "none";
+    return this.secretShare === undefined ? "lost" : "held";
+  }
+
+  due(): DueMessage | undefined {
+    return this.#own?.due(this.#state);
+  }
+
+  encode(): Uint8Array {
+    if (this.#encoded?.state !== this.#state) this.#encoded = { state: this.#state, bytes: encodeState(this.#session, this.#state) };
+    return this.#encoded.bytes.slice();
+  }
+
+  restore(bytes: Uint8Array): boolean {
+    const state = decodeState(this.#session, bytes);
+    if (state === undefined) return false;
+    this.#state = state;
+    this.#height = undefined;
+    this.#ownShare = undefined;
+    this.#live = state.phase === "live" ? liveKeyOf(this.#session, state) : undefined;
+    return true;
+  }
+
+  apply({ height, timeMs, rules, messages }: KeygenBlock): readonly KeygenVerdict[] {
+    assert(this.#height === undefined || height > this.#height, "final blocks come in order, each once");
+    this.#height = height;
+    const verdicts = messages.map((message, at) => {
+      if (at >= KEYGEN_BLOCK_MESSAGES_MAX) return "overLimit";
+      return this.#take(rules === 1 ? withoutReveal(message) : message, timeMs);
+    });
+    this.#endPhase({ height, timeMs, rules });
+    return verdicts;
+  }
+
+  /** KG1, cheap part. */
+  check({ message, author }: SignedKeygenMessage): KeygenVerdict {
+    const { phase, round, deals, barred, answered } = this.#state;
+    const { validator, body } = message;
+    const { handover, domain } = this.#session.options;
+    if (!this.#isOfSession(message) || author?.session !== (handover && domain.validatorSetHash)) return "wrongSession";
+    if (phase === "live") return "wrongPhase";
+    if (message.round !== round) return "wrongRound";
+    if (phase !== PHASE_OF[body.kind]) return "wrongPhase";
+    const key = this.#keyOf(message);
+    if (key === undefined || (author !== undefined && author.key !== toHex(key))) return "unknownValidator";
+    if (phase === "answering") return answered.includes(validator) ? "duplicate" : "counted";
+    if (barred.includes(validator)) return "barred";
+    const dealt = deals.find(({ dealer }) => dealer === validator);
+    if (phase === "dealing") return dealt === undefined ? "counted" : "duplicate";
+    if (dealt === undefined) return "unknownValidator";
+    return dealt.revealed.length === 0 ? "counted" : "duplicate";
+  }
+
+  signatureCheckOf({ message, signature }: SignedKeygenMessage): ReturnType<Keygen["signatureCheckOf"]> {
+    const publicKey = this.#isOfSession(message) ? this.#keyOf(message) : undefined;
+    if (publicKey === undefined) return undefined;
+    return { publicKey, message: keygenSigningBytes(this.#session.options.domain, message), signature };
+  }
+
+  #isOfSession({ chainId, epoch, previousKeyId }: SignedKeygenMessage["message"]): boolean {
+    const { domain } = this.#session.options;
+    return chainId === domain.chainId && epoch === domain.epoch && previousKeyId === this.#session.previousKeyId;
+  }
+
+  #keyOf({ validator, body }: SignedKeygenMessage["message"]): Uint8Array | undefined {
+    const { dealerKeys, validatorKeys } = this.#session;
+    return (PHASE_OF[body.kind] === "answering" ? validatorKeys : dealerKeys)[validator];
+  }
+
+  /** KG1. */
+  #take(signed: SignedKeygenMessage, timeMs: TimestampMs): KeygenVerdict {
+    const verdict = this.check(signed);
+    if (verdict !== "counted") return verdict;
+    const signature = this.signatureCheckOf(signed);
+    assert(signature !== undefined, "a message that may count has an author");
+    if (!this.#session.options.verify(signature.publicKey, signature.message, signature.signature)) return "badSignature";
+    const { validator, body } = signed.message;
+    switch (body.kind) {
+      case "deal":
+        return this.#takeDeal(validator, body.deal, timeMs);
+      case "ack":
+        return this.#takeAnswer(validator, []);
+      case "complaint":
+        return this.#takeAnswer(validator, body.complaints);
+      case "reveal":
+        return this.#takeReveal(validator, body.shares);
+    }
+  }
+
+  /** KG4, KG6. */
+  #takeDeal(dealer: ValidatorIndex, deal: KeyDeal, timeMs: TimestampMs): KeygenVerdict {
+    const state = this.#state;
+    if (!this.#session.isDealGood({ round: state.round, validator: dealer }, deal)) {
+      this.#state = { ...state, barred: withIndex(state.barred, dealer) };
+      return "badDeal";
+    }
+    const windowFromMs = state.deals.length === 0 ? timeMs : state.windowFromMs;
+    this.#state = { ...state, deals: [...state.deals, { dealer, deal, revealed: [] }], windowFromMs };
+    return "counted";
+  }
+
+  /** KG7. */
+  #takeReveal(dealer: ValidatorIndex, shares: readonly RevealedShare[]): KeygenVerdict {
+    const state = this.#state;
+    const { silent } = state;
+    const revealed = shares.map(({ share }) => share);
+    const areForSilent = shares.every(({ recipient }, place) => recipient === silent[place]);
+    const deals = state.deals.map((entry) => (entry.dealer === dealer ? { ...entry, revealed } : entry));
+    const isGood = deals.some((entry) => entry.dealer === dealer && this.#session.isRevealGood(entry.deal, silent, revealed));
+    if (areForSilent && isGood) {
+      this.#state = { ...state, deals };
+      return "counted";
+    }
+    this.#state = { ...state, barred: withIndex(state.barred, dealer) };
+    return "badReveal";
+  }
+
+  /** KG4. */
+  #takeAnswer(recipient: ValidatorIndex, complaints: readonly KeyComplaint[]): KeygenVerdict {
+    let { barred } = this.#state;
+    let verdict: KeygenVerdict = "counted";
+    for (const complaint of complaints) {
+      if (barred.includes(complaint.dealer)) continue;
+      if (!this.#isProven(recipient, complaint)) {
+        verdict = "groundless";
+        break;
+      }
+      barred = withIndex(barred, complaint.dealer);
+    }
+    this.#state = { ...this.#state, barred, answered: withIndex(this.#state.answered, recipient) };
+    return verdict;
+  }
+
+  #isProven(recipient: ValidatorIndex, { dealer, disclosure }: KeyComplaint): boolean {
+    const { dealtRound, deals } = this.#state;
+    const deal = deals.find((entry) => entry.dealer === dealer)?.deal;
+    const recipientKey = this.#session.recipients[recipient];
+    if (deal === undefined || recipientKey === undefined) return false;
+    const context = this.#session.contextOf({ round: dealtRound, validator: dealer });
+    return this.#session.options.suite.judgeDisclosure({ deal, recipient, recipientKey, disclosure, context }) === "dealerCheated";
+  }
+
+  /** At most one change of phase per block. */
+  #endPhase(block: EndOfBlock): void {
+    const state = this.#state;
+    const { timeMs, rules } = block;
+    const { options, dealerKeys, validatorKeys, dealsNeeded, revealsNeeded } = this.#session;
+    const hasWindowPassed = timeMs - state.windowFromMs >= options.windowMs;
+    switch (state.phase) {
+      case "dealing": {
+        const count = state.deals.length;
+        const isComplete = count === dealerKeys.length - state.barred.length;
+        if (count >= dealsNeeded && (isComplete || hasWindowPassed)) {
+          this.#state = { ...state, phase: "answering", windowFromMs: timeMs };
+        }
+        return;
+      }
+      case "answering": {
+        // E18: no newcomer is among the silent.
+        if (options.handover?.newcomers.some((index) => !state.answered.includes(index)) === true) return;
+        const count = state.answered.length;
+        const isComplete = count === validatorKeys.length;
+        if (isComplete || (count >= options.threshold && hasWindowPassed)) this.#closeAnswers(block);
+        return;
+      }
+      case "revealing": {
+        const missing = unrevealedDeals(state).length;
+        const count = uncaughtDeals(state).length - missing;
+        if (missing === 0 || (count >= revealsNeeded && hasWindowPassed)) this.#settle(block, revealsNeeded);
+        return;
+      }
+      case "live":
+        if (rules !== 1 && !state.isWhole) this.#lookAgain(state, timeMs);
+        return;
+    }
+  }
+
+  /** KG7: who did not answer may have got nothing. */
+  #closeAnswers(block: EndOfBlock): void {
+    const state = this.#state;
+    const { validatorKeys, dealsNeeded } = this.#session;
+    const silent = block.rules === 1 ? [] : indicesOf(validatorKeys.length, (index) => !state.answered.includes(index));
+    if (silent.length === 0 || uncaughtDeals(state).length < dealsNeeded) this.#settle(block, dealsNeeded);
+    else this.#state = { ...state, phase: "revealing", windowFromMs: block.timeMs, silent };
+  }
+
+  /** KG5, of the deals that nothing is missing of. */
+  #settle({ height, rules }: EndOfBlock, dealsMin: number): void {
+    const state = this.#state;
+    const missing = unrevealedDeals(state);
+    const deals = uncaughtDeals(state)
+      .filter((entry) => !missing.includes(entry))
+      .slice(0, this.#session.dealsNeeded);
+    const rest = { windowFromMs: TimestampMs.of(0), answered: [] };
+    if (deals.length < dealsMin) {
+      const round = state.round + 1;
+      this.#state = { ...INITIAL_STATE, barred: state.barred, round, dealtRound: round };
+      assert(round <= state.barred.length + 1, "each lost round bars a dealer, and one at most looks at an old key again");
+      return;
+    }
+    this.#state = { ...state, ...rest, phase: "live", deals, activationHeight: Height.next(height), isWhole: rules !== 1 };
+    this.#live = liveKeyOf(this.#session, this.#state);
+  }
+
+  /** KG8. Answers carry a round of their own, so that none that was given before counts. */
+  #lookAgain(state: KeygenState, windowFromMs: TimestampMs): void {
+    this.#state = { ...state, phase: "answering", round: state.round + 1, windowFromMs, activationHeight: Height.ZERO };
+    this.#live = undefined;
+    this.#ownShare = undefined;
+  }
+}
+
+type EndOfBlock = Omit<KeygenBlock, "messages">;
+
+/** The phase in which a message counts. */
+const PHASE_OF = { deal: "dealing", ack: "answering", complaint: "answering", reveal: "revealing" } as const;
+
+/** What the first release reads: rules 1 know no reveals. */
+function withoutReveal(signed: SignedKeygenMessage): SignedKeygenMessage {
+  const { body } = signed.message;
+  if (body.kind !== "reveal") return signed;
+  return { ...signed, message: { ...signed.message, body: { kind: "complaint", complaints: complaintsOf(body) } } };
+}
+
+function liveKeyOf({ options, previousKey, recipients }: KeygenSession, state: KeygenState): LiveSealingKey {
+  const { deals, activationHeight, isWhole } = state;
+  const { suite, threshold } = options;
+  const { publicKey, shareKeys } = suite.combineDeals({
+    deals: deals.map(({ deal }) => deal),
+    dealers: deals.map(({ dealer }) => dealer),
+    isResharing: previousKey !== undefined,
+    recipients: recipients.length,
+  });
+  assert(previousKey === undefined || compareBytes(publicKey, previousKey.publicKey) === 0, "KG6: Y stays");
+  return {
+    key: { keyId: keyIdOf({ suite: suite.suite, threshold, publicKey, shareKeys }), threshold, publicKey, shareKeys },
+    isWhole,
+    activationHeight,
+  };
+}

@@ -1,0 +1,152 @@
+/** Our own part in a key generation: what we have to say at a given common state, and the share that is ours in the end. Everything is
+ *  derived from our secret keys and the state, so that a restart says the same bytes again; nothing has to be stored. */
+
+import { assert } from "../../../types/assert.ts";
+import { compareBytes, toHex } from "../../../types/bytes.ts";
+import type { ValidatorIndex } from "../../../types/ids.ts";
+import {
+  handoverMessageCodec,
+  type KeygenBody,
+  type KeygenMessage,
+  keygenSigningBytes,
+  type SignedKeygenMessage,
+  signedKeygenMessageCodec,
+} from "../../../types/sealing/keygen.ts";
+import type { KeyDeal, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { KeygenSelf } from "./interface.ts";
+import type { KeygenSession } from "./session.ts";
+import { type DealEntry, type KeygenState, unrevealedDeals } from "./state.ts";
+
+export interface DueMessage {
+  readonly message: SignedKeygenMessage;
+  readonly bytes: Uint8Array;
+}
+
+export interface OwnPart {
+  due(state: KeygenState): DueMessage | undefined;
+  /** x_i of a live state; undefined when we have no part or a deal that counts gave us nothing. */
+  secretShareOf(state: KeygenState): Uint8Array | undefined;
+}
+
+export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart {
+  assertKeysFit(session, self);
+  const { suite, domain, threshold } = session.options;
+  const { sealingSecretKey } = self;
+  const dealerIndex = session.previousKey === undefined ? self.index : self.holder?.index;
+  const received = new WeakMap<KeyDeal, { readonly share: Uint8Array | undefined }>();
+  /** The last message that was made; a phase asks for the same one until it is final. */
+  let made: { readonly round: number; readonly phase: KeygenState["phase"]; readonly due: DueMessage } | undefined;
+
+  const contextOf = (dealtRound: number, dealer: ValidatorIndex): Uint8Array => session.contextOf({ round: dealtRound, validator: dealer });
+
+  function receive(dealtRound: number, { dealer, deal }: DealEntry, recipient: ValidatorIndex): Uint8Array | undefined {
+    let known = received.get(deal);
+    if (known === undefined) {
+      const context = contextOf(dealtRound, dealer);
+      known = { share: suite.receiveShare({ deal, recipient, secretKey: sealingSecretKey, context }) };
+      received.set(deal, known);
+    }
+    return known.share;
+  }
+
+  /** What our deal of a round is made of: the same at any later time. */
+  function dealtFrom(dealtRound: number, dealer: ValidatorIndex): Parameters<SealingSuite["deal"]>[0] {
+    const constant = session.previousKey === undefined ? undefined : self.holder?.secretShare;
+    return { seed: sealingSecretKey, constant, threshold, recipients: session.recipients, context: contextOf(dealtRound, dealer) };
+  }
+
+  function revealBody({ dealtRound, silent }: KeygenState, dealer: ValidatorIndex): KeygenBody {
+    const dealt = dealtFrom(dealtRound, dealer);
+    return { kind: "reveal", shares: silent.map((recipient) => ({ recipient, share: suite.dealtShareOf({ ...dealt, recipient }) })) };
+  }
+
+  /** Names every deal of the round that gave us nothing, also of dealers that others caught meanwhile: the bytes stay the same. */
+  function answerBody({ dealtRound, deals }: KeygenState, recipient: ValidatorIndex): KeygenBody {
+    const bad = deals
+      .filter((entry) => receive(dealtRound, entry, recipient) === undefined)
+      .sort((left, right) => left.dealer - right.dealer);
+    if (bad.length === 0) return { kind: "ack" };
+    const complaints = bad.map(({ dealer, deal }) => {
+      const context = contextOf(dealtRound, dealer);
+      return { dealer, disclosure: suite.discloseShare({ deal, recipient, secretKey: sealingSecretKey, context }) };
+    });
+    return { kind: "complaint", complaints };
+  }
+
+  function signed(round: number, validator: ValidatorIndex, body: KeygenBody): DueMessage {
+    const { chainId, epoch } = domain;
+    const message: KeygenMessage = { chainId, epoch, previousKeyId: session.previousKeyId, round, validator, body };
+    const signedMessage = { message, signature: self.sign(keygenSigningBytes(domain, message)) };
+    if (session.options.handover === undefined) return { message: signedMessage, bytes: signedKeygenMessageCodec.encode(signedMessage) };
+    const keys = body.kind === "deal" || body.kind === "reveal" ? session.dealerKeys : session.validatorKeys;
+    const named = { ...signedMessage, author: { key: toHex(keys[validator] as Uint8Array), session: domain.validatorSetHash } };
+    return { message: named, bytes: handoverMessageCodec.encode(named) };
+  }
+
+  /** Who we are in the message that the state waits for. */
+  function authorOf(state: KeygenState): ValidatorIndex | undefined {
+    const { phase, deals, barred, answered } = state;
+    switch (phase) {
+      case "dealing":
+        return deals.some(({ dealer }) => dealer === dealerIndex) || barred.some((index) => index === dealerIndex)
+          ? undefined
+          : dealerIndex;
+      case "answering":
+        return answered.some((index) => index === self.index) ? undefined : self.index;
+      case "revealing":
+        return unrevealedDeals(state).some(({ dealer }) => dealer === dealerIndex) ? dealerIndex : undefined;
+      case "live":
+        return undefined;
+    }
+  }
+
+  function bodyFor(state: KeygenState, author: ValidatorIndex): KeygenBody {
+    if (state.phase === "dealing") return { kind: "deal", deal: suite.deal(dealtFrom(state.round, author)) };
+    return state.phase === "answering" ? answerBody(state, author) : revealBody(state, author);
+  }
+
+  return {
+    due(state) {
+      const author = authorOf(state);
+      if (author === undefined) return undefined;
+      const { round, phase } = state;
+      if (made?.round !== round || made.phase !== phase) {
+        made = { round, phase, due: signed(round, author, bodyFor(state, author)) };
+      }
+      return made.due;
+    },
+    secretShareOf({ dealtRound, deals, silent }) {
+      const { index } = self;
+      if (index === undefined) return undefined;
+      const place = silent.indexOf(index);
+      const shares: Uint8Array[] = [];
+      for (const entry of deals) {
+        const share = place < 0 ? receive(dealtRound, entry, index) : entry.revealed[place];
+        if (share === undefined) return undefined;
+        shares.push(share);
+      }
+      const dealers = deals.map(({ dealer }) => dealer);
+      return suite.combineReceived({ shares, dealers, isResharing: session.previousKey !== undefined });
+    },
+  };
+}
+
+/** A wrong secret would make every deal look bad, and our complaints worthless: better not to start. */
+function assertKeysFit({ options, previousKey, recipients }: KeygenSession, self: KeygenSelf): void {
+  const { suite } = options;
+  if (self.index !== undefined) {
+    const recipientKey = recipients[self.index];
+    assert(recipientKey !== undefined, "we are one of the validators");
+    assert(
+      compareBytes(suite.publicKeyOf(self.sealingSecretKey), recipientKey) === 0,
+      "our sealing key is the one that the validator set names",
+    );
+  }
+  if (previousKey === undefined || self.holder === undefined) return;
+  const shareKey = previousKey.shareKeys[self.holder.index];
+  assert(shareKey !== undefined, "we are one of the holders");
+  assert(
+    compareBytes(suite.publicKeyOf(self.holder.secretShare), shareKey) === 0,
+    "our share of the previous key is the one that it names",
+  );
+}

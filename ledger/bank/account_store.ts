@@ -1,0 +1,262 @@
+/** Accounts: one record for each (account id, asset), moved only in pairs, a debit here and the same credit there (L1). Knows funds
+ *  and overflow (L7) and keeps the chain of next keys (L10). The lowest slot that a closed account left is taken first (L24). Never decides
+ *  which code a failure gets. */
+
+import { TABLE_DEPTHS } from "../limits.ts";
+import type { HashBatch } from "../tables/hash_batch.ts";
+import { compareKeys, KeyOrder } from "../tables/key_order.ts";
+import { RecordIndex } from "../tables/record_index.ts";
+import { ACCOUNT, ACCOUNT_FLAG_ISSUER, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
+import { RecordTable, recordOffset } from "../tables/record_table.ts";
+import type { Undoable, UndoLog } from "../tables/undo_log.ts";
+import { AMOUNT_WORDS, addAmount, copyWords, isAmountZero, isCovered, isSumInRange, subtractAmount } from "./amounts.ts";
+import { ExpiryQueue } from "./expiry_queue.ts";
+
+const ACTION_APPENDED = 1;
+const ACTION_TAKEN = 2;
+const ACTION_OPENED = 3;
+const ACTION_CLOSED = 4;
+
+/** What a new account's record says beside its key. */
+export interface AccountTerms {
+  readonly flags: number;
+  /** Slot of the nonces that its id has used already; 0: none, or it is in another asset than that of fees. */
+  readonly sender: number;
+  /** Slot of the nonces of who paid its deposit; 0: nobody did. */
+  readonly depositor: number;
+}
+
+export class AccountStore implements Undoable {
+  readonly table: RecordTable;
+  readonly #index: RecordIndex;
+  readonly #order: KeyOrder;
+  readonly #undo: UndoLog;
+  /** Slots of closed accounts: a queue in which all are due at once. */
+  readonly #free = new ExpiryQueue();
+  /** Open accounts by asset. */
+  readonly #counts = new Map<number, number>();
+  /** Grows whenever an account was closed, or its closing taken back: slots that somebody remembers may be others' now. */
+  closings = 0;
+
+  constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
+    this.table = new RecordTable({ depth: TABLE_DEPTHS.accounts, batch: options.batch, keepsBefore: true });
+    this.#index = new RecordIndex({ table: this.table, keyWords: ACCOUNT.keyWords, seed: options.seed });
+    this.#order = new KeyOrder(this.table);
+    this.#undo = options.undo;
+  }
+
+  /** Slot of a key of 9 words (id, asset); 0 when it is not open. */
+  find(key: Uint32Array): number {
+    return this.#index.find(key);
+  }
+
+  /** Slot of the greatest key below `key`; 0, the head of the chain, when there is none. */
+  predecessor(key: Uint32Array): number {
+    return this.#order.predecessor(key);
+  }
+
+  /** Open accounts, the head of the chain not counted. */
+  get count(): number {
+    return this.table.count - 1 - this.#free.count;
+  }
+
+  /** Open accounts in an asset. */
+  countIn(asset: number): number {
+    return this.#counts.get(asset) ?? 0;
+  }
+
+  /** Opens an account that is not open yet and links it into the chain of keys. */
+  open(key: Uint32Array, { flags, sender, depositor }: AccountTerms): number {
+    const { table } = this;
+    const before = this.#order.predecessor(key);
+    const slot = this.#takeSlot();
+    this.#undo.saveRecord(table, before);
+    const linkFrom = table.prepare(before);
+    const next = linkFrom[recordOffset(before) + ACCOUNT.next] as number;
+    linkFrom[recordOffset(before) + ACCOUNT.next] = slot;
+    const words = table.prepare(slot);
+    const at = recordOffset(slot);
+    copyWords(words, at, key, 0, ACCOUNT.keyWords);
+    words[at + ACCOUNT.flags] = flags;
+    words[at + ACCOUNT.next] = next;
+    words[at + ACCOUNT.sender] = sender;
+    words[at + ACCOUNT.depositor] = depositor;
+    this.#insert(slot);
+    this.#undo.saveAction(this, ACTION_OPENED, slot);
+    return slot;
+  }
+
+  /** Takes an account without funds out of the chain of keys. The record that stays names itself as the next one, which no account does: else it would
+   *  prove that others are not open (L10). */
+  close(slot: number): void {
+    const { table } = this;
+    const at = recordOffset(slot);
+    const before = this.#order.predecessor(table.words(slot).slice(at, at + ACCOUNT.keyWords));
+    this.#undo.saveRecord(table, before);
+    table.prepare(before)[recordOffset(before) + ACCOUNT.next] = this.#next(slot);
+    this.#remove(slot);
+    this.#free.insert(slot, 0);
+    this.closings++;
+    this.#undo.saveAction(this, ACTION_CLOSED, slot);
+    this.#undo.saveRecord(table, slot);
+    const words = table.prepare(slot);
+    words.fill(0, at, at + RECORD_WORDS);
+    words[at + ACCOUNT.next] = slot;
+  }
+
+  undo(action: number, slot: number): void {
+    if (action === ACTION_APPENDED) this.table.removeNewest();
+    else if (action === ACTION_TAKEN) this.#free.insert(slot, 0);
+    else if (action === ACTION_OPENED) this.#remove(slot);
+    else {
+      this.#free.remove(slot);
+      this.#insert(slot);
+      this.closings++;
+    }
+  }
+
+  assetOf(slot: number): number {
+    return this.table.words(slot)[recordOffset(slot) + ACCOUNT.asset] as number;
+  }
+
+  senderOf(slot: number): number {
+    return this.table.words(slot)[recordOffset(slot) + ACCOUNT.sender] as number;
+  }
+
+  setSender(slot: number, sender: number): void {
+    this.#undo.saveRecord(this.table, slot);
+    this.table.prepare(slot)[recordOffset(slot) + ACCOUNT.sender] = sender;
+  }
+
+  /** L7: available = credits posted − debits posted − debits pending; the issuer of the asset has no bound but overflow. */
+  hasFunds(slot: number, amount: Uint32Array, from: number): boolean {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    if (((words[at + ACCOUNT.flags] as number) & ACCOUNT_FLAG_ISSUER) !== 0) return true;
+    const fields = { credits: at + ACCOUNT.creditsPosted, debits: at + ACCOUNT.debitsPosted, pending: at + ACCOUNT.debitsPending };
+    return isCovered(words, fields, amount, from);
+  }
+
+  /** Writes posted credits − posted debits to `rest`; 0 of an issuer, which owes all that others own. */
+  readRest(slot: number, rest: Uint32Array): void {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    rest.fill(0);
+    if (this.isIssuer(slot)) return;
+    copyWords(rest, 0, words, at + ACCOUNT.creditsPosted, AMOUNT_WORDS);
+    subtractAmount(rest, 0, words, at + ACCOUNT.debitsPosted);
+  }
+
+  hasPending(slot: number): boolean {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    return !isAmountZero(words, at + ACCOUNT.debitsPending) || !isAmountZero(words, at + ACCOUNT.creditsPending);
+  }
+
+  /** Posted and pending together stay below 2^128, so posting what is pending can never overflow. */
+  canDebit(slot: number, amount: Uint32Array, from: number): boolean {
+    const at = recordOffset(slot);
+    return isSumInRange(this.table.words(slot), at + ACCOUNT.debitsPosted, at + ACCOUNT.debitsPending, amount, from);
+  }
+
+  canCredit(slot: number, amount: Uint32Array, from: number): boolean {
+    const at = recordOffset(slot);
+    return isSumInRange(this.table.words(slot), at + ACCOUNT.creditsPosted, at + ACCOUNT.creditsPending, amount, from);
+  }
+
+  /** Moves an amount that was found to be covered and in range. Returns false on a carry, which the caller asserts against. */
+  move(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
+    return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && this.#add(payee, ACCOUNT.creditsPosted, amount, from);
+  }
+
+  /** Pends an amount on both sides. */
+  reserve(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
+    return this.#add(payer, ACCOUNT.debitsPending, amount, from) && this.#add(payee, ACCOUNT.creditsPending, amount, from);
+  }
+
+  /** Takes a pended amount off both sides. */
+  release(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
+    return this.#subtract(payer, ACCOUNT.debitsPending, amount, from) && this.#subtract(payee, ACCOUNT.creditsPending, amount, from);
+  }
+
+  depositorOf(slot: number): number {
+    return this.table.words(slot)[recordOffset(slot) + ACCOUNT.depositor] as number;
+  }
+
+  isIssuer(slot: number): boolean {
+    return ((this.table.words(slot)[recordOffset(slot) + ACCOUNT.flags] as number) & ACCOUNT_FLAG_ISSUER) !== 0;
+  }
+
+  /** Rebuilds what stands beside a loaded table from its chain of keys; false when the chain is not one ascending walk over all that are open. */
+  rebuild(): boolean {
+    const { table } = this;
+    const key = new Uint32Array(ACCOUNT.keyWords);
+    for (let slot = 1; slot < table.count; slot++) if (this.#isFree(slot)) this.#free.insert(slot, 0);
+    let linked = 1;
+    const open = table.count - this.#free.count;
+    for (let slot = this.#next(0); slot !== 0; slot = this.#next(slot)) {
+      if (slot >= table.count || linked === open || this.#isFree(slot)) return false;
+      if (linked > 1 && compareKeys(table, slot, key) <= 0) return false;
+      copyWords(key, 0, table.words(slot), recordOffset(slot), ACCOUNT.keyWords);
+      this.#index.insert(slot);
+      this.#order.append(slot);
+      this.#count(slot, 1);
+      linked++;
+    }
+    return linked === open;
+  }
+
+  #takeSlot(): number {
+    const free = this.#free.due(0);
+    if (free === 0) {
+      const slot = this.table.append();
+      this.#undo.saveAction(this, ACTION_APPENDED, slot);
+      return slot;
+    }
+    this.#free.remove(free);
+    this.#undo.saveAction(this, ACTION_TAKEN, free);
+    this.#undo.saveRecord(this.table, free);
+    return free;
+  }
+
+  /** No account has the zero id. */
+  #isFree(slot: number): boolean {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== 0) return false;
+    return true;
+  }
+
+  #insert(slot: number): void {
+    this.#index.insert(slot);
+    this.#order.insert(slot);
+    this.#count(slot, 1);
+  }
+
+  #remove(slot: number): void {
+    this.#order.remove(slot);
+    this.#index.remove(slot);
+    this.#count(slot, -1);
+  }
+
+  #count(slot: number, change: 1 | -1): void {
+    const asset = this.assetOf(slot);
+    const count = this.countIn(asset) + change;
+    if (count === 0) this.#counts.delete(asset);
+    else this.#counts.set(asset, count);
+  }
+
+  #next(slot: number): number {
+    return this.table.words(slot)[recordOffset(slot) + ACCOUNT.next] as number;
+  }
+
+  #add(slot: number, field: number, amount: Uint32Array, from: number): boolean {
+    if (this.#undo.isOpen) this.#undo.saveRecord(this.table, slot);
+    return addAmount(this.table.prepare(slot), recordOffset(slot) + field, amount, from) === 0;
+  }
+
+  #subtract(slot: number, field: number, amount: Uint32Array, from: number): boolean {
+    if (this.#undo.isOpen) this.#undo.saveRecord(this.table, slot);
+    return subtractAmount(this.table.prepare(slot), recordOffset(slot) + field, amount, from) === 0;
+  }
+}

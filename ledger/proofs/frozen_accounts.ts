@@ -1,0 +1,81 @@
+/** The accounts as they were after one height, for proofs against its root (L10) while execution goes on: a header names a root only when later
+ *  heights are executed already, and some roots are named by none.
+ *
+ *  An account is found by today's order of keys and read from the frozen chain of next keys, so whatever was opened or closed since does not count. */
+
+import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
+import { accountKey } from "../genesis_state.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import { type FrozenMarkets, freezeMarkets } from "../markets/frozen_markets.ts";
+import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import { type AccountRecord, accountProofCodec, decodeAccountRecord } from "./account_proof.ts";
+import { rootOfMetaSide } from "./state_root.ts";
+
+export interface FrozenAccounts {
+  readonly height: Height;
+  /** Records in the table. */
+  readonly count: number;
+  readonly root: StateRoot;
+  /** Undefined: the chain had no markets. */
+  readonly markets: FrozenMarkets | undefined;
+  /** For `verifyAccountProof` against `root`; `record` undefined: not open, as the proof shows. */
+  prove(query: { readonly account: AccountId; readonly asset: number }): {
+    readonly record: AccountRecord | undefined;
+    readonly proof: Uint8Array;
+  };
+}
+
+/** Call between blocks: the state's root is `root`. */
+export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccounts {
+  const { accounts } = state;
+  // A simulation leaves records as they were, and their leaves to be hashed again.
+  state.root();
+  const table = accounts.table.freeze();
+  const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => state.hashPair(left, right);
+  const { senders, pendings, assets } = state.fields;
+  // The account table is the container's first field, so its siblings are all to the right.
+  const stateSiblings = [senders, hashPair(pendings, assets), rootOfMetaSide(state.fields, hashPair)];
+
+  /** The slot of the greatest frozen key below `key`. */
+  function predecessor(key: Uint32Array): number {
+    let slot = accounts.predecessor(key);
+    while (slot !== 0) {
+      const at = recordOffset(slot);
+      const now = accounts.table.words(slot).slice(at, at + ACCOUNT.keyWords);
+      if (slot < table.count && compareKeys(table.record(slot), now) === 0) break;
+      slot = accounts.predecessor(now);
+    }
+    for (let next = nextOf(slot); next !== 0 && compareKeys(table.record(next), key) < 0; next = nextOf(slot)) slot = next;
+    return slot;
+  }
+
+  const nextOf = (slot: number): number => table.record(slot)[ACCOUNT.next] as number;
+
+  return {
+    height: Height.of(state.meta.height),
+    count: table.count,
+    root,
+    markets: freezeMarkets(state),
+    prove({ account, asset }) {
+      const key = accountKey(account, asset);
+      const before = predecessor(key);
+      const next = nextOf(before);
+      const isOpen = next !== 0 && compareKeys(table.record(next), key) === 0;
+      const slots = isOpen ? [next] : next === 0 ? [before] : [before, next];
+      const records = slots.map((slot) => ({ slot, record: new Uint8Array(table.record(slot).buffer), siblings: table.siblings(slot) }));
+      const proof = accountProofCodec.encode({ count: table.count, records, stateSiblings });
+      return { record: isOpen ? decodeAccountRecord((records[0] as (typeof records)[0]).record) : undefined, proof };
+    },
+  };
+}
+
+/** By the bytes of the account id, then by the number of the asset. */
+function compareKeys(left: Uint32Array, right: Uint32Array): number {
+  const [leftView, rightView] = [new DataView(left.buffer, left.byteOffset), new DataView(right.buffer, right.byteOffset)];
+  for (let word = 0; word < ID_WORDS; word++) {
+    const difference = leftView.getUint32(4 * word) - rightView.getUint32(4 * word);
+    if (difference !== 0) return difference;
+  }
+  return (left[ACCOUNT.asset] as number) - (right[ACCOUNT.asset] as number);
+}

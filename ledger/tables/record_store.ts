@@ -1,0 +1,163 @@
+/** Records that come and go (X5): found by key, taken from the chain of free ones, and freed at the end of the block in which they end, so that within a
+ *  block a slot is one thing's alone. Decides nothing: what a record means stands with its layout. */
+
+import { copyWords, writeInteger } from "../bank/amounts.ts";
+import { POOLED, STATUS } from "../markets/market_layout.ts";
+import { type HashBatch, NodeList } from "./hash_batch.ts";
+import type { MetaRecord } from "./meta_record.ts";
+import { RecordIndex } from "./record_index.ts";
+import { RECORD_WORDS } from "./record_layout.ts";
+import { RecordTable, recordOffset } from "./record_table.ts";
+import type { Undoable, UndoLog } from "./undo_log.ts";
+
+const ACTION_APPENDED = 1;
+const ACTION_INDEXED = 2;
+const ACTION_UNINDEXED = 3;
+
+export interface StoreOptions {
+  readonly batch: HashBatch;
+  readonly undo: UndoLog;
+  readonly seed: Uint8Array;
+  readonly meta: MetaRecord;
+}
+
+export interface StoreLayout {
+  readonly depth: number;
+  /** 0: records are known by their slots. */
+  readonly keyWords: number;
+  /** Word of the meta record that names the last freed one. */
+  readonly freeHead: number;
+  /** First words that a freed record keeps until it is taken again. */
+  readonly keptWords?: number;
+}
+
+export class RecordStore implements Undoable {
+  readonly table: RecordTable;
+  readonly #layout: StoreLayout;
+  readonly #index: RecordIndex;
+  readonly #undo: UndoLog;
+  readonly #meta: MetaRecord;
+
+  constructor({ batch, undo, seed, meta }: StoreOptions, layout: StoreLayout) {
+    this.table = new RecordTable({ depth: layout.depth, batch, keepsBefore: true });
+    this.#index = new RecordIndex({ table: this.table, keyWords: layout.keyWords, seed });
+    this.#layout = layout;
+    this.#undo = undo;
+    this.#meta = meta;
+  }
+
+  /** Records in use. */
+  get count(): number {
+    return this.#layout.keyWords === 0 ? this.table.count - 1 : this.#index.count;
+  }
+
+  /** Slot of the record with this key; 0 when there is none. */
+  find(key: Uint32Array): number {
+    return this.#index.find(key);
+  }
+
+  /** A record for a key that has none; zero but for the key. */
+  add(key: Uint32Array, status: number = STATUS.open): number {
+    const slot = this.#take();
+    const words = this.table.prepare(slot);
+    const at = recordOffset(slot);
+    copyWords(words, at, key, 0, this.#layout.keyWords);
+    words[at + POOLED.status] = status;
+    if (this.#layout.keyWords === 0) return slot;
+    this.#index.insert(slot);
+    this.#undo.saveAction(this, ACTION_INDEXED, slot);
+    return slot;
+  }
+
+  /** Nobody finds it any more; what it says stays until the end of the block. */
+  end(slot: number): void {
+    this.#index.remove(slot);
+    this.#undo.saveAction(this, ACTION_UNINDEXED, slot);
+    this.set(slot, POOLED.status, STATUS.ended);
+  }
+
+  get(slot: number, word: number): number {
+    return this.table.word(slot, word);
+  }
+
+  getInteger(slot: number, word: number): number {
+    return this.table.integer(slot, word);
+  }
+
+  set(slot: number, word: number, value: number): void {
+    this.prepare(slot)[recordOffset(slot) + word] = value;
+  }
+
+  setInteger(slot: number, word: number, value: number): void {
+    writeInteger(this.prepare(slot), recordOffset(slot) + word, value);
+  }
+
+  /** Call before each change of a record; returns the page to write to. */
+  prepare(slot: number): Uint32Array {
+    if (this.#undo.isOpen) this.#undo.saveRecord(this.table, slot);
+    return this.table.prepare(slot);
+  }
+
+  undo(action: number, slot: number): void {
+    if (action === ACTION_APPENDED) this.table.removeNewest();
+    else if (action === ACTION_INDEXED) this.#index.remove(slot);
+    else this.#index.insert(slot);
+  }
+
+  /** Frees what ended in this block, in ascending order of slots. */
+  releaseEnded(): void {
+    const { dirty } = this.table;
+    const ended = new NodeList();
+    for (let index = 0; index < dirty.count; index++) {
+      const slot = dirty.items[index] as number;
+      if (slot < this.table.count && this.get(slot, POOLED.status) === STATUS.ended) ended.push(slot);
+    }
+    const { freeHead, keptWords = 0 } = this.#layout;
+    for (const slot of ended.items.subarray(0, ended.count).sort()) {
+      const words = this.table.prepare(slot);
+      const at = recordOffset(slot);
+      // `fill` costs more to call than this loop to run.
+      for (let word = at + keptWords, end = at + RECORD_WORDS; word < end; word++) words[word] = 0;
+      words[at + POOLED.nextFree] = this.#meta.get(freeHead);
+      this.#meta.set(freeHead, slot);
+    }
+  }
+
+  /** Finds the records of a loaded table; false when a key appears twice, or when the chain of free ones is not all of them. */
+  rebuild(): boolean {
+    const { table } = this;
+    const { keyWords } = this.#layout;
+    const key = new Uint32Array(keyWords);
+    let free = 0;
+    for (let slot = 1; slot < table.count; slot++) {
+      if (this.get(slot, POOLED.status) === STATUS.free) {
+        free++;
+        continue;
+      }
+      if (keyWords === 0) continue;
+      copyWords(key, 0, table.words(slot), recordOffset(slot), keyWords);
+      if (this.#index.find(key) !== 0) return false;
+      this.#index.insert(slot);
+    }
+    for (let slot = this.#meta.get(this.#layout.freeHead); slot !== 0; slot = this.get(slot, POOLED.nextFree)) {
+      if (slot >= table.count || free-- === 0 || this.get(slot, POOLED.status) !== STATUS.free) return false;
+    }
+    return free === 0;
+  }
+
+  #take(): number {
+    const { freeHead } = this.#layout;
+    const slot = this.#meta.get(freeHead);
+    if (slot === 0) {
+      const appended = this.table.append();
+      this.#undo.saveAction(this, ACTION_APPENDED, appended);
+      return appended;
+    }
+    const words = this.prepare(slot);
+    const at = recordOffset(slot);
+    this.#meta.set(freeHead, words[at + POOLED.nextFree] as number);
+    // X5: the rest is zero already, or is the key, which is written next.
+    words[at + POOLED.nextFree] = 0;
+    return slot;
+  }
+}

@@ -1,0 +1,107 @@
+/** Nonce windows (L3): for each sender, which of the 256 nonces of [base, base + 256) are used. Whatever lies below is used or given
+ *  up, so no transaction can run twice, ever; up to 256 may be in flight and become final in any order. Records stay when accounts are
+ *  closed, and are found again by the sender's id. */
+
+import { assert } from "../../types/assert.ts";
+import { copyWords, readInteger, writeInteger } from "../bank/amounts.ts";
+import { NONCE_WINDOW, TABLE_DEPTHS } from "../limits.ts";
+import type { HashBatch } from "../tables/hash_batch.ts";
+import { RecordIndex } from "../tables/record_index.ts";
+import { ID_WORDS, SENDER } from "../tables/record_layout.ts";
+import { RecordTable, recordOffset } from "../tables/record_table.ts";
+import type { Undoable, UndoLog } from "../tables/undo_log.ts";
+
+const ACTION_ADDED = 1;
+
+export type NonceVerdict = "fresh" | "tooOld" | "replayed" | "tooFar";
+
+export class NonceStore implements Undoable {
+  readonly table: RecordTable;
+  readonly #index: RecordIndex;
+  readonly #undo: UndoLog;
+
+  constructor({ batch, undo, seed }: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
+    this.table = new RecordTable({ depth: TABLE_DEPTHS.senders, batch, keepsBefore: false });
+    this.#index = new RecordIndex({ table: this.table, keyWords: ID_WORDS, seed });
+    this.#undo = undo;
+  }
+
+  /** A sender without a record (slot 0) has used nothing; its window begins at 0. */
+  judge(slot: number, nonce: number): NonceVerdict {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    const base = readInteger(words, at + SENDER.base);
+    if (nonce < base) return "tooOld";
+    if (nonce >= base + 2 * NONCE_WINDOW) return "tooFar";
+    if (nonce >= base + NONCE_WINDOW) return "fresh";
+    return (words[at + bitmapWord(nonce)] as number) & bitOf(nonce) ? "replayed" : "fresh";
+  }
+
+  /** Slot of the nonces that the account with this id has used, whether it is open now or not; 0: none. */
+  find(sender: Uint32Array): number {
+    return this.#index.find(sender);
+  }
+
+  /** A record for a sender's first transaction. */
+  add(sender: Uint32Array, from: number): number {
+    const slot = this.table.append();
+    this.#undo.saveAction(this, ACTION_ADDED, slot);
+    copyWords(this.table.prepare(slot), recordOffset(slot), sender, from, ID_WORDS);
+    this.#index.insert(slot);
+    return slot;
+  }
+
+  /** Marks a fresh nonce as used; one above the window slides the window up to it. */
+  use(slot: number, nonce: number): void {
+    assert(slot !== 0, "the reserved record keeps no nonces");
+    this.#undo.saveRecord(this.table, slot);
+    const words = this.table.prepare(slot);
+    const at = recordOffset(slot);
+    const base = readInteger(words, at + SENDER.base);
+    if (nonce >= base + NONCE_WINDOW) {
+      for (let entering = base + NONCE_WINDOW; entering <= nonce; entering++) {
+        const word = at + bitmapWord(entering);
+        words[word] = (words[word] as number) & ~bitOf(entering);
+      }
+      writeInteger(words, at + SENDER.base, nonce - NONCE_WINDOW + 1);
+    }
+    const word = at + bitmapWord(nonce);
+    words[word] = (words[word] as number) | bitOf(nonce);
+  }
+
+  undo(_action: number, slot: number): void {
+    this.#index.remove(slot);
+    this.table.removeNewest();
+  }
+
+  /** Finds the senders of a loaded table; false when an id appears twice. */
+  rebuild(): boolean {
+    const id = new Uint32Array(ID_WORDS);
+    for (let slot = 1; slot < this.table.count; slot++) {
+      copyWords(id, 0, this.table.words(slot), recordOffset(slot), ID_WORDS);
+      if (this.#index.find(id) !== 0) return false;
+      this.#index.insert(slot);
+    }
+    return true;
+  }
+
+  /** Words of the sender's id. */
+  idOf(slot: number): Uint32Array {
+    return this.table.words(slot).slice(recordOffset(slot), recordOffset(slot) + ID_WORDS);
+  }
+
+  /** The lowest nonce still usable, and those above it that are used, ascending. */
+  window(slot: number): { readonly base: number; readonly used: readonly number[] } {
+    const words = this.table.words(slot);
+    const at = recordOffset(slot);
+    const base = readInteger(words, at + SENDER.base);
+    const used: number[] = [];
+    for (let nonce = base; nonce < base + NONCE_WINDOW; nonce++) {
+      if ((words[at + bitmapWord(nonce)] as number) & bitOf(nonce)) used.push(nonce);
+    }
+    return { base, used };
+  }
+}
+
+const bitmapWord = (nonce: number): number => SENDER.bitmap + ((nonce % NONCE_WINDOW) >>> 5);
+const bitOf = (nonce: number): number => 1 << (nonce % 32);

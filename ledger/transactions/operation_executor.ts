@@ -1,0 +1,288 @@
+/** Executes the operations of one transaction, in order (L5 codes, L6 linked chains, L7 funds, L8 pending transfers). Each operation
+ *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
+
+import { assert } from "../../types/assert.ts";
+import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
+import type { StorageExecutor } from "../bank/storage_executor.ts";
+import type { BuilderExecutor } from "../builder_executor.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import type { MarketExecutor } from "../markets/market_executor.ts";
+import { isMarketKind } from "../markets/market_layout.ts";
+import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
+import { OPERATION_CODES as CODES } from "./result_codes.ts";
+import { OPERATION, PAYLOAD } from "./transaction_bytes.ts";
+import type { TransactionReader } from "./transaction_reader.ts";
+
+/** Receipts of transactions whose operations all succeeded share one list per length. */
+const ALL_OK = new Array<readonly number[] | undefined>(TRANSACTION_OPERATIONS_MAX + 1).fill(undefined);
+
+/** The highest kind that blocks of these rules know. */
+const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.builderWithdraw, 2: OPERATION_KINDS.closeAsset };
+
+/** Who carries out what is neither transfer nor pending transfer. */
+interface OtherExecutors {
+  readonly builders: BuilderExecutor;
+  readonly storage: StorageExecutor;
+  /** Undefined: the chain has no markets, and their operations are unknown. */
+  readonly markets: MarketExecutor | undefined;
+}
+
+export class OperationExecutor {
+  readonly #state: LedgerState;
+  readonly #reader: TransactionReader;
+  readonly #words: Uint32Array;
+  readonly #builders: BuilderExecutor;
+  readonly #storage: StorageExecutor;
+  readonly #markets: MarketExecutor | undefined;
+  readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
+  readonly #pendingKey = new Uint32Array(PENDING.keyWords);
+  #nowMs = 0;
+  #rules: ProtocolRules = 1;
+  /** Slot of the sender's account in `#payerAsset`, remembered across operations; −1 asks again. */
+  #payerAsset = -1;
+  #payer = 0;
+  /** Of the last chain that failed: which operation, with which code. */
+  #failedAt = 0;
+  #failure = 0;
+
+  constructor(state: LedgerState, reader: TransactionReader, others: OtherExecutors) {
+    this.#state = state;
+    this.#reader = reader;
+    this.#builders = others.builders;
+    this.#storage = others.storage;
+    this.#markets = others.markets;
+    this.#words = reader.words;
+  }
+
+  /** Runs the operations of the transaction in the reader; one code for each. */
+  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }): readonly number[] {
+    this.#nowMs = timeMs;
+    this.#rules = rules;
+    this.#payerAsset = -1;
+    this.#markets?.forget();
+    const count = this.#reader.operationCount;
+    let codes: number[] | undefined;
+    for (let index = 0; index < count; ) {
+      const isLinked = this.#isLinked(index);
+      const end = isLinked ? this.#chainEnd(index) : index + 1;
+      const failure = isLinked ? this.#runChain(index, end) : this.#execute(index);
+      if (failure !== CODES.ok) {
+        codes ??= new Array<number>(count).fill(CODES.ok);
+        if (isLinked) this.#reportChain(codes, index, end);
+        else codes[index] = failure;
+      }
+      index = end;
+    }
+    return codes ?? allOk(count);
+  }
+
+  /** L6: all or none. Returns the code of the operation that failed, which `#reportChain` spreads over the chain. */
+  #runChain(start: number, end: number): number {
+    const { undo } = this.#state;
+    undo.open();
+    for (let index = start; index < end; index++) {
+      const code = this.#isLinked(index) && index === end - 1 ? CODES.linkedChainOpen : this.#execute(index);
+      if (code === CODES.ok) continue;
+      undo.rollBack();
+      this.#payerAsset = -1;
+      this.#markets?.forget();
+      this.#failedAt = index;
+      this.#failure = code;
+      return code;
+    }
+    undo.close();
+    return CODES.ok;
+  }
+
+  #reportChain(codes: number[], start: number, end: number): void {
+    codes.fill(CODES.linkedOperationFailed, start, end);
+    codes[this.#failedAt] = this.#failure;
+  }
+
+  #chainEnd(start: number): number {
+    let index = start;
+    while (index < this.#reader.operationCount - 1 && this.#isLinked(index)) index++;
+    return index + 1;
+  }
+
+  #at(index: number): number {
+    return PAYLOAD.operations + index * OPERATION.words;
+  }
+
+  #isLinked(index: number): boolean {
+    return (((this.#words[this.#at(index)] as number) >>> 8) & OPERATION_FLAG_LINKED) !== 0;
+  }
+
+  #execute(operation: number): number {
+    const at = this.#at(operation);
+    const head = this.#words[at] as number;
+    const kind = head & 0xff;
+    const markets = isMarketKind(kind) ? this.#markets : undefined;
+    if (markets === undefined && (kind < OPERATION_KINDS.openAccount || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
+    if (((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0) return CODES.reservedFlag;
+    if (markets !== undefined) return markets.execute(kind, at);
+    if (kind === OPERATION_KINDS.transfer) return this.#transfer(at);
+    if (kind === OPERATION_KINDS.pend) return this.#pend(at, operation);
+    if (kind === OPERATION_KINDS.post) return this.#post(at);
+    if (kind === OPERATION_KINDS.void) return this.#void(at);
+    if (isBuildersKind(kind)) return this.#builders.execute(kind, at);
+    // An account of the sender may come, go, or stand in another's slot.
+    this.#payerAsset = -1;
+    if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at);
+    if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
+    if (kind === OPERATION_KINDS.closeAsset) return this.#storage.closeAsset(at);
+    return this.#storage.closeAccount(at, operation === this.#reader.operationCount - 1);
+  }
+
+  #transfer(at: number): number {
+    if (this.#reader.hasIndex(at) || this.#reader.hasReference(at)) return CODES.reservedField;
+    const payee = this.#findPayee(at);
+    const code = this.#judgeParties(at, payee);
+    if (code !== CODES.ok) return code;
+    const fundsCode = this.#judgeFunds(at, payee);
+    if (fundsCode !== CODES.ok) return fundsCode;
+    const isExact = this.#state.accounts.move(this.#payer, payee, this.#words, at + OPERATION.amount);
+    assert(isExact, "L7: a transfer in range does not carry");
+    return CODES.ok;
+  }
+
+  #pend(at: number, operation: number): number {
+    if (this.#reader.hasIndex(at)) return CODES.reservedField;
+    const payee = this.#findPayee(at);
+    const code = this.#judgeParties(at, payee);
+    if (code !== CODES.ok) return code;
+    const timeToLiveMs = readInteger(this.#words, at + OPERATION.reference);
+    if (timeToLiveMs > Number.MAX_SAFE_INTEGER - this.#nowMs) return CODES.timeToLiveTooLong;
+    const fundsCode = this.#judgeFunds(at, payee);
+    if (fundsCode !== CODES.ok) return fundsCode;
+    const { accounts, pendings } = this.#state;
+    if (pendings.isFull) return CODES.pendingTableFull;
+    const isExact = accounts.reserve(this.#payer, payee, this.#words, at + OPERATION.amount);
+    assert(isExact, "L7: a pending transfer in range does not carry");
+    const key = this.#pendingKey;
+    copyWords(key, PENDING.payer, this.#words, PAYLOAD.sender, ID_WORDS);
+    copyWords(key, PENDING.nonce, this.#words, PAYLOAD.nonce, 2);
+    key[PENDING.index] = operation;
+    const expiresAtMs = timeToLiveMs === 0 ? 0 : this.#nowMs + timeToLiveMs;
+    const amountAt = at + OPERATION.amount;
+    pendings.add({ key, payerSlot: this.#payer, payeeSlot: payee, amount: this.#words, amountAt, expiresAtMs });
+    return CODES.ok;
+  }
+
+  #post(at: number): number {
+    const words = this.#words;
+    if (words[at + OPERATION.asset] !== 0) return CODES.reservedField;
+    if (isAmountZero(words, at + OPERATION.amount)) return CODES.amountZero;
+    const { accounts, pendings } = this.#state;
+    const slot = this.#findPending(at);
+    if (slot === 0) return CODES.pendingNotFound;
+    if (!this.#reader.isSender(words, at + OPERATION.account) && !this.#isPayeeOf(slot)) return CODES.notPayerOrPayee;
+    const resolved = this.#judgeResolved(slot);
+    if (resolved !== CODES.ok) return resolved;
+    const record = pendings.table.words(slot);
+    const pending = recordOffset(slot) + PENDING.amount;
+    if (compareAmounts(words, at + OPERATION.amount, record, pending) > 0) return CODES.exceedsPending;
+    const payer = pendings.field(slot, PENDING.payerSlot);
+    const payee = pendings.field(slot, PENDING.payeeSlot);
+    const isReleased = accounts.release(payer, payee, record, pending);
+    assert(isReleased, "L8: what is pending was reserved on both sides");
+    const isMoved = accounts.move(payer, payee, words, at + OPERATION.amount);
+    assert(isMoved, "L7: what was reserved is in range");
+    pendings.resolve(slot, PENDING_STATES.posted, { amount: words, at: at + OPERATION.amount });
+    return CODES.ok;
+  }
+
+  #void(at: number): number {
+    const words = this.#words;
+    if (words[at + OPERATION.asset] !== 0 || !isAmountZero(words, at + OPERATION.amount)) return CODES.reservedField;
+    const slot = this.#findPending(at);
+    if (slot === 0) return CODES.pendingNotFound;
+    if (!this.#isPayeeOf(slot)) return this.#reader.isSender(words, at + OPERATION.account) ? CODES.onlyPayeeVoids : CODES.notPayerOrPayee;
+    const resolved = this.#judgeResolved(slot);
+    if (resolved !== CODES.ok) return resolved;
+    releasePending(this.#state, slot, PENDING_STATES.voided);
+    return CODES.ok;
+  }
+
+  #judgeResolved(slot: number): number {
+    const { pendings } = this.#state;
+    const state = pendings.field(slot, PENDING.state);
+    if (state === PENDING_STATES.posted) return CODES.pendingPosted;
+    if (state === PENDING_STATES.voided) return CODES.pendingVoided;
+    if (state === PENDING_STATES.expired) return CODES.pendingExpired;
+    const expiresAtMs = pendings.expiresAtMs(slot);
+    return expiresAtMs !== 0 && expiresAtMs <= this.#nowMs ? CODES.pendingExpired : CODES.ok;
+  }
+
+  /** Conditions on amount and parties of a transfer or pend, by number. Leaves the payer's slot in `#payer`. */
+  #judgeParties(at: number, payee: number): number {
+    const words = this.#words;
+    if (isAmountZero(words, at + OPERATION.amount)) return CODES.amountZero;
+    const asset = words[at + OPERATION.asset] as number;
+    if (this.#payerAsset !== asset) {
+      this.#payer = this.#state.accounts.find(this.#keyOf(PAYLOAD.sender, asset));
+      this.#payerAsset = asset;
+    }
+    if (payee !== 0 && this.#payer !== 0 && payee !== this.#payer) return CODES.ok;
+    if (!this.#state.assets.has(asset)) return CODES.assetNotFound;
+    if (this.#reader.isSender(words, at + OPERATION.account)) return CODES.sameAccount;
+    return this.#payer === 0 ? CODES.payerNotFound : CODES.payeeNotFound;
+  }
+
+  #judgeFunds(at: number, payee: number): number {
+    const { accounts } = this.#state;
+    const amount = at + OPERATION.amount;
+    if (!accounts.hasFunds(this.#payer, this.#words, amount)) return CODES.insufficientFunds;
+    if (!accounts.canDebit(this.#payer, this.#words, amount)) return CODES.debitsOverflow;
+    return accounts.canCredit(payee, this.#words, amount) ? CODES.ok : CODES.creditsOverflow;
+  }
+
+  #findPayee(at: number): number {
+    return this.#state.accounts.find(this.#keyOf(at + OPERATION.account, this.#words[at + OPERATION.asset] as number));
+  }
+
+  #findPending(at: number): number {
+    const key = this.#pendingKey;
+    copyWords(key, PENDING.payer, this.#words, at + OPERATION.account, ID_WORDS);
+    copyWords(key, PENDING.nonce, this.#words, at + OPERATION.reference, 2);
+    key[PENDING.index] = (this.#words[at] as number) >>> 16;
+    return this.#state.pendings.find(key);
+  }
+
+  #isPayeeOf(slot: number): boolean {
+    const { accounts, pendings } = this.#state;
+    const payee = pendings.field(slot, PENDING.payeeSlot);
+    return this.#reader.isSender(accounts.table.words(payee), recordOffset(payee) + ACCOUNT.id);
+  }
+
+  #keyOf(accountAt: number, asset: number): Uint32Array {
+    copyWords(this.#accountKey, ACCOUNT.id, this.#words, accountAt, ID_WORDS);
+    this.#accountKey[ACCOUNT.asset] = asset;
+    return this.#accountKey;
+  }
+}
+
+/** Ends a pending transfer without moving anything: voided by its payee, or expired (L8). */
+export function releasePending(state: LedgerState, slot: number, endState: number): void {
+  const { accounts, pendings } = state;
+  const amount = pendings.table.words(slot);
+  const payer = pendings.field(slot, PENDING.payerSlot);
+  const payee = pendings.field(slot, PENDING.payeeSlot);
+  const isReleased = accounts.release(payer, payee, amount, recordOffset(slot) + PENDING.amount);
+  assert(isReleased, "L8: what is pending was reserved on both sides");
+  pendings.resolve(slot, endState, undefined);
+}
+
+const isBuildersKind = (kind: number): boolean => kind >= OPERATION_KINDS.builderRegister && kind <= OPERATION_KINDS.builderWithdraw;
+
+function allOk(count: number): readonly number[] {
+  ALL_OK[count] ??= Object.freeze(new Array<number>(count).fill(CODES.ok));
+  return ALL_OK[count];
+}
+
+/** Of codes that `run` returned. */
+export const isAllOk = (codes: readonly number[]): boolean => codes === ALL_OK[codes.length];

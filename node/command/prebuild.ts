@@ -1,0 +1,86 @@
+/** Finds the prebuild of a checkout: its programs and their packages in a few files, from which Node starts sooner and in less memory than from 1,300
+ *  modules. It is a cache. It is named by a hash of all that it was made of, so after any change there is none, and the sources run. Never makes one. */
+
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+import { moduleFile } from "./module_file.ts";
+import { CACHE, OWN_RUNTIME, PROJECT_ROOT } from "./paths.ts";
+
+export const PREBUILT_PROGRAMS = [
+  "scripts/programs/validator.ts",
+  "scripts/programs/builder.ts",
+  "scripts/programs/testnet.ts",
+  "testnet/launcher.ts",
+  "testnet/control/host.ts",
+] as const;
+
+export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
+
+/** Whatever a prebuilt program imports of the project lies in these. */
+export const PREBUILT_FOLDERS: readonly string[] = [
+  ...["types", "crypto", "consensus", "engine", "ledger"],
+  ...["storage", "p2p", "node", "client", "simulator", "testnet", "scripts"],
+];
+
+export const PREBUILDS = join(CACHE, "prebuilds");
+
+/** npm writes it with each installation. */
+const INSTALLED = join("node_modules", ".package-lock.json");
+const NAME_DIGITS = 32;
+
+/** Where the prebuild of the sources as they are now belongs, made or not. Undefined: the sources are to run, as on Deno, in the package, where npm
+ *  installed nothing, and with SEALSTONE_SOURCES set. */
+export function prebuildPlace(): string | undefined {
+  const isCheckout = moduleFile(".ts") === ".ts";
+  if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
+  if (current === undefined) {
+    current = { name: prebuildNameOf(PROJECT_ROOT) };
+    queueMicrotask(() => {
+      current = undefined;
+    });
+  }
+  return current.name === undefined ? undefined : join(PREBUILDS, current.name);
+}
+
+/** Processes that are started together share one reading of the sources. */
+let current: { readonly name: string | undefined } | undefined;
+
+/** Of the sources below `root`, of what is installed there, and of the place itself: a prebuild finds the files that it reads by their whole paths.
+ *  Undefined where some of that cannot be read, as in an image that has only what a validator needs. */
+export function prebuildNameOf(root: string): string | undefined {
+  try {
+    return hashOfSources(root).slice(0, NAME_DIGITS);
+  } catch {
+    return undefined;
+  }
+}
+
+function hashOfSources(root: string): string {
+  const sources = PREBUILT_FOLDERS.flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+  ).filter((file) => file.endsWith(".ts"));
+  const hash = createHash("sha256").update(root);
+  for (const file of [INSTALLED, "package-lock.json", "package.json", "tsconfig.json", ...sources.sort()]) {
+    const bytes = readFileSync(join(root, file));
+    hash.update(`\0${file}\0${bytes.length}\0`).update(bytes);
+  }
+  return hash.digest("hex");
+}
+
+/** Of a program's file in any prebuild, without its ending. */
+export const entryNameOf = (program: string): string => program.replace(/\.ts$/, "").replaceAll("/", "_");
+
+/** Undefined: this program, or the prebuild, is not there. */
+export function findPrebuilt(program: string, place: string | undefined): string | undefined {
+  const file = place === undefined ? undefined : join(place, `${entryNameOf(program)}.mjs`);
+  return file !== undefined && existsSync(file) ? file : undefined;
+}
+
+/** Runs a program from the prebuild, or else by `fromSources`. */
+export async function runProgram(program: PrebuiltProgram, fromSources: () => Promise<unknown>, place = prebuildPlace()): Promise<void> {
+  const file = findPrebuilt(program, place);
+  await (file === undefined ? fromSources() : import(pathToFileURL(file).href));
+}

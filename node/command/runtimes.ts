@@ -1,0 +1,98 @@
+/** Where Node and Deno are, and the command line that runs a script of the project on one of them. The running runtime comes first, then the
+ *  one that the project installs, then the PATH. One that is too old counts as absent. With `deno install` alone there is no Node. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { CommandFailure } from "./failure.ts";
+import { moduleFile } from "./module_file.ts";
+import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
+import { findPrebuilt, PREBUILT_PROGRAMS, prebuildPlace } from "./prebuild.ts";
+
+export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
+
+/** mixed: every other process runs on Deno. */
+export type RuntimeChoice = RuntimeName | "mixed";
+
+export interface Runtime {
+  readonly name: RuntimeName;
+  readonly executable: string;
+  readonly version: string;
+}
+
+export interface CommandLine {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** What Node compiled at a first start serves all later ones. */
+export const COMPILE_CACHE = join(CACHE, "compile");
+
+/** Transactions wait for half a second: half of this space makes the main thread a sixth slower under load, and more of it costs memory only. */
+const V8_FLAGS = "--max-semi-space-size=8";
+const MAJOR_VERSION_MIN = { node: 24, deno: 2 } as const;
+const VERSION_DEADLINE_MS = 20_000;
+
+/** Which runtime validator `index` runs on; mixed alternates, so that no runtime has a quorum of its own. */
+export function runtimeOf(choice: RuntimeChoice, index: number): RuntimeName {
+  if (choice !== "mixed") return choice;
+  return index % 2 === 0 ? "node" : "deno";
+}
+
+export function findRuntime(name: RuntimeName): Runtime | undefined {
+  if (name === OWN_RUNTIME) return { name, executable: process.execPath, version: process.versions[name] ?? "" };
+  for (const executable of candidatesOf(name)) {
+    const version = versionOf(name, executable);
+    if (version !== undefined && Number.parseInt(version, 10) >= MAJOR_VERSION_MIN[name]) return { name, executable, version };
+  }
+  return undefined;
+}
+
+/** Arguments that make `runtime` run a script of the project, with every permission. */
+export function scriptArgs(runtime: RuntimeName, script: string, args: readonly string[]): string[] {
+  return runtime === "deno" ? ["run", "-A", "--no-prompt", script, ...args] : [script, ...args];
+}
+
+/** How to run `script` (relative to the project) as a validator is run. `checkout`: of another release, in place of this project. Throws CommandFailure
+ *  "environment" without the runtime. */
+export function commandLineOf(name: RuntimeName, script: string, args: readonly string[], checkout?: string): CommandLine {
+  const runtime = findRuntime(name);
+  if (runtime === undefined) {
+    const advice = "npm ci installs both runtimes, deno install only Deno; or add it to PATH";
+    throw new CommandFailure("environment", `${name} was not found; ${advice}`);
+  }
+  // Another checkout runs from its sources, wherever this runs from.
+  const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
+  if (name === "node") {
+    const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
+    const file = (isPrebuilt ? findPrebuilt(script, prebuildPlace()) : undefined) ?? path;
+    return { command: runtime.executable, args: [V8_FLAGS, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
+  }
+  const options = ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`];
+  if (checkout !== undefined) options.push("--config", join(checkout, "deno.json"));
+  return { command: runtime.executable, args: [...options, path, ...args], env: { DENO_NO_UPDATE_CHECK: "1" } };
+}
+
+function candidatesOf(name: RuntimeName): string[] {
+  const suffix = process.platform === "win32" ? ".exe" : "";
+  const installed = name === "node" ? ["node", "bin", `node${suffix}`] : ["deno", `deno${suffix}`];
+  const onPath = (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, `${name}${suffix}`));
+  return [join(PROJECT_ROOT, "node_modules", ...installed), ...onPath].filter((path) => existsSync(path));
+}
+
+/** The version that `--version` gives, for example "26.9.0"; undefined when the file does not run or is the other runtime: Deno
+ *  puts a `node` on the PATH of its tasks that is Deno itself. */
+function versionOf(name: RuntimeName, executable: string): string | undefined {
+  try {
+    const text = execFileSync(executable, ["--version"], {
+      encoding: "utf8",
+      timeout: VERSION_DEADLINE_MS,
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+    return (name === "node" ? /^v(\d+\.\d+\.\d+)/ : /^deno (\d+\.\d+\.\d+)/).exec(text)?.[1];
+  } catch {
+    // Not a runtime after all, for example a launcher that needs the other runtime: the next candidate may do.
+    return undefined;
+  }
+}

@@ -1,0 +1,53 @@
+/** Signals that must neither end a process that holds keys nor open a debugger in it (Z5). */
+
+import { constants } from "node:os";
+import process from "node:process";
+import { OWN_RUNTIME } from "./paths.ts";
+
+/** By default each of these ends the process. Log rotation sends the first two, and a limit on the size of files sends SIGXFSZ: when that is handled, the
+ *  write fails like any other. */
+export const IGNORED_SIGNALS = (
+  ["SIGHUP", "SIGUSR2", "SIGXFSZ", "SIGXCPU", "SIGALRM", "SIGVTALRM", "SIGIO", "SIGPWR", "SIGSTKFLT"] as const
+).filter((signal) => signal in constants.signals);
+
+const ignore = (): void => undefined;
+
+/** For validators and builders, before their code is loaded. It may be called again. */
+export function ignoreStraySignals(): void {
+  disableDebuggerSignal();
+  for (const signal of IGNORED_SIGNALS) if (!process.listeners(signal).includes(ignore)) process.on(signal, ignore);
+}
+
+/** On SIGUSR1 both runtimes open a debugger on a port that every user of the machine can reach. After this call the signal does nothing. */
+export function disableDebuggerSignal(): void {
+  if (!("SIGUSR1" in constants.signals) || process.listeners("SIGUSR1").includes(ignore)) return;
+  process.on("SIGUSR1", ignore);
+  if (OWN_RUNTIME === "deno") ignoreInKernel(constants.signals.SIGUSR1);
+}
+
+/** Node obeys SIGUSR1 before it runs our first line. Closes a debugger that no `--inspect` asked for, and returns whether there was one. */
+export async function closeUnaskedDebugger(): Promise<boolean> {
+  const isAsked = [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes("--inspect"));
+  if (OWN_RUNTIME !== "node" || !process.features.inspector || isAsked) return false;
+  const inspector = await import("node:inspector");
+  if (inspector.url() === undefined) return false;
+  inspector.close();
+  return true;
+}
+
+interface ForeignFunctions {
+  readonly permissions: { querySync(permission: { readonly name: "ffi" }): { readonly state: string } };
+  dlopen(library: string, symbols: object): { readonly symbols: { signal(signal: number, handler: number): unknown } };
+}
+
+const SIG_IGN = 1;
+
+/** Deno opens its debugger although the signal has a listener, and has no option against that. It installs one handler for each signal, with the first
+ *  listener, so this has to come after that listener. */
+function ignoreInKernel(signal: number): void {
+  const { Deno } = globalThis as unknown as { readonly Deno: ForeignFunctions };
+  // A node needs this permission for its signatures. Other commands may run without it.
+  if (Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
+  const library = process.platform === "darwin" ? "libSystem.B.dylib" : "libc.so.6";
+  Deno.dlopen(library, { signal: { parameters: ["i32", "usize"], result: "usize" } }).symbols.signal(signal, SIG_IGN);
+}

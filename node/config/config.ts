@@ -1,0 +1,276 @@
+/** The validator's configuration file. JSON; paths inside it are relative to the file, or begin with "~/"; unknown keys are mistakes.
+ *  Nothing secret stands here: the passphrase of the key file comes from the environment variable named by `passphraseEnv`,
+ *  or from a file named on the command line. */
+
+import { isIPv4, isIPv6 } from "node:net";
+import * as z from "zod";
+import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
+import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
+import type { MarketsSwitch } from "../../ledger/ledger.ts";
+import type { MembersSwitch } from "../../ledger/members_switch.ts";
+import type { BoundariesHash } from "../../types/blocks/boundary.ts";
+import type { BuilderEndpoint } from "../../types/blocks/builder.ts";
+import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
+import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "../operator/returned_lanes.ts";
+import { resolveConfigPath } from "./config_path.ts";
+import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
+import { readJsonFile, type Warn } from "./json_file.ts";
+
+export const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
+
+/** Configuration as the node uses it: paths absolute, defaults filled in. */
+export interface NodeConfig {
+  readonly genesis: string;
+  readonly keyFile: string;
+  readonly passphraseEnv: string;
+  readonly dataDirectory: string;
+  /** A second copy of the store's counter, outside the data directory: shows that the whole directory was rolled back. */
+  readonly counterFile: string | undefined;
+  readonly listen: readonly string[];
+  readonly announce: readonly string[];
+  readonly peers: readonly PeerConfig[];
+  readonly rpc: {
+    readonly host: string;
+    readonly port: number;
+    /** Of pages whose scripts may use the RPC; "*": any. */
+    readonly origins: readonly string[];
+    /** Keeps and serves the history of accounts. */
+    readonly history: boolean;
+    /** Serves the dashboard at `/`. */
+    readonly dashboard: boolean;
+    /** E36: where clients find what was pruned here. */
+    readonly archives?: readonly string[] | undefined;
+  };
+  readonly log: { readonly level: LogLevel };
+  /** A leader proposes no earlier than this long after its view began, so that blocks fill under load; undefined: as what views cost suggests (V1). */
+  readonly proposeDelayMs: number | undefined;
+  /** R15: from this height on this validator takes part in changing the chain to rules 2; undefined: it does not. */
+  readonly newRulesFromHeight: number | undefined;
+  /** SL6: sealed transactions of these heights can never be opened, and are given back; the same for all nodes of the chain. */
+  readonly returnedLanes: ReturnedLanes | undefined;
+  /** E33: how much of the chain's history is kept, in GB (10^9 bytes) on disk; "all": an archive. */
+  readonly history: "all" | number;
+  /** X8: when this chain, which began without markets, gets them, and which; the same for all nodes of the chain. */
+  readonly markets: MarketsSwitch | undefined;
+  /** E38: from when on the validators of this chain, which began without members, can change, and how; the same for all nodes of the chain. */
+  readonly members: MembersSwitch | undefined;
+  /** E25: a final block of the chain, from somebody whom the operator trusts: what is loaded from peers has to be on its chain. "genesis": all that its
+   *  validators and their successors have signed is believed, however long ago they changed. */
+  readonly checkpoint: Checkpoint | "genesis" | undefined;
+  /** Follows the chain and serves RPC without signing anything. */
+  readonly observer: boolean;
+  /** Does this validator take bids of builders for the blocks that it proposes? */
+  readonly bids: boolean;
+  /** Bids for blocks in the name of the key file's account; undefined: this node is no builder's. */
+  readonly builder: BuilderConfig | undefined;
+  /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
+  readonly signatureWorkers: number | undefined;
+}
+
+export interface BuilderConfig {
+  readonly strategy: StrategyName;
+  /** Where searchers reach the RPC; published when the builder registers. */
+  readonly endpoint: BuilderEndpoint | undefined;
+}
+
+export interface PeerConfig {
+  /** By its place in genesis; undefined: any node of the chain, which a chain needs whose validators change. */
+  readonly validator: number | undefined;
+  readonly addresses: readonly string[];
+}
+
+export const LOG_LEVELS = ["fatal", "error", "warn", "info", "debug", "trace", "silent"] as const;
+export type LogLevel = (typeof LOG_LEVELS)[number];
+
+const MULTIADDR = /^\/(ip4|ip6|dns|dns4|dns6)\/[^/\s]+\/tcp\/\d{1,5}(\/(ws|wss|tls\/ws))?(\/p2p\/[1-9A-HJ-NP-Za-km-z]+)?$/;
+
+const path = (what: string) => z.string({ error: `must be a path to ${what}` }).min(1, { error: `must be a path to ${what}` });
+
+const multiaddr = z.string({ error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0"' }).regex(MULTIADDR, {
+  error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0", "/dns4/host.example/tcp/4001" or one of these with "/ws"',
+});
+
+/** What is impossible in an address that has the form of a multiaddr. */
+function addressMistakeOf(address: string): string | undefined {
+  if (!MULTIADDR.test(address)) return undefined;
+  const [, kind, host = "", , port] = address.split("/");
+  if (Number(port) > 65_535) return `has port ${port}, and ports end at 65535`;
+  if (kind === "ip4" && !isIPv4(host)) return `has no IPv4 address: ${JSON.stringify(host)}; a host name follows "/dns4/"`;
+  if (kind === "ip6" && (!isIPv6(host) || host.includes("%")))
+    return `has no IPv6 address: ${JSON.stringify(host)}; write it without brackets or zone`;
+  return undefined;
+}
+
+const ownAddress = multiaddr.refine((address) => addressMistakeOf(address) === undefined, {
+  error: ({ input }) => addressMistakeOf(String(input)),
+});
+
+/** The node serves no TLS: it has no place for a certificate, and its own connections are encrypted anyway. */
+const TLS_ADDRESS = /\/(wss|tls\/ws)(\/|$)/;
+const TLS_ADVICE =
+  'cannot be listened on: this node serves no TLS itself. Listen on an address with "/ws", put a TLS proxy in front of it, and give peers the proxy\'s "/wss" address';
+
+/** As browsers send it: "https://wallet.example", "http://localhost:5173", "capacitor://localhost". */
+function isOrigin(text: string): boolean {
+  if (text === "*") return true;
+  return /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]+$/.test(text) && URL.canParse(text) && ["null", text].includes(new URL(text).origin);
+}
+
+const integer = (min: number, max: number) => {
+  const error = `must be a whole number from ${min} to ${max}`;
+  return z.int({ error }).min(min, { error }).max(max, { error });
+};
+
+const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
+  z.strictObject(shape, {
+    error: (issue) => {
+      if (issue.code === "unrecognized_keys")
+        return `unknown ${issue.keys.map((key) => JSON.stringify(key)).join(", ")}; allowed here: ${Object.keys(shape).join(", ")}`;
+      return `must be an object with: ${Object.keys(shape).join(", ")}`;
+    },
+  });
+
+const addresses = (min: number, address = multiaddr) =>
+  z
+    .array(address, { error: "must be a list of multiaddrs" })
+    .min(min, { error: `must list at least ${min} address` })
+    .max(16, { error: "must list at most 16 addresses" });
+
+const STRATEGY_NAMES = Object.keys(STRATEGIES) as [StrategyName, ...StrategyName[]];
+const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
+
+const builder = strict({
+  strategy: z.enum(STRATEGY_NAMES, { error: `must be one of ${STRATEGY_NAMES.join(", ")}` }).default("plain"),
+  endpoint: strict({
+    address: z.string({ error: "must be an IPv4 address" }).regex(IPV4, { error: "must be an IPv4 address such as 203.0.113.7" }),
+    port: integer(1, 65_535),
+  }).optional(),
+});
+
+/** Of new configurations. */
+export const HISTORY_GB_DEFAULT = 64;
+/** A few segments of each log. */
+const HISTORY_GB_MIN = 0.25;
+
+const blockHashError = { error: "must be the hash of a block, as `sealstone checkpoint` prints it" };
+const boundariesHashError = { error: "must be a hash, as `sealstone checkpoint` prints it" };
+const checkpoint = strict({
+  height: integer(1, Number.MAX_SAFE_INTEGER),
+  hash: z
+    .string(blockHashError)
+    .regex(/^[0-9a-f]{64}$/, blockHashError)
+    .transform((hash) => hash as BlockHash),
+  epoch: integer(0, Number.MAX_SAFE_INTEGER).transform(Epoch.of).optional(),
+  boundariesHash: z
+    .string(boundariesHashError)
+    .regex(/^[0-9a-f]{64}$/, boundariesHashError)
+    .transform((hash) => hash as BoundariesHash)
+    .optional(),
+})
+  .refine(({ epoch, boundariesHash }) => (epoch === undefined) === (boundariesHash === undefined), {
+    error: 'must have both "epoch" and "boundariesHash", as `sealstone checkpoint` prints them',
+  })
+  .transform((named): Checkpoint => ({ ...named, height: Height.of(named.height) }));
+
+export const configSchema = strict({
+  genesis: path("the genesis file"),
+  keyFile: path("the key file"),
+  passphraseEnv: z
+    .string({ error: "must be the name of an environment variable" })
+    .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "must be the name of an environment variable (letters, digits, _)" })
+    .default(PASSPHRASE_ENV),
+  dataDirectory: path("a directory of this validator's own"),
+  counterFile: path("a file outside the data directory").optional(),
+  listen: addresses(
+    1,
+    ownAddress.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_ADVICE }),
+  ),
+  announce: addresses(0, ownAddress).default([]),
+  peers: z
+    .array(strict({ validator: integer(0, VALIDATORS_MAX - 1).optional(), addresses: addresses(1) }), {
+      error: 'must be a list of { "validator": index, "addresses": [multiaddr] }',
+    })
+    .max(VALIDATORS_MAX, { error: `must list at most ${VALIDATORS_MAX} peers` })
+    .default([]),
+  rpc: strict({
+    host: z.string({ error: "must be an address to listen on" }).min(1).default("127.0.0.1"),
+    port: integer(0, 65_535),
+    origins: z
+      .array(
+        z.string().refine(isOrigin, { error: 'must be "*" or the origin of a page, such as "https://wallet.example", without a path' }),
+        {
+          error: 'must be a list of origins such as "https://wallet.example"',
+        },
+      )
+      .max(64, { error: "must list at most 64 origins" })
+      .default([]),
+    history: z.boolean({ error: "must be true or false" }).default(true),
+    dashboard: z.boolean({ error: "must be true or false" }).default(false),
+    archives: z
+      .array(z.url({ protocol: /^https?$/, error: 'must be the URL of an RPC, such as "https://archive.example"' }).max(256))
+      .max(8, { error: "must list at most 8 archives" })
+      .optional(),
+  }),
+  log: strict({ level: z.enum(LOG_LEVELS, { error: `must be one of ${LOG_LEVELS.join(", ")}` }).default("info") }).default({
+    level: "info",
+  }),
+  proposeDelayMs: integer(0, 10_000).optional(),
+  newRulesFromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
+  returnedLanes: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), toHeight: integer(1, Number.MAX_SAFE_INTEGER) })
+    .refine(({ fromHeight, toHeight }) => toHeight >= fromHeight && toHeight - fromHeight < RETURNED_HEIGHTS_MAX, {
+      error: `toHeight must be fromHeight or above it, by less than ${RETURNED_HEIGHTS_MAX}`,
+    })
+    .optional(),
+  // What was written before there was a choice keeps all.
+  history: z
+    .union([z.literal("all"), z.number().min(HISTORY_GB_MIN).max(1_000_000)], {
+      error: `must be "all" or how many GB of history to keep, ${HISTORY_GB_MIN} or more`,
+    })
+    .default("all"),
+  markets: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...marketsSchema.shape }).optional(),
+  members: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...membersSchema.shape })
+    .transform(({ fromHeight, ...parameters }): MembersSwitch => ({ fromHeight, parameters }))
+    .optional(),
+  checkpoint: z.union([z.literal("genesis"), checkpoint], { error: 'must be what `sealstone checkpoint` prints, or "genesis"' }).optional(),
+  observer: z.boolean({ error: "must be true or false" }).default(false),
+  bids: z.boolean({ error: "must be true or false" }).default(true),
+  builder: builder.optional(),
+  signatureWorkers: integer(0, 64).optional(),
+});
+
+/** The file's content, as a tool that writes configurations produces it. */
+export type ConfigFile = z.input<typeof configSchema>;
+
+/** Reads and checks a configuration file. Throws CommandFailure "usage" naming every mistake by its path. `warn` hears of what should be mended. */
+export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig> {
+  const parsed = await readJsonFile(file, "configuration", configSchema, warn);
+  const pathOf = (key: string, path: string): string => resolveConfigPath(path, { file, key, warn });
+  // The node runs without that peer, so a configuration that worked is not refused.
+  for (const [peer, { addresses }] of parsed.peers.entries()) {
+    for (const [index, mistake] of addresses.map(addressMistakeOf).entries())
+      if (mistake !== undefined) warn?.(`configuration ${file}: peers[${peer}].addresses[${index}]: ${mistake}; it cannot be dialled`);
+  }
+  return {
+    ...parsed,
+    signatureWorkers: parsed.signatureWorkers,
+    proposeDelayMs: parsed.proposeDelayMs,
+    newRulesFromHeight: parsed.newRulesFromHeight,
+    returnedLanes: parsed.returnedLanes,
+    markets: parsed.markets && switchOf(parsed.markets),
+    members: parsed.members,
+    checkpoint: parsed.checkpoint,
+    peers: parsed.peers.map(({ validator, addresses }) => ({ validator, addresses })),
+    // A builder follows the chain as an observer does.
+    observer: parsed.observer || parsed.builder !== undefined,
+    builder: parsed.builder === undefined ? undefined : { strategy: parsed.builder.strategy, endpoint: parsed.builder.endpoint },
+    genesis: pathOf("genesis", parsed.genesis),
+    keyFile: pathOf("keyFile", parsed.keyFile),
+    dataDirectory: pathOf("dataDirectory", parsed.dataDirectory),
+    counterFile: parsed.counterFile === undefined ? undefined : pathOf("counterFile", parsed.counterFile),
+  };
+}
+
+function switchOf({ fromHeight, ...markets }: z.output<typeof marketsSchema> & { readonly fromHeight: number }): MarketsSwitch {
+  return { fromHeight, parameters: marketsFromJson(markets) };
+}

@@ -1,0 +1,287 @@
+/** Genesis as readable JSON: hashes and keys in hex, amounts as decimal strings. The chain id is the hash of the canonical
+ *  encoding, not of this text, so layout and key order of the file do not matter. */
+
+import { writeFile } from "node:fs/promises";
+import * as z from "zod";
+import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
+import {
+  areParametersOfOneFormat,
+  type ChainParameters,
+  FEE_LEVELS_MAX,
+  FIRST_RULES_PARAMETERS,
+  GENESIS_ASSETS_MAX,
+  GENESIS_BALANCES_MAX,
+  type Genesis,
+  type GenesisOrigin,
+  genesisCodec,
+} from "../../types/genesis.ts";
+import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
+import { VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/markets.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import { readJsonFile, type Warn } from "./json_file.ts";
+import { amountBelow } from "./whole_number.ts";
+
+const hex = (bytes: number) => {
+  const error = `must be ${bytes} bytes as ${2 * bytes} lower-case hex digits`;
+  return z.string({ error }).refine((text) => tryFromHex(text)?.length === bytes, { error });
+};
+const integer = (min: number, max: number) => {
+  const error = `must be a whole number from ${min} to ${max}`;
+  return z.int({ error }).min(min, { error }).max(max, { error });
+};
+const UINT32_MAX = 2 ** 32 - 1;
+const uint32 = integer(0, UINT32_MAX);
+const amount = amountBelow(128);
+/** The chain id is the hash of the name's bytes, too, and each of them is one character. */
+const nameError = "must be 1 to 64 printable ASCII characters: letters without accents, digits, spaces and punctuation";
+export const chainName = z.string({ error: nameError }).regex(/^[ -~]{1,64}$/, { error: nameError });
+
+/** What a later release adds is unknown here, and left out it would make another chain. */
+const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
+  z.strictObject(shape, {
+    error: (issue) => {
+      const allowed = Object.keys(shape).join(", ");
+      if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
+      const unknown = issue.keys.map((key) => JSON.stringify(key)).join(", ");
+      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 7`;
+    },
+  });
+
+/** One validator as it publishes itself; `genesis` on the command line assembles a set of these. */
+export const validatorSchema = strict({
+  blsPublicKey: hex(48),
+  blsPossession: hex(96),
+  ed25519PublicKey: hex(32),
+  sealingPublicKey: hex(32),
+  weight: integer(1, WEIGHT_MAX),
+});
+
+export type ValidatorJson = z.output<typeof validatorSchema>;
+
+const application = z.enum(["ledger", "null"], { error: 'must be "ledger" or "null"' });
+const timeMs = integer(0, Number.MAX_SAFE_INTEGER);
+const parameterFields = {
+  deltaMsMin: integer(1, 600_000),
+  deltaMsMax: integer(1, 600_000),
+  heartbeatMs: integer(10, 86_400_000),
+  feeAsset: uint32,
+  feePerTransaction: uint32,
+  feePerOperation: uint32,
+  sealingSuite: integer(0, 1),
+  keygenWindowMs: integer(100, 3_600_000),
+  builderBondMin: amount,
+};
+const rulesError = `must be a whole number from ${FIRST_RULES} to ${LATEST_RULES}; a chain of later rules needs a later release`;
+const laterParameterFields = {
+  rules: z
+    .int({ error: rulesError })
+    .min(FIRST_RULES, { error: rulesError })
+    .max(LATEST_RULES, { error: rulesError })
+    .transform((rules) => rules as ProtocolRules),
+  accountDeposit: amount,
+  assetDeposit: amount,
+  feeBurnPercent: integer(0, 100),
+};
+const deltaRule = ({ deltaMsMin, deltaMsMax }: Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">) => deltaMsMin <= deltaMsMax;
+const deltaError = { error: "deltaMsMin must not exceed deltaMsMax" };
+const formatError = { error: "accountDeposit, assetDeposit and feeBurnPercent need rules 2" };
+/** A chain that begins with the first rules of the protocol names none of the later parameters. */
+const parametersSchema = strict({ ...parameterFields, ...z.strictObject(laterParameterFields).partial().shape })
+  .transform((chosen) => ({ ...FIRST_RULES_PARAMETERS, ...definedOf(chosen) }) as ChainParameters)
+  .refine(deltaRule, deltaError)
+  .refine(areParametersOfOneFormat, formatError);
+
+/** Parameters of a chain whose operators choose nothing. Fees, their part that never comes back and deposits are those of an asset with some six decimals:
+ *  little for who opens accounts, and much for who fills a table of the ledger, even if it builds and proposes itself (L23, L25). */
+export const DEFAULT_PARAMETERS: ChainParameters = {
+  deltaMsMin: 50,
+  deltaMsMax: 10_000,
+  heartbeatMs: 1_000,
+  feeAsset: 0,
+  feePerTransaction: 10,
+  feePerOperation: 1,
+  sealingSuite: SEALING_SUITES.none,
+  keygenWindowMs: 10_000,
+  builderBondMin: 0n,
+  rules: LATEST_RULES,
+  accountDeposit: 1_000n,
+  assetDeposit: 500_000n,
+  feeBurnPercent: 50,
+};
+
+const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
+
+const assets = z.array(strict({ asset: uint32, decimals: integer(0, 38), issuer: hex(32) })).max(GENESIS_ASSETS_MAX);
+const balances = z.array(strict({ account: hex(32), asset: uint32, amount })).max(GENESIS_BALANCES_MAX);
+
+const PPM = 1_000_000;
+const ppm = integer(-PPM, PPM);
+const marketsFields = {
+  venue: hex(32),
+  subaccountFee: amount,
+  orderUnitsMin: uint32,
+  bandPpm: integer(1, PPM - 1),
+  feeLevels: z
+    .array(strict({ fromUnits: integer(0, Number.MAX_SAFE_INTEGER), takerPpm: ppm, makerPpm: ppm }))
+    .min(1)
+    .max(FEE_LEVELS_MAX),
+};
+/** All figures stand in the file: with defaults a later release could read another chain. */
+export const marketsSchema = strict(marketsFields);
+
+export function marketsFromJson(json: z.output<typeof marketsSchema>): MarketParameters {
+  return { ...json, venue: json.venue as AccountId };
+}
+
+/** Some ten times what an account costs by default. */
+const DEFAULT_MARKETS = { subaccountFee: 10_000n, ...DEFAULT_MARKET_FIGURES };
+
+const timeSpan = integer(1, 10 * 365 * 86_400_000);
+const membersFields = {
+  epochMsMin: timeSpan,
+  answerMs: timeSpan,
+  absentMs: timeSpan,
+  voiceMs: timeSpan,
+  seatsMax: integer(4, VALIDATORS_MAX / 2),
+  evidenceMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs),
+  jailMs: timeSpan.default(DEFAULT_MEMBERS_PARAMETERS.jailMs),
+  finePercent: integer(0, 100).default(DEFAULT_MEMBERS_PARAMETERS.finePercent),
+  // Leaders that lost their turns in a halt pause for some hundred heights afterwards.
+  absenceHeights: integer(1_024, 2 ** 40).default(DEFAULT_MEMBERS_PARAMETERS.absenceHeights),
+  bondMin: amount.refine((least) => least > 0n, { error: "must be above 0; leave it out where the validators vote on members" }).optional(),
+  epochRules2FromHeight: integer(1, Number.MAX_SAFE_INTEGER).optional(),
+};
+
+export const membersSchema = strict(membersFields);
+
+export const genesisSchema = strict({
+  name: chainName,
+  application,
+  timeMs,
+  epoch: integer(0, Number.MAX_SAFE_INTEGER),
+  parameters: parametersSchema,
+  validators: z.array(validatorSchema).min(1).max(VALIDATORS_MAX),
+  assets,
+  balances,
+  origin: strict({ chainId: hex(32), height: integer(1, Number.MAX_SAFE_INTEGER), stateRoot: hex(32) }).optional(),
+  markets: marketsSchema.optional(),
+  members: membersSchema.optional(),
+});
+
+/** What an operator may fix before the validators are known; everything has a default. */
+export const genesisTemplateSchema = strict({
+  application: application.default("ledger"),
+  timeMs: timeMs.optional(),
+  parameters: strict({ ...parameterFields, ...laterParameterFields })
+    .partial()
+    .transform((chosen) => ({ ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS), ...definedOf(chosen) }))
+    .refine(deltaRule, deltaError)
+    .refine(areParametersOfOneFormat, formatError)
+    .prefault({}),
+  assets: assets.default([]).transform((items) => items.map((item) => ({ ...item, issuer: item.issuer as AccountId }))),
+  balances: balances.default([]).transform((items) => items.map((item) => ({ ...item, account: item.account as AccountId }))),
+  markets: strict({ ...strict(marketsFields).partial().shape, venue: marketsFields.venue })
+    .transform((chosen): MarketParameters => ({ ...DEFAULT_MARKETS, ...definedOf(chosen), venue: chosen.venue as AccountId }))
+    .optional(),
+  /** {}: the validator set can change, by the default figures. */
+  members: strict(membersFields)
+    .partial()
+    .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
+    .optional(),
+});
+
+/** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
+export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
+  const { markets, ...json } = await readJsonFile(path, "genesis", genesisSchema, warn);
+  const genesis: Genesis = {
+    ...json,
+    ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),
+    timeMs: TimestampMs.of(json.timeMs),
+    epoch: Epoch.of(json.epoch),
+    origin: json.origin as GenesisOrigin | undefined,
+    validators: json.validators.map(validatorFromJson),
+    assets: json.assets.map((asset) => ({ ...asset, issuer: asset.issuer as AccountId })),
+    balances: json.balances.map((balance) => ({ ...balance, account: balance.account as AccountId })),
+  };
+  const decoded = genesisCodec.decode(genesisCodec.encode(genesis));
+  if (!decoded.ok) throw new CommandFailure("usage", `genesis ${path} has no canonical encoding (${decoded.reason})`);
+  requireDistinctKeys(path, genesis);
+  // E41: the encoding does not hold all that `members` says.
+  return genesis.members === undefined ? decoded.value : { ...decoded.value, members: genesis.members };
+}
+
+export function validatorFromJson(json: ValidatorJson): Genesis["validators"][number] {
+  return {
+    ...json,
+    blsPublicKey: fromHex(json.blsPublicKey),
+    blsPossession: fromHex(json.blsPossession),
+    sealingPublicKey: fromHex(json.sealingPublicKey),
+  };
+}
+
+function membersToJson({ bondMin, ...figures }: MembersParameters) {
+  return bondMin === undefined ? figures : { ...figures, bondMin: bondMin.toString() };
+}
+
+/** The JSON value that `readGenesis` reads back to an equal genesis. */
+export function genesisToJson({ markets, members, ...genesis }: Genesis): z.input<typeof genesisSchema> {
+  return {
+    ...genesis,
+    ...(markets === undefined ? {} : { markets: marketsToJson(markets) }),
+    ...(members === undefined ? {} : { members: membersToJson(members) }),
+    application: genesis.application === "null" ? "null" : "ledger",
+    parameters: parametersToJson(genesis.parameters),
+    validators: genesis.validators.map((validator) => ({
+      ...validator,
+      blsPublicKey: toHex(validator.blsPublicKey),
+      blsPossession: toHex(validator.blsPossession),
+      sealingPublicKey: toHex(validator.sealingPublicKey),
+    })),
+    assets: genesis.assets.map((asset) => ({ ...asset })),
+    balances: genesis.balances.map((balance) => ({ ...balance, amount: balance.amount.toString() })),
+  };
+}
+
+export function marketsToJson({ subaccountFee, feeLevels, ...markets }: MarketParameters): z.input<typeof marketsSchema> {
+  return { ...markets, subaccountFee: subaccountFee.toString(), feeLevels: feeLevels.map((level) => ({ ...level })) };
+}
+
+function parametersToJson(parameters: ChainParameters): z.input<typeof parametersSchema> {
+  const { rules, accountDeposit, assetDeposit, feeBurnPercent, ...first } = parameters;
+  const json = { ...first, builderBondMin: first.builderBondMin.toString() };
+  if (rules === FIRST_RULES) return json;
+  return { ...json, rules, accountDeposit: accountDeposit.toString(), assetDeposit: assetDeposit.toString(), feeBurnPercent };
+}
+
+/** Writes `genesis` as readable JSON, replacing what was there. */
+export async function writeGenesis(path: string, genesis: Genesis): Promise<void> {
+  try {
+    await writeFile(path, `${JSON.stringify(genesisToJson(genesis), undefined, 2)}\n`);
+  } catch (cause) {
+    throw new CommandFailure("environment", `genesis ${path} cannot be written (${messageOf(cause)})`, { cause });
+  }
+}
+
+function definedOf<T extends object>(value: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined)) as {
+    [K in keyof T]?: Exclude<T[K], undefined>;
+  };
+}
+
+/** Two validators with one key would be one validator that seems to contradict itself. */
+function requireDistinctKeys(path: string, genesis: Genesis): void {
+  const seen = new Map<string, number>();
+  for (const [index, validator] of genesis.validators.entries()) {
+    for (const key of [toHex(validator.blsPublicKey), validator.ed25519PublicKey]) {
+      const other = seen.get(key);
+      if (other !== undefined) {
+        throw new CommandFailure("usage", `genesis ${path}: validators[${index}] and validators[${other}] share a key; each needs its own`);
+      }
+      seen.set(key, index);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** Reads JSON files that operators write and checks them against a schema, so that every mistake is named by its path in the
+ *  file together with what is allowed there. */
+
+import type { z } from "zod";
+import { CommandFailure } from "../command/failure.ts";
+import { readJson } from "./json_text.ts";
+import { readTextFile } from "./text_file.ts";
+
+/** Mistakes listed in one message; the rest is counted. */
+const ISSUES_SHOWN_MAX = 8;
+
+/** Told what should be mended and does not keep the program from working; without line end. */
+export type Warn = (message: string) => void;
+
+/** Reads `path` as JSON of `schema`. `what` names the file's role in messages ("configuration", "genesis"). */
+export async function readJsonFile<T>(path: string, what: string, schema: z.ZodType<T>, warn?: Warn): Promise<T> {
+  const where = `${what} ${path}`;
+  const json = readJson(await readTextFile(path, what));
+  if (!json.ok) throw new CommandFailure("usage", `${where} is not JSON: ${json.message}`);
+  for (const sentence of json.repeated) warn?.(`${where}: ${sentence}`);
+  const result = schema.safeParse(json.value);
+  if (!result.success) throw new CommandFailure("usage", `${where} has mistakes:\n${describeIssues(result.error).join("\n")}`);
+  return result.data;
+}
+
+/** One line for each mistake: `  rpc.port: must be a whole number from 0 to 65535`. */
+export function describeIssues(error: z.ZodError): string[] {
+  const lines = error.issues.slice(0, ISSUES_SHOWN_MAX).map((issue) => `  ${pathText(issue.path)}: ${issue.message}`);
+  const hidden = error.issues.length - lines.length;
+  return hidden > 0 ? [...lines, `  and ${hidden} more`] : lines;
+}
+
+/** `peers[2].addresses[0]`; the whole document is called "(file)". */
+export function pathText(path: readonly PropertyKey[]): string {
+  let text = "";
+  for (const part of path) text += typeof part === "number" ? `[${part}]` : `${text === "" ? "" : "."}${String(part)}`;
+  return text === "" ? "(file)" : text;
+}

@@ -1,0 +1,137 @@
+/** Key files on disk: encrypted by `crypto/key_file.ts`, mode 0600, never overwritten, refused when others could read them and the operator can mend that. */
+
+import { randomBytes } from "node:crypto";
+import { access, chmod, constants, stat, writeFile } from "node:fs/promises";
+import process from "node:process";
+import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
+import {
+  KEY_FILE_NONCE_BYTES,
+  KEY_FILE_SALT_BYTES,
+  KEY_FILE_VERSION,
+  type OpenedKeyFile,
+  openKeyFile,
+  publicKeysOf,
+  sealKeyFile,
+  type ValidatorKeys,
+} from "../../crypto/key_file.ts";
+import type { BlsSuite } from "../../types/suites.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
+import { loadBlsSuite } from "../machine/bls_suite.ts";
+import type { Warn } from "./json_file.ts";
+import { readJson } from "./json_text.ts";
+import type { Passphrase } from "./passphrase.ts";
+import { readTextFile } from "./text_file.ts";
+
+const MODE = 0o600;
+const PASSPHRASE_CHARACTERS_MIN = 8;
+
+/** Fresh keys from the system's randomness. */
+export function newKeys(bls: Pick<BlsSuite, "deriveSecretKey">): ValidatorKeys {
+  return {
+    blsSecretKey: bls.deriveSecretKey(randomBytes(32)),
+    ed25519Seed: new Uint8Array(randomBytes(32)),
+    nodeSeed: new Uint8Array(randomBytes(32)),
+  };
+}
+
+/** Writes a new key file. `cost` is scrypt's log2(N). Throws CommandFailure "usage" when the file exists: keys are never replaced,
+ *  since a validator that signs again under other keys, or with a lost store, is a danger to its chain. */
+export async function writeKeyFile(
+  path: string,
+  keys: ValidatorKeys,
+  given: string | Passphrase,
+  options: { readonly cost: number },
+): Promise<void> {
+  const [passphrase] = passphrasesOf(given);
+  if (passphrase.length < PASSPHRASE_CHARACTERS_MIN) {
+    throw new CommandFailure("usage", `the passphrase has fewer than ${PASSPHRASE_CHARACTERS_MIN} characters; choose a longer one`);
+  }
+  if (passphrase.includes("\uFFFD")) {
+    throw new CommandFailure(
+      "usage",
+      "the passphrase holds bytes that are not UTF-8, which another machine may read otherwise; save its file as UTF-8",
+    );
+  }
+  const { suite: bls } = await loadBlsSuite();
+  const text = sealKeyFile({
+    keys,
+    publicKeys: publicKeysOf(keys, { bls, ed25519PublicKeyOf }),
+    passphrase,
+    salt: randomBytes(KEY_FILE_SALT_BYTES),
+    nonce: randomBytes(KEY_FILE_NONCE_BYTES),
+    cost: options.cost,
+  });
+  try {
+    await writeFile(path, text, { mode: MODE, flag: "wx", flush: true });
+    // The mode given at creation is narrowed by the umask only; this states it whatever the umask was.
+    await chmod(path, MODE);
+  } catch (cause) {
+    if (systemCodeOf(cause) === "EEXIST") {
+      throw new CommandFailure("usage", `key file ${path} exists and is not overwritten; move it away if you really mean to replace it`, {
+        cause,
+      });
+    }
+    throw new CommandFailure("environment", `key file ${path} cannot be written (${messageOf(cause)})`, { cause });
+  }
+}
+
+/** Reads and opens a key file with the first reading of the passphrase that fits. Throws CommandFailure "usage" with advice on a wrong passphrase, a damaged
+ *  file or loose permissions; `warn` hears of permissions that a platform chose. */
+export async function readKeyFile(path: string, passphrase: string | Passphrase, warn?: Warn): Promise<ValidatorKeys> {
+  const json = readJson(await readTextFile(path, "key file"));
+  await requirePrivate(path, warn);
+  if (!json.ok)
+    throw new CommandFailure("usage", `key file ${path} is damaged or no key file; restore it from your backup (${json.message})`);
+  const opened = openWithAny(JSON.stringify(json.value, withoutBigint), passphrasesOf(passphrase));
+  if (opened.ok) return opened.keys;
+  switch (opened.reason) {
+    case "wrongPassphrase":
+      throw new CommandFailure(
+        "usage",
+        `key file ${path} does not open with this passphrase; check the passphrase (or the file was altered)`,
+      );
+    case "malformed":
+      throw new CommandFailure("usage", `key file ${path} is damaged or no key file; restore it from your backup`);
+    case "unknownVersion": {
+      const found = `key file ${path} is of version ${(json.value as { readonly version: number }).version}, and this release reads version ${KEY_FILE_VERSION}`;
+      throw new CommandFailure("usage", `${found}; start the release that wrote it`);
+    }
+  }
+}
+
+function openWithAny(text: string, [first, ...others]: Passphrase): OpenedKeyFile {
+  let opened = openKeyFile(text, first);
+  for (const passphrase of others) {
+    if (opened.ok || opened.reason !== "wrongPassphrase") break;
+    opened = openKeyFile(text, passphrase);
+  }
+  return opened;
+}
+
+/** No number of a key file is that large. */
+const withoutBigint = (_: string, value: unknown): unknown => (typeof value === "bigint" ? null : value);
+
+const passphrasesOf = (given: string | Passphrase): Passphrase => (typeof given === "string" ? [given] : given);
+
+/** Container platforms mount secrets readable for a group, or for everybody but writable for nobody; there the mode is not the operator's to change. */
+async function requirePrivate(path: string, warn: Warn | undefined): Promise<void> {
+  if (process.platform === "win32") return;
+  const mode = (await stat(path)).mode & 0o777;
+  if ((mode & 0o077) === 0) return;
+  const what = `key file ${path} can be read by other users (mode ${mode.toString(8).padStart(4, "0")})`;
+  const isGroupOnly = (mode & 0o027) === 0;
+  if (!isGroupOnly && (await canWrite(path, mode))) throw new CommandFailure("usage", `${what}; run: chmod 600 ${path}`);
+  warn?.(`${what}; mount it with mode 0400 for this user if the platform can`);
+}
+
+async function canWrite(path: string, mode: number): Promise<boolean> {
+  // Root may write what nobody may.
+  if ((mode & 0o222) === 0) return false;
+  try {
+    await access(path, constants.W_OK);
+    return true;
+  } catch {
+    // Of another user, or on a file system that is read-only.
+    return false;
+  }
+}

@@ -1,0 +1,65 @@
+/** E16: the file beside a genesis that holds the state which it names as its origin. A line with its format, then the members, the manifest and each page behind their
+ *  lengths, 4 bytes little-endian. It needs no checksum: the ledger holds all of it against the root in genesis. */
+
+import { closeSync, openSync, readSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import type { Inheritance } from "../../ledger/inherited_state.ts";
+import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
+import { membersCodec } from "../../types/members/members.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+
+const FORMAT = asciiBytes("sealstone state 1\n");
+const LENGTH_BYTES = 4;
+/** More than any manifest has. */
+const PART_BYTES_MAX = 256 * 1024 * 1024;
+
+export const stateFileOf = (genesisFile: string): string => `${genesisFile}.state`;
+
+export async function writeStateFile(path: string, { members = membersCodec.encode([]), manifest, chunks }: Inheritance): Promise<void> {
+  const framed = [members, manifest, ...chunks.map(bytesOfChunk)].flatMap((part) => [
+    new Uint8Array(Uint32Array.of(part.length).buffer),
+    part,
+  ]);
+  try {
+    await writeFile(path, [FORMAT, ...framed]);
+  } catch (cause) {
+    throw new CommandFailure("environment", `state ${path} cannot be written (${messageOf(cause)})`, { cause });
+  }
+}
+
+/** Throws CommandFailure "usage". */
+export function readStateFile(path: string): Inheritance {
+  let file: number | undefined;
+  try {
+    file = openSync(path, "r");
+    if (!bytesEqual(take(file, FORMAT.length), FORMAT)) throw new Error("it is no state of format 1");
+    const [members, manifest, ...chunks] = partsOf(file);
+    if (manifest === undefined) throw new Error("it ends too early");
+    return { members, manifest, chunks };
+  } catch (cause) {
+    throw stateFailure(path, cause);
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
+export function stateFailure(path: string, cause: unknown): CommandFailure {
+  const advice = "this chain begins with the state of another one: copy the file that `genesis --from-store` wrote beside its genesis";
+  return new CommandFailure("usage", `state ${path} cannot be used (${messageOf(cause)}); ${advice}`, { cause });
+}
+
+function* partsOf(file: number): Generator<Uint8Array> {
+  for (let head = take(file, LENGTH_BYTES); head.length > 0; head = take(file, LENGTH_BYTES)) {
+    const length = new DataView(head.buffer).getUint32(0, true);
+    const part = take(file, Math.min(length, PART_BYTES_MAX));
+    if (length === 0 || part.length !== length) throw new Error("it is damaged, or ends too early");
+    yield part;
+  }
+}
+
+/** Fewer at the end of the file. */
+function take(file: number, count: number): Uint8Array {
+  const bytes = new Uint8Array(count);
+  return bytes.subarray(0, readSync(file, bytes, 0, count, null));
+}

@@ -1,0 +1,47 @@
+/** Whose clock is off, and by how much, from what the validators' clocks said last. */
+
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
+
+export interface ClockView {
+  /** Our own index; undefined for an observer. */
+  readonly self: number | undefined;
+  /** How far each validator's clock is ahead of ours, in ms; those that did not say are missing. */
+  readonly clocks: ReadonlyMap<number, number>;
+}
+
+/** A sentence when clocks are further apart than blocks may be dated (R14). The middle one of all clocks counts as right: less than a third of
+ *  the validators can lie, and most machines ask a time server. */
+export function clockSentence({ self, clocks }: ClockView): string | undefined {
+  const readings = new Map(clocks);
+  if (self !== undefined) readings.set(self, 0);
+  const sorted = [...readings.values()].sort((left, right) => left - right);
+  const middleMs = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  const isOff = (aheadMs: number): boolean => Math.abs(aheadMs) > BLOCK_TIME_DRIFT_MS_MAX;
+  const others = [...readings]
+    .filter(([validator, aheadMs]) => validator !== self && isOff(aheadMs - middleMs))
+    .sort(([left], [right]) => left - right)
+    .map(([validator, aheadMs]) => `v${validator}'s clock is ${describeOffset(aheadMs - middleMs)}`);
+  const own = isOff(middleMs) ? [`this node's clock is ${describeOffset(-middleMs)}`] : [];
+  const off = [...own, ...others];
+  if (off.length === 0) return undefined;
+  return `${off.join(", ")}; blocks may differ from a voter's clock by ${BLOCK_TIME_DRIFT_MS_MAX / 1_000} s: set it right (NTP), and the node goes on by itself`;
+}
+
+function describeOffset(aheadMs: number): string {
+  return `${describeSpan(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead" : "behind"}`;
+}
+
+/** A length of time as people say it, rounded down to two units. */
+export function describeSpan(ms: number): string {
+  const seconds = Math.floor(ms / 1_000);
+  const units = [
+    [Math.floor(seconds / 86_400), "d"],
+    [Math.floor(seconds / 3_600) % 24, "h"],
+    [Math.floor(seconds / 60) % 60, "min"],
+    [seconds % 60, "s"],
+  ] as const;
+  const first = units.findIndex(([count]) => count > 0);
+  if (first < 0) return `${Math.round(ms)} ms`;
+  const shown = units.slice(first, first + 2).filter(([count]) => count > 0);
+  return shown.map(([count, unit]) => `${count} ${unit}`).join(" ");
+}

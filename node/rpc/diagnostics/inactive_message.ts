@@ -1,0 +1,52 @@
+/** Why a node with a validator's keys does not sign on a chain with members, and the way back (E22 to E24). */
+
+import { seatOf } from "../../../engine/replica/epochs/choose_set.ts";
+import { isOwnSeat } from "../../../engine/replica/epochs/epochs.ts";
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import { ANY_STORE, isBarred } from "../../../types/members/members.ts";
+import type { MembersCore } from "../routes/members.ts";
+
+const ROTATE = "`sealstone validator rotate`, with the owner's key";
+
+/** Undefined: it signs, or is not meant to, or R17 has more to say. */
+export function seatSentence(
+  { machine, members, own }: Pick<MembersCore, "machine" | "members" | "own">,
+  { hasStoppedSigning, isResuming, isCatchingUp }: Pick<ReplicaStatus, "hasStoppedSigning" | "isResuming" | "isCatchingUp">,
+): string | undefined {
+  // What is behind speaks of seats that may be long gone, and before there are members nobody can rotate.
+  if (own === undefined || isCatchingUp || members.length === 0) return undefined;
+  const { validators } = machine.state.set;
+  const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
+  const place = validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.ed25519PublicKey);
+  const validator = validators[place];
+  if (member !== undefined && isBarred(member)) {
+    return `This validator was convicted of contradicting signatures. When "jailMs" is over, start a node with new keys and run ${ROTATE}.`;
+  }
+  if (validator === undefined) {
+    if (member === undefined || member.absentMs === 0) return undefined;
+    const canSign = !hasStoppedSigning && (member.store === ANY_STORE || member.store === own.store);
+    const way = canSign ? 'It reports back by itself when "absentMs" is over' : `This store signs after ${ROTATE}`;
+    return `This validator has lost its seat by absence. ${way}.`;
+  }
+  if (!bytesEqual(validator.blsPublicKey, own.blsPublicKey)) {
+    const way =
+      member !== undefined && bytesEqual(member.keys.blsPublicKey, own.blsPublicKey) ? "Its owner has named this one" : `Run ${ROTATE}`;
+    return `Validator v${place} may not sign with this key file: its seat has another BLS key. ${way}. It signs from the next epoch.`;
+  }
+  const { store } = seatOf(validator);
+  if (isOwnSeat(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
+  const refusal = `Validator v${place} may not sign with this store (${short(own.store)})`;
+  if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;
+  const why = store === ANY_STORE ? "its key has signed with another one" : `the chain names store ${short(store)}`;
+  return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This one signs from the next epoch.`;
+}
+
+/** E2: a request that names our Ed25519 key and a BLS key that we lack is never answered, and each try holds other changes up. */
+export function strangeKeySentence({ members, own }: Pick<MembersCore, "members" | "own">): string | undefined {
+  const member = members.find(({ keys }) => keys.ed25519PublicKey === own?.ed25519PublicKey);
+  if (own === undefined || member === undefined || bytesEqual(member.keys.blsPublicKey, own.blsPublicKey)) return undefined;
+  return `This validator's owner has named a BLS key that the key file lacks, and this node will not answer for it. To take that back: ${ROTATE}.`;
+}
+
+const short = (id: string): string => `${id.slice(0, 4)}…`;

@@ -1,0 +1,30 @@
+/** Why this validator signs nothing any more, and the way back (R17), for the log and for people who ask. */
+
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
+import type { SigningStop } from "../../../types/votes/signing_stop.ts";
+
+const SIGNED: Readonly<Record<Exclude<SigningStop["kind"], "store">, string>> = {
+  vote: "a vote",
+  commit: "a commit vote",
+  timeout: "a timeout",
+  proposal: "a proposal",
+};
+
+export function stopSentence({ stop, resumesAbove, isResuming }: Pick<ReplicaStatus, "stop" | "resumesAbove" | "isResuming">): string {
+  const reason = reasonOf(stop);
+  if (resumesAbove !== undefined) return `${reason}; it follows, and signs again when the chain is final beyond view ${resumesAbove}`;
+  if (isResuming)
+    return `${reason}; it follows, and waits until validators that are a quorum without it have told where they stand: all that are away must come back`;
+  return (
+    `${reason}; it follows and signs nothing. It is the operator's move: make sure that no other process has this key. ` +
+    "On a chain with members, let this one catch up and run `sealstone validator rotate`, with the owner's key. " +
+    "On others, stop this one, and either put the newest data directory back, or start it once with --resume-signing"
+  );
+}
+
+function reasonOf(stop: SigningStop | undefined): string {
+  if (stop === undefined || stop.kind === "store")
+    return "this validator's data directory was emptied or is an old copy, and its key has signed since";
+  const what = `${SIGNED[stop.kind]} of view ${stop.view}`;
+  return `this validator's key signed ${what}, which its own records do not know: the data directory was emptied or is an old copy, or another process uses the key`;
+}

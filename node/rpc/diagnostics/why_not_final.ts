@@ -1,0 +1,165 @@
+/** Why nothing becomes final right now, in one plain sentence that names whose move it is; null when all is well. */
+
+import { isOwnSeat } from "../../../engine/replica/epochs/epochs.ts";
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
+import type { PeerInfo } from "../../../p2p/interface.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
+import { isQuorum } from "../../../types/votes/validator_set.ts";
+import { OTHER_CHAIN } from "../../config/checkpoint.ts";
+import type { NodeCore } from "../core.ts";
+import { type ClockView, clockSentence, describeSpan } from "./clock_message.ts";
+import { seatSentence } from "./inactive_message.ts";
+import { stopSentence } from "./stop_message.ts";
+
+export interface FinalityView extends ClockView {
+  readonly replica: ReplicaStatus;
+  readonly weights: readonly number[];
+  /** Validators with a direct link to us. */
+  readonly connected: ReadonlySet<number>;
+  /** By our clock. */
+  readonly wallMs: number;
+}
+
+type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "members">;
+
+/** Our seat in the present epoch. */
+export function seatIn({ identity, members }: Pick<NodeCore, "identity" | "members">): number | undefined {
+  if (members === undefined) return identity.validator;
+  const seat = members.machine.state.set.validators.findIndex((validator) => isOwnSeat(members.own, validator));
+  return seat < 0 ? undefined : seat;
+}
+
+export const whyNotFinalOf = (core: Asked) => {
+  const { replica, genesis, peers, members } = core;
+  const refusal = members === undefined || replica.hasDiverged ? undefined : seatSentence(members, replica);
+  if (refusal !== undefined) return refusal;
+  return whyNotFinalAt({ replica, self: seatIn(core), validators: members?.machine.state.set.validators ?? genesis.validators, peers });
+};
+
+/** The same from what a node has at hand. */
+export function whyNotFinalAt(state: {
+  readonly replica: ReplicaStatus;
+  readonly self: number | undefined;
+  readonly validators: readonly { readonly weight: number }[];
+  readonly peers: readonly Pick<PeerInfo, "validator" | "clockAheadMs">[];
+}): string | null {
+  const { replica, self, validators, peers } = state;
+  const connected = new Set<number>(peers.flatMap(({ validator }) => (validator === undefined ? [] : [validator])));
+  const clocks = new Map<number, number>();
+  for (const { validator, clockAheadMs } of peers)
+    if (validator !== undefined && clockAheadMs !== undefined) clocks.set(validator, clockAheadMs);
+  return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
+}
+
+/** X8, E38: the likely cause, and the only one that is mended in place. */
+const DIVERGED =
+  'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
+  "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
+
+/** E25. */
+const OBSTACLES = {
+  checkpointAwaited:
+    'catching up to the "checkpoint" of the configuration; if the height does not grow, no peer has that block: compare it with what `sealstone checkpoint` prints',
+  checkpointNeeded:
+    'the validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint", and start this node again',
+  otherChain: OTHER_CHAIN,
+} as const;
+
+export function whyNotFinal(view: FinalityView): string | null {
+  const { replica, self } = view;
+  if (replica.hasDiverged) return DIVERGED;
+  if (replica.obstacle !== undefined) return OBSTACLES[replica.obstacle];
+  if (replica.hasStoppedSigning) return stopSentence(replica);
+  if (replica.isCatchingUp) return `catching up: executed height ${replica.executedHeight}, asking peers for final blocks`;
+  if (replica.waitingFor === "idle") return null;
+  const unreachable = quorumSentence(view);
+  if (unreachable !== undefined) return unreachable;
+  const clocks = clockSentence(view);
+  if (replica.waitingFor === "genesisTime") return genesisSentence(view, clocks);
+  if (clocks !== undefined && STUCK_BY_CLOCKS.has(replica.waitingFor)) return `view ${replica.view}: ${clocks}`;
+  const place = `view ${replica.view}`;
+  const leader = replica.leader === self ? "this node" : `v${replica.leader}`;
+  switch (replica.waitingFor) {
+    case "start":
+      return "starting: asks the others what they hold of this validator's signatures";
+    case "proposal":
+      if (replica.consecutiveTimeouts > 0)
+        return `${place}: waiting for ${leader} to propose, after ${replica.consecutiveTimeouts} lost views`;
+      return `${place}: waiting for ${leader} to propose`;
+    case "body":
+      return `${place}: waiting for transactions of ${leader}'s proposal that have not arrived yet`;
+    case "votes":
+      return replica.awaitedVotes?.kind === "commit"
+        ? `${place}: ${heardSentence(view)}`
+        : `${place}: ${leader} proposed; ${heardSentence(view)}`;
+    case "timeouts":
+      return `${place}: leader ${leader} is silent or failed; ${heardSentence(view)}`;
+    case "lists":
+      return `${place}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
+    case "openings":
+      return openingSentence(replica);
+    case "certificates":
+      return `${place}: waiting for certificates of skipped views from peers`;
+    case "catchUp":
+      return "catching up with final blocks";
+    case "stopped":
+      return "this node has stopped";
+    case "blockTime":
+      return `${place}: ${leader}'s block is dated ${aheadOf(view)} ahead of this node's clock, which votes for at most ${DRIFT_SECONDS} s: one of the two clocks is off; compare them with a time server`;
+    default:
+      return replica.waitingFor satisfies never;
+  }
+}
+
+/** States in which a vote, or a block to vote for, is missing. */
+const STUCK_BY_CLOCKS: ReadonlySet<ReplicaStatus["waitingFor"]> = new Set(["proposal", "votes", "timeouts", "certificates", "blockTime"]);
+const DRIFT_SECONDS = BLOCK_TIME_DRIFT_MS_MAX / 1_000;
+
+const aheadOf = ({ replica, wallMs }: FinalityView): string => describeSpan(Math.max(0, (replica.awaitedTimeMs ?? wallMs) - wallMs));
+
+function genesisSentence(view: FinalityView, clocks: string | undefined): string {
+  const at = new Date(view.replica.awaitedTimeMs ?? 0).toISOString();
+  const rest = clocks ?? "if that is not meant, compare this node's clock and the time in genesis";
+  return `the chain begins at its genesis time, ${at}, which is ${aheadOf(view)} ahead of this node's clock; ${rest}`;
+}
+
+/** Final blocks whose sealed transactions nobody can read yet: whose shares or seeds are awaited. */
+function openingSentence({ sealing }: ReplicaStatus): string {
+  const final = (sealing?.openings ?? []).filter(({ isFinal }) => isFinal);
+  const [first] = final;
+  if (first === undefined) return "final blocks wait to be opened";
+  const { height, openedCount, positionCount, waitingFor } = first;
+  const whose = waitingFor.length === 0 ? "" : `; waiting for ${names(waitingFor)}`;
+  const more = final.length === 1 ? "" : `, and ${final.length - 1} more blocks`;
+  return `final block ${height} has ${openedCount} of ${positionCount} sealed transactions open${more}${whose}`;
+}
+
+/** A sentence when the connected validators are no quorum; undefined when they are. */
+function quorumSentence({ self, weights, connected }: FinalityView): string | undefined {
+  const present = weights.map((_, index) => index === self || connected.has(index));
+  const total = sum(weights);
+  const weight = sum(weights.filter((_, index) => present[index]));
+  if (isQuorum(weight, total)) return undefined;
+  const missing = names(weights.flatMap((_, index) => (present[index] ? [] : [index])));
+  const count = present.filter(Boolean).length;
+  return `${count} of ${weights.length} validators connected (weight ${weight} of ${total}); a quorum needs weight ${quorumWeight(total)}: waiting for ${missing}`;
+}
+
+function heardSentence({ replica, weights }: FinalityView): string {
+  const { kind, view, from } = replica.awaitedVotes ?? { kind: "vote", view: replica.view, from: [] };
+  const weight = sum(from.map((index) => weights[index] ?? 0));
+  const heard = new Set<number>(from);
+  const silent = weights.flatMap((_, index) => (heard.has(index) ? [] : [index]));
+  const rest = silent.length === 0 ? "" : `, not yet ${names(silent)}`;
+  const did = { vote: "voted", commit: `made the certified block of view ${view} final`, timeout: "gave up the view" }[kind];
+  return `weight ${weight} of the ${quorumWeight(sum(weights))} needed ${did}${rest}`;
+}
+
+/** The smallest whole weight that is a quorum. */
+export function quorumWeight(total: number): number {
+  return Math.floor((2 * total) / 3) + 1;
+}
+
+const names = (indices: readonly number[]): string => indices.map((index) => `v${index}`).join(", ");
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

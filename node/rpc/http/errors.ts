@@ -1,0 +1,78 @@
+/** Every answer that is not a success: `{ error: { code, message, canRetry, advice } }` with a fitting HTTP status. */
+
+import type { Refusal } from "../../../types/application.ts";
+import type { Height } from "../../../types/ids.ts";
+import type { NodeCore } from "../core.ts";
+
+export interface RpcFailure {
+  readonly status: 400 | 403 | 404 | 405 | 413 | 415 | 422 | 500 | 503;
+  readonly code: string;
+  readonly message: string;
+  readonly canRetry: boolean;
+  readonly advice: string;
+  readonly retryAfterMs?: number | undefined;
+  /** With "pruned". */
+  readonly history?: HistoryHint | undefined;
+}
+
+/** E36: what is gone here may be elsewhere. */
+export interface HistoryHint {
+  readonly oldestHeight: Height;
+  /** Peers that have what was asked for, those with the longest history first. */
+  readonly holders: readonly { readonly oldestHeight: Height; readonly addresses: readonly string[] }[];
+  /** Where the operator says that archives answer. */
+  readonly archives: readonly string[];
+}
+
+const HOLDERS_MAX = 8;
+/** Where nobody knows better. */
+const RETRY_AFTER_MS = 1_000;
+
+export function badRequest(message: string, advice: string): RpcFailure {
+  return { status: 400, code: "badRequest", message, canRetry: false, advice };
+}
+
+export function notFound(message: string, advice: string): RpcFailure {
+  return { status: 404, code: "notFound", message, canRetry: false, advice };
+}
+
+/** E36: it was here, and was removed to keep the disk from filling up. */
+export function pruned(height: Height, core: Pick<NodeCore, "oldestHeight" | "peers" | "archives">): RpcFailure {
+  const { oldestHeight, peers, archives = [] } = core;
+  const holders = peers
+    .flatMap(({ status, addresses }) => (status === undefined ? [] : [{ oldestHeight: status.oldestHeight, addresses }]))
+    .filter((holder) => holder.oldestHeight > 0 && holder.oldestHeight <= height)
+    .sort((left, right) => left.oldestHeight - right.oldestHeight)
+    .slice(0, HOLDERS_MAX);
+  const ofPeers = holders.length === 0 ? "ask an archive: this node knows of none" : "ask one of `history.holders`, which have it";
+  const elsewhere = archives.length === 0 ? ofPeers : `ask an archive: ${archives.join(", ")}`;
+  return {
+    status: 404,
+    code: "pruned",
+    message: `height ${height} was pruned here: this node has no blocks below ${oldestHeight}`,
+    canRetry: false,
+    advice: `begin with ${oldestHeight}, or ${elsewhere}`,
+    history: { oldestHeight, holders, archives },
+  };
+}
+
+export function tooLarge(bytesMax: number): RpcFailure {
+  const advice = "send fewer transactions in one request";
+  return { status: 413, code: "tooLarge", message: `the body exceeds ${bytesMax} bytes`, canRetry: false, advice };
+}
+
+export function busy(message: string): RpcFailure {
+  return { status: 503, code: "busy", message, canRetry: true, advice: "send the same request again in a moment, or to another validator" };
+}
+
+/** A transaction that was refused: its own code; 503 when the same bytes may be taken later, 422 when they never will. */
+export function refused({ code, canRetry, advice, retryAfterMs }: Refusal): RpcFailure {
+  return { status: canRetry ? 503 : 422, code, message: `the transaction was refused: ${code}`, canRetry, advice, retryAfterMs };
+}
+
+export function failureResponse({ status, ...error }: RpcFailure): Response {
+  const { code, message, canRetry, advice, retryAfterMs, history } = error;
+  const headers: Record<string, string> = { "content-type": "application/json" };
+  if (status === 503) headers["retry-after"] = String(Math.ceil((retryAfterMs ?? RETRY_AFTER_MS) / 1_000));
+  return new Response(JSON.stringify({ error: { code, message, canRetry, advice, retryAfterMs, history } }), { status, headers });
+}

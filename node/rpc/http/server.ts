@@ -1,0 +1,140 @@
+/** Serves the RPC over HTTP/1.1 on one address, the same way on Node and Deno (node:http; measured 76 and 61 µs a request).
+ *  Z1 Whatever a client sends or leaves out ends at most its own connection. */
+
+import { IncomingMessage, type Server } from "node:http";
+import { type Http2Bindings, type HttpBindings, serve } from "@hono/node-server";
+import { Hono } from "hono";
+import { cors } from "hono/cors";
+import { WebSocketServer } from "ws";
+import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_socket.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { limitConnections } from "./connections.ts";
+import { failureResponse, type RpcFailure } from "./errors.ts";
+
+export interface RpcServerOptions {
+  readonly app: Hono;
+  readonly host: string;
+  readonly port: number;
+  /** Where pages come from whose scripts may read the answers; "*": any. Browsers keep them from all others. */
+  readonly origins: readonly string[];
+  readonly connectionsMax: number;
+}
+
+export interface RpcServer {
+  /** `http://host:port` with the port that was really taken. */
+  readonly url: string;
+  /** Refuses new connections and ends those that are open. */
+  stop(): Promise<void>;
+}
+
+/** Z2: node:http hands every request that offers an upgrade to the WebSocket listener, and from then on neither answers nor watches it. Java's client and
+ *  `curl --http2` offer `h2c` with each request. Here only a WebSocket counts as an upgrade; any other offer is ignored, as RFC 9110, 7.8 allows.
+ *  (`shouldUpgradeCallback` would do the same, but needs Node 24.9.) */
+export class RpcRequest extends IncomingMessage {
+  /** No `#` field: the constructor of the base class already sets `upgrade`. */
+  declare offersUpgrade: boolean | null;
+
+  get upgrade(): boolean {
+    if (this.offersUpgrade !== true || this.method !== "GET" || this.headers.upgrade?.toLowerCase() !== "websocket") return false;
+    // hono answers a bad address with 500 in an upgrade, and with 400 in a plain request.
+    return URL.canParse(this.url ?? "", `http://${this.headers.host}`);
+  }
+
+  set upgrade(isOffered: boolean | null) {
+    this.offersUpgrade = isOffered;
+  }
+}
+
+/** Times in ms, sizes in bytes. */
+const SERVER_OPTIONS = {
+  IncomingMessage: RpcRequest,
+  maxHeaderSize: 8 * 1024,
+  headersTimeout: 10_000,
+  requestTimeout: 30_000,
+  // How often those two are checked.
+  connectionsCheckingInterval: 2_000,
+  // Proxies reuse a connection for 60 s, and answer 502 when we close it first.
+  keepAliveTimeout: 75_000,
+} as const;
+/** A connection on which no byte moves for this long is closed: its client does not read. Longer than a wait for finality, and than keep-alive. */
+const STALLED_MS_MAX = 90_000;
+/** A browser asks once in this time whether it may post. */
+const PREFLIGHT_SECONDS = 600;
+/** Its types and those of hono's adapter disagree about `send`. */
+type SocketServer = NonNullable<Parameters<typeof serve>[0]["websocket"]>["server"];
+/** Clients of our sockets only listen. */
+const SOCKET_MESSAGE_BYTES_MAX = 1_024;
+
+export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
+  const { host, port } = options;
+  const { app } = options;
+  const front = admitOrigins(app, options.origins);
+  /** Only browsers say where a page is from; for all others the way through the front would cost a third of a read. */
+  const answer = (request: Request, env: HttpBindings | Http2Bindings) =>
+    env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
+  const sockets = new WebSocketServer({
+    ...GUARDED_OPTIONS,
+    WebSocket: GuardedSocket,
+    noServer: true,
+    maxPayload: SOCKET_MESSAGE_BYTES_MAX,
+  });
+  const { server, taken } = await new Promise<{ server: Server; taken: number }>((resolve, reject) => {
+    const starting = serve(
+      { fetch: answer, hostname: host, port, serverOptions: SERVER_OPTIONS, websocket: { server: sockets as unknown as SocketServer } },
+      (info) => resolve({ server: starting as Server, taken: info.port }),
+    );
+    // The listener stays: a later error is a connection that could not be accepted, and the server goes on.
+    starting.on("error", (cause: unknown) => reject(listenError(cause, host, port)));
+  });
+  server.timeout = STALLED_MS_MAX;
+  const connections = limitConnections(server, options.connectionsMax);
+  sockets.on("connection", (_, { socket }) => connections.keep(socket));
+  return {
+    url: `http://${host.includes(":") ? `[${host}]` : host}:${taken}`,
+    stop: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        connections.closeAll();
+      }),
+  };
+}
+
+function admitOrigins(app: Hono, origins: readonly string[]): Hono {
+  const front = new Hono();
+  const origin = origins.includes("*") ? "*" : [...origins];
+  // Browsers let any page read from a socket, and leave it to the server whom it talks to.
+  front.use(async ({ req }, next) => {
+    const from = req.header("upgrade") === undefined ? undefined : req.header("origin");
+    if (from !== undefined && origin !== "*" && !origin.includes(from)) return failureResponse(foreignPage(from));
+    return next();
+  });
+  if (origins.length > 0)
+    front.use(
+      cors({
+        origin,
+        allowMethods: ["GET", "POST"],
+        allowHeaders: ["Content-Type", "Last-Event-ID"],
+        exposeHeaders: ["Retry-After"],
+        maxAge: PREFLIGHT_SECONDS,
+      }),
+    );
+  front.all("*", (context) => app.fetch(context.req.raw, context.env));
+  return front;
+}
+
+function foreignPage(from: string): RpcFailure {
+  const advice = 'the node\'s operator can list it in "rpc.origins" of the configuration';
+  return { status: 403, code: "foreignPage", message: `pages of ${from.slice(0, 80)} may not follow this node`, canRetry: false, advice };
+}
+
+function listenError(cause: unknown, host: string, port: number): CommandFailure {
+  const code = systemCodeOf(cause);
+  if (code === "EADDRINUSE") {
+    return new CommandFailure("environment", `rpc.port ${port} on ${host} is in use; stop the other process or set another port (0: any)`, {
+      cause,
+    });
+  }
+  if (code === "EADDRNOTAVAIL")
+    return new CommandFailure("environment", `rpc.host ${host} is no address of this machine; use 127.0.0.1`, { cause });
+  return new CommandFailure("environment", `the RPC cannot listen on ${host}:${port} (${messageOf(cause)})`, { cause });
+}

@@ -1,0 +1,125 @@
+/** What a node measures, as Prometheus reads it. Everything is read when it is asked for; between two scrapes nothing is kept up.
+ *  Names and units: docs/operate/README.md. */
+
+import { collectDefaultMetrics, Registry } from "prom-client";
+import { otherPlansOf } from "../../markets/other_plans.ts";
+import type { NodeCore } from "../core.ts";
+import { seatSentence } from "../diagnostics/inactive_message.ts";
+import { metricKindsOf, type Reading } from "./metric_kinds.ts";
+import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
+import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
+
+/** Made at the first scrape: measuring the delay of the event loop wakes the process a hundred times a second. */
+export function createRegistry(core: NodeCore): Registry {
+  const register = new Registry();
+  const { identity, chainId } = core;
+  const kinds = metricKindsOf(register);
+  const { gauge, counter, histogram } = kinds;
+  const validator = identity.validator === undefined ? "" : String(identity.validator);
+  const info = { version: identity.version, runtime: identity.runtime, application: identity.applicationName, chain: chainId, validator };
+  gauge("info", "What runs here; always 1.", () => [[info, 1]], Object.keys(info));
+  for (const [name, help, read] of readingsOf(core)) gauge(name, help, read);
+  if (core.builtBlocks !== undefined)
+    gauge("last_block_paid", "By the builder of the last block, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
+  gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
+  for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
+  gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => marketsOf(core), [
+    "parameters",
+  ]);
+  gauge("other_markets", "1 for each validator that is configured with other markets.", () => otherMarketsOf(core), ["validator"]);
+  for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
+  histogram("finality", "From arrival here to a certain order, of open transactions.", () => core.finality);
+  histogram("sealed_finality", "From arrival here to a certain order, of sealed transactions.", () => core.sealedFinality);
+  histogram("opening", "From a certain order to opened, of sealed transactions.", () => core.opening);
+  addStorageMetrics(kinds, core);
+  addLedgerMetrics(kinds, core);
+  collectDefaultMetrics({ register });
+  return register;
+}
+
+function readingsOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => number | undefined])[] {
+  const { replica } = core;
+  const now = (): NodeCore["replica"] => core.replica;
+  const flag = (value: boolean): number => (value ? 1 : 0);
+  const isRefused = (): boolean => core.members !== undefined && seatSentence(core.members, now()) !== undefined;
+  const medianMs = (times: readonly number[]): number | undefined => times[times.length >> 1];
+  const readings = [
+    ["uptime_seconds", "Since the node's start.", () => secondsSince(core.identity.startedAtMs)],
+    ["last_block_age_seconds", "Since a block was executed here, or since the start.", () => ageOfLastBlock(core)],
+    ["block_finality_median_seconds", "From proposal to final, of the latest 100 views.", () => secondsOf(medianMs(blockTimesMs(core)))],
+    ["block_finality_max_seconds", "The slowest of those blocks.", () => secondsOf(blockTimesMs(core).at(-1))],
+    ["final_height", "The highest final block.", () => now().finalHeight],
+    ["executed_height", "The highest final block that is executed here.", () => now().executedHeight],
+    ["oldest_height", "The lowest block that this node still has.", () => core.oldestHeight],
+    ["view", "The current view; it grows by one for each block or lost leader.", () => now().view],
+    ["lost_views", "Views in a row without a block.", () => now().consecutiveTimeouts],
+    ["view_timeout_seconds", "How long a view may take now.", () => now().deltaMs / 1_000],
+    ["catching_up", "1 while the node fetches final blocks that it missed.", () => flag(now().isCatchingUp)],
+    ["signing_stopped", "1 when this validator has stopped signing for safety.", () => flag(now().hasStoppedSigning || isRefused())],
+    ["diverged", "1 when this node's state differs from a certified one.", () => flag(now().hasDiverged)],
+    ["unreachable_peers", "Configured peers without a connection.", () => core.unreachable.length],
+    ["send_queue_bytes", "Waiting to be sent, to all peers.", () => core.peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0)],
+    ["pool_transactions", "Open transactions that wait to be ordered.", () => now().poolTransactions],
+    ["pool_bytes", "Their size.", () => now().poolBytes],
+  ] as const;
+  if (replica.sealing === undefined) return readings;
+  return [
+    ...readings,
+    ["sealed_pool_transactions", "Sealed transactions that wait to be ordered.", () => now().sealing?.waiting],
+    [
+      "unopened_transactions",
+      "Sealed transactions in final blocks that wait to be opened.",
+      () => now().sealing?.openings.reduce((sum, { isFinal, positionCount }) => sum + (isFinal ? positionCount : 0), 0),
+    ],
+    ["unopened_blocks", "Held blocks whose sealed transactions are not all open.", () => now().sealing?.openings.length],
+  ];
+}
+
+/** Since the start of the process. */
+function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
+  const executed = [
+    ["transactions", "Executed here, without those of bundles.", () => core.views.transactionCount],
+    ["sealed_transactions", "Of those, the sealed ones.", () => core.views.sealedCount],
+  ] as const;
+  if (core.builtBlocks === undefined) return executed;
+  return [
+    ...executed,
+    ["blocks_by_builders", "Final blocks that a builder built.", () => core.builtBlocks?.byBuilders],
+    ["blocks_by_proposers", "Final blocks that their proposer built.", () => core.builtBlocks?.bySelf],
+    ["bids", "Bids that came from builders.", () => core.builtBlocks?.bidsReceived],
+    ["builders_paid", "Paid for blocks, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
+  ];
+}
+
+const marketsOf = ({ marketsPlan: plan }: NodeCore): Reading => plan && [[{ parameters: plan.parametersHash }, plan.fromHeight]];
+
+const otherMarketsOf = (core: NodeCore): Reading => otherPlansOf(core).map(({ validator }) => [{ validator: String(validator) }, 1]);
+
+const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);
+const secondsSince = (atMs: number): number => (performance.now() - atMs) / 1_000;
+const ageOfLastBlock = ({ views, identity }: NodeCore): number => secondsSince(views.executedAtMs ?? identity.startedAtMs);
+
+function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: string, read: () => Reading])[] {
+  const sample = (validator: number | undefined, value: number | undefined) =>
+    validator === undefined || value === undefined ? [] : [[{ validator: String(validator) }, value] as const];
+  const linked = (read: (peer: NodeCore["peers"][number]) => number | undefined) => () =>
+    core.peers.flatMap((peer) => (peer.isLinked ? sample(peer.validator, read(peer)) : []));
+  const voting = (read: (voter: Voter) => number | undefined) => () =>
+    votersLately(core).flatMap((voter) => sample(voter.validator, read(voter)));
+  return [
+    ["round_trip_seconds", "To each linked validator and back.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
+    ["peer_final_height", "What each linked validator has told last.", linked(({ status }) => status?.finalHeight)],
+    [
+      "vote_delay_seconds",
+      "From a proposal to its vote: the median of the latest 100 views.",
+      voting(({ medianMs }) => secondsOf(medianMs)),
+    ],
+    ["votes_missing_ratio", "The share of those views without its vote.", voting(({ missing }) => missing)],
+  ];
+}
+
+function peersByRole({ peers }: NodeCore): Reading {
+  const counts = { validator: 0, builder: 0, other: 0 };
+  for (const { validator, builder } of peers) counts[validator !== undefined ? "validator" : builder !== undefined ? "builder" : "other"]++;
+  return Object.entries(counts).map(([role, count]) => [{ role }, count]);
+}

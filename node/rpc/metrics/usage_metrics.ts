@@ -1,0 +1,30 @@
+/** The metrics of storage and ledger. Labels come from fixed lists: kinds of file, tables, result codes. */
+
+import type { NodeCore } from "../core.ts";
+import type { MetricKinds } from "./metric_kinds.ts";
+
+export function addStorageMetrics({ gauge, counter, histogram }: MetricKinds, { usage }: NodeCore): void {
+  const { meters } = usage;
+  histogram("store_save", "Of each write that votes and results wait for, with its syncs.", meters.saves);
+  histogram("store_sync", "Of each sync of a log.", meters.syncs);
+  counter("store_written_bytes", "To logs and snapshots, without the indexes.", meters.writtenBytes);
+  const byKind = async () => [...((await usage.disk())?.bytes ?? [])].map(([kind, bytes]) => [{ kind }, bytes] as const);
+  gauge("store_bytes", "In the data directory, by kind of file.", byKind, ["kind"]);
+  gauge("disk_free_bytes", "What can still be written to the disk of the data directory.", async () => (await usage.disk())?.freeBytes);
+  gauge("disk_size_bytes", "The size of that disk.", async () => (await usage.disk())?.sizeBytes);
+  gauge("snapshots", "Snapshots that this node has.", () => usage.snapshotHeights().length);
+  gauge("snapshot_height", "Of the newest one, or 0; a start executes the blocks above it.", () => usage.snapshotHeights().at(-1) ?? 0);
+}
+
+export function addLedgerMetrics({ gauge, counter, histogram }: MetricKinds, core: NodeCore): void {
+  const { meters, tableSizes } = core.usage;
+  if (tableSizes === undefined) return;
+  histogram("ledger_execution", "Of each block, with its state root.", meters.executions);
+  for (const what of ["transactions", "operations"] as const) {
+    const read = () => meters.results(what).map(([code, count]) => [{ result: core.describeCode(code) }, count] as const);
+    counter(`ledger_${what}`, `Executed ${what} by the name of their result code.`, read, ["result"]);
+  }
+  const byTable = (field: "count" | "countMax") => () => tableSizes().map((size) => [{ table: size.table }, size[field]] as const);
+  gauge("ledger_records", "In each table of the state.", byTable("count"), ["table"]);
+  gauge("ledger_records_max", "With so many, operations that need one more fail.", byTable("countMax"), ["table"]);
+}

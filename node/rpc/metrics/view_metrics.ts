@@ -1,0 +1,49 @@
+/** Who is slow, and how long blocks take: over the latest views as this node saw them, for metrics. */
+
+import type { ValidatorIndex } from "../../../types/ids.ts";
+import type { ViewRecord } from "../../driver/view_log.ts";
+import type { NodeCore } from "../core.ts";
+import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
+
+const VIEWS_JUDGED = 100;
+/** The newest ones are still being voted on. */
+const VIEWS_OPEN = 2;
+
+export interface Voter {
+  readonly validator: number;
+  /** From the proposal to its vote, or failing that its commit vote; undefined: none came. */
+  readonly medianMs: number | undefined;
+  /** Share of the views. */
+  readonly missing: number;
+}
+
+export function votersLately(core: NodeCore): readonly Voter[] {
+  const views = core.views.latestFrom(0, VIEWS_JUDGED + VIEWS_OPEN).slice(0, -VIEWS_OPEN);
+  if (views.length === 0) return [];
+  return votersOf(core).map((_, validator) => {
+    const delays = views.flatMap((view) => delayMsOf(view, validator as ValidatorIndex) ?? []).sort(ascending);
+    return { validator, medianMs: delays[delays.length >> 1], missing: 1 - delays.length / views.length };
+  });
+}
+
+function delayMsOf({ arrivals, proposal, startMs }: ViewRecord, validator: ValidatorIndex): number | undefined {
+  const atMs = arrivals.vote.get(validator) ?? arrivals.commit.get(validator);
+  return atMs === undefined ? undefined : Math.max(0, atMs - (proposal?.atMs ?? startMs));
+}
+
+/** Ascending: from each block's proposal, or from the first view that was lost before it, until it was final. */
+export function blockTimesMs(core: NodeCore): readonly number[] {
+  const validators = votersOf(core);
+  const times: number[] = [];
+  let beganMs: number | undefined;
+  for (const view of core.views.latestFrom(0, VIEWS_JUDGED)) {
+    const { executed, proposal, startMs } = view;
+    beganMs ??= executed === undefined ? startMs : (proposal?.atMs ?? startMs);
+    if (executed === undefined) continue;
+    times.push(Math.max(0, (quorumMs(view, "commit", validators) ?? executed.atMs) - beganMs));
+    beganMs = undefined;
+  }
+  return times.sort(ascending);
+}
+
+const ascending = (left: number, right: number): number => left - right;

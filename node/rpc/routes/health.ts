@@ -1,0 +1,66 @@
+/** What a supervisor and a load balancer ask. `/health`: does the process answer? `/ready`: does it know the newest final blocks, is it not alone, and
+ *  do blocks become final? */
+
+import type { Hono } from "hono";
+import { OVERDUE_MS_MAX } from "../../limits.ts";
+import type { NodeCore } from "../core.ts";
+import { whyNotFinalOf } from "../diagnostics/why_not_final.ts";
+import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
+
+/** Final blocks that a node may lack and still be asked: peers tell their heights now and then. */
+const BEHIND_MAX = 32;
+
+export function addHealthRoutes(app: Hono, core: NodeCore): void {
+  app.get("/health", (context) => context.json({ status: "alive" }));
+  app.get("/ready", (context) => {
+    const reason = whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
+    if (reason === undefined) return context.json({ status: "ready", height: core.replica.executedHeight });
+    return context.json({ status: "notReady", reason }, 503, { "retry-after": "1" });
+  });
+}
+
+/** The first says what finality waits for, the second what the operator can do. */
+function joined(stalled: string | undefined, unlinked: string | undefined): string | undefined {
+  return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
+}
+
+type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "members" | "joining" | "views">;
+
+export function whyNotReady(core: Standing): string | undefined {
+  const { replica, peers, genesis } = core;
+  const { executedHeight, isCatchingUp, hasDiverged } = replica;
+  if (hasDiverged) return "this node's state differs from a certified one";
+  if (peers.length === 0 && genesis.validators.length > 1) return "no other node is connected";
+  // Until it has executed a block, the node knows nothing better than what any peer says.
+  const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
+  const { progress } = core.joining;
+  const loaded = progress.phase === "loading" ? progress.height : 0;
+  const behind = Math.max(vouchedHeight(core), loaded, ...claimed) - executedHeight;
+  if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
+  return undefined;
+}
+
+/** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
+function vouchedHeight({ peers, genesis, members }: Standing): number {
+  const validators = members?.machine.state.set.validators ?? genesis.validators;
+  const total = validators.reduce((sum, { weight }) => sum + weight, 0);
+  const claims = validators.map(({ weight }, index) => ({
+    weight,
+    height: peers.find(({ validator }) => validator === index)?.status?.finalHeight ?? 0,
+  }));
+  let vouching = 0;
+  for (const { weight, height } of claims.sort((left, right) => right.height - left.height)) {
+    vouching += weight;
+    if (3 * vouching > total) return height;
+  }
+  return 0;
+}
+
+/** Z6. `whyNotFinal` alone does not tell: it has a message during every view of a healthy chain too. An idle chain makes a block each `heartbeatMs`, which
+ *  may be hours, so a node that has given up its view does not wait for that. `nowMs` is of the monotonic clock. */
+export function whyStalled(core: NodeCore, nowMs: number): string | undefined {
+  const silentMs = nowMs - (core.views.executedAtMs ?? core.identity.startedAtMs);
+  const dueMs = core.replica.waitingFor === "timeouts" ? 0 : core.genesis.parameters.heartbeatMs;
+  if (silentMs <= dueMs + OVERDUE_MS_MAX) return undefined;
+  return whyNotFinalOf(core) ?? `no block has become final here for ${Math.floor(silentMs / 1_000)} s`;
+}

@@ -1,0 +1,88 @@
+/** D7: batches of transactions that wait for one peer's stream of their own, so that votes never wait behind them. Bounded in bytes; beyond the bound
+ *  the oldest go: whoever lacks a transaction that a block names asks for it by its hash. Each turn hands on so much and no more, and nothing while the
+ *  stream is full. */
+
+import type { Stream } from "@libp2p/interface";
+import type { NetworkLimits } from "../limits.ts";
+import type { TurnEnd } from "./turn_end.ts";
+
+export interface BatchQueue {
+  /** Does the peer take batches? An older release has no such stream. */
+  readonly isOpen: boolean;
+  readonly bytes: number;
+  attach(stream: Stream): void;
+  /** `frame` has its length before it. Returns how many older ones had to go. */
+  push(frame: Uint8Array): number;
+}
+
+export function createBatchQueue(options: {
+  readonly limits: Pick<NetworkLimits, "batchQueueBytesMax" | "writeBytesMax" | "streamBufferBytesMax">;
+  readonly turnEnd: TurnEnd;
+}): BatchQueue {
+  const { limits, turnEnd } = options;
+  let stream: Stream | undefined;
+  let waiting: Uint8Array[] = [];
+  let bytes = 0;
+  let isFlushDue = false;
+
+  function schedule(): void {
+    if (isFlushDue) return;
+    isFlushDue = true;
+    turnEnd.flush(flush);
+  }
+
+  /** A stream that has been closed for writing stays "open" until the peer has closed its side too. */
+  const isOpen = (): boolean => stream?.status === "open" && stream.writeStatus === "writable";
+
+  function flush(): void {
+    isFlushDue = false;
+    try {
+      if (stream !== undefined && isOpen()) handOn(stream);
+    } catch (error) {
+      // The connection below it has ended. Nobody is there to catch this at the end of a turn.
+      stream?.abort(error instanceof Error ? error : new Error(String(error)));
+    }
+    if (stream === undefined || isOpen()) return;
+    waiting = [];
+    bytes = 0;
+  }
+
+  function handOn(stream: Stream): void {
+    let count = 0;
+    for (let sent = 0; count < waiting.length && sent < limits.writeBytesMax && !stream.writableNeedsDrain; count++) {
+      const frame = waiting[count] as Uint8Array;
+      sent += frame.length;
+      bytes -= frame.length;
+      stream.send(frame);
+    }
+    waiting = count === waiting.length ? [] : waiting.slice(count);
+    // What is left goes with the next turn, or when the stream has room again.
+    if (waiting.length > 0 && !stream.writableNeedsDrain) schedule();
+  }
+
+  return {
+    get isOpen() {
+      return isOpen();
+    },
+    get bytes() {
+      return bytes;
+    },
+    attach(opened) {
+      stream = opened;
+      stream.maxWriteBufferLength = limits.streamBufferBytesMax;
+      // libp2p empties its own buffer in a microtask that is queued already; more must not be added before that.
+      stream.addEventListener("drain", () => queueMicrotask(schedule));
+    },
+    push(frame) {
+      waiting.push(frame);
+      bytes += frame.length;
+      let dropped = 0;
+      while (bytes > limits.batchQueueBytesMax && waiting.length > 1) {
+        bytes -= (waiting.shift() as Uint8Array).length;
+        dropped++;
+      }
+      schedule();
+      return dropped;
+    },
+  };
+}

@@ -1,0 +1,261 @@
+/** Binds a libp2p identity to a validator's or a builder's key, once per connection, on `/sealstone/handshake/1`.
+ *
+ *    dialer   → listener   hello
+ *    listener → dialer     hello, proof                      (or a refusal)
+ *    dialer   → listener   proof                             (or a refusal)
+ *    listener → dialer     verdict
+ *
+ *  After the verdict `twoNodesOneKey` the listener adds the address of the process that is linked; an older release adds nothing.
+ *
+ *  A proof is the validator's Ed25519 signature over
+ *    TAGS.handshake ‖ chain id ‖ epoch ‖ validator-set hash ‖ signer's node key ‖ verifier's node key ‖ verifier's challenge ‖
+ *    validator index ‖ signer's session,
+ *  the node keys being the public keys behind the two peer ids that noise has authenticated. So a proof holds for one connection
+ *  between two identities only: it cannot be replayed (fresh challenge), passed on (both identities) or moved to another chain,
+ *  set or validator. A builder, which is a full node, proves its account instead: under another tag, with the account in place of
+ *  the index, so that neither proof passes for the other. A node that claims neither sends no proof and stays a stranger. */
+
+import type { Stream } from "@libp2p/interface";
+import { bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
+import type { AccountId, ChainId, Epoch, ValidatorIndex, ValidatorSetHash } from "../../types/ids.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
+import { TAGS } from "../../types/votes/signing.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { NetworkError } from "../errors.ts";
+import { nameByNumber, type ValidatorNumbers } from "../options.ts";
+import { createMessageReader, type MessageReader, writeMessage } from "../requests/stream_io.ts";
+import {
+  addressBytes,
+  addressOf,
+  CHALLENGE_BYTES,
+  type HandshakeMessage,
+  type HandshakeRefusal,
+  type Hello,
+  handshakeCodec,
+} from "../wire.ts";
+
+/** Who a peer turned out to be. */
+export interface ProvenIdentity {
+  /** Undefined for a full node. */
+  readonly validator: ValidatorIndex | undefined;
+  /** The account whose key it proved; whether that is a registered builder is another question. Undefined for a validator. */
+  readonly builder: AccountId | undefined;
+  /** Hex; names the run of the peer's process. */
+  readonly session: string;
+  /** What it proved, where validators change while the network runs. */
+  readonly key?: string | undefined;
+}
+
+export type HandshakeOutcome =
+  | { readonly ok: true; readonly identity: ProvenIdentity }
+  /** `isOurs`: we refused; otherwise the peer did. `holder`: the address of the process that has our place, where the peer told it. */
+  | { readonly ok: false; readonly refusal: HandshakeRefusal; readonly isOurs: boolean; readonly holder?: string | undefined };
+
+export interface HandshakeContext {
+  readonly chainId: ChainId;
+  readonly validators: ValidatorSetContext;
+  readonly numbers?: ValidatorNumbers | undefined;
+  readonly self: ValidatorIndex | undefined;
+  readonly builder: AccountId | undefined;
+  readonly session: Uint8Array;
+  /** 32-byte Ed25519 public keys behind our own peer id and the remote one. */
+  readonly ownNodeKey: Uint8Array;
+  readonly remoteNodeKey: Uint8Array;
+  readonly signHandshake: ((message: Uint8Array) => Uint8Array) | undefined;
+  readonly verifyEd25519: VerifyEd25519;
+  readonly randomBytes: (length: number) => Uint8Array;
+  /** May the proven peer have this connection? Called once its proof holds; the answer must still be true when we register it. */
+  readonly judge: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
+}
+
+interface ProofParts {
+  readonly chainId: ChainId;
+  readonly epoch: Epoch;
+  readonly validatorSetHash: ValidatorSetHash;
+  readonly signer: Uint8Array;
+  readonly verifier: Uint8Array;
+  readonly challenge: Uint8Array;
+  readonly session: Uint8Array;
+}
+
+/** What a validator's proof signs. `signer` and `verifier` are node keys. */
+export function handshakeSigningBytes(parts: ProofParts & { readonly validator: ValidatorIndex }): Uint8Array {
+  const index = new Uint8Array(2);
+  new DataView(index.buffer).setUint16(0, parts.validator, true);
+  return proofBytes(TAGS.handshake, parts, index);
+}
+
+/** What a builder's proof signs. */
+export function builderHandshakeSigningBytes(parts: ProofParts & { readonly builder: AccountId }): Uint8Array {
+  return proofBytes(TAGS.builderHandshake, parts, fromHex(parts.builder));
+}
+
+function proofBytes(tag: Uint8Array, parts: ProofParts, claim: Uint8Array): Uint8Array {
+  const epoch = new Uint8Array(8);
+  new DataView(epoch.buffer).setBigUint64(0, BigInt(parts.epoch), true);
+  return concatBytes([
+    tag,
+    fromHex(parts.chainId),
+    epoch,
+    fromHex(parts.validatorSetHash),
+    parts.signer,
+    parts.verifier,
+    parts.challenge,
+    claim,
+    parts.session,
+  ]);
+}
+
+/** The bytes for what `hello` claims; undefined when it claims nothing. */
+function claimedBytes(hello: Hello, parts: Omit<ProofParts, "session">): Uint8Array | undefined {
+  const { validator, builder, session } = hello;
+  if (validator !== undefined) return handshakeSigningBytes({ ...parts, session, validator });
+  return builder === undefined ? undefined : builderHandshakeSigningBytes({ ...parts, session, builder });
+}
+
+/** Same chain, same epoch, same set, a place in it? */
+export function judgeHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
+  if (remote.chainId !== context.chainId) return "wrongChain";
+  const { set, hash } = context.validators;
+  if (remote.epoch !== set.epoch || remote.validatorSetHash !== hash) return "wrongValidatorSet";
+  if (remote.validator === undefined) return undefined;
+  return remote.validator >= set.validators.length ? "wrongProof" : undefined;
+}
+
+function proofOf(context: HandshakeContext, own: Hello, remote: Hello): Uint8Array | undefined {
+  const message = claimedBytes(own, {
+    chainId: own.chainId,
+    epoch: own.epoch,
+    validatorSetHash: own.validatorSetHash,
+    signer: context.ownNodeKey,
+    verifier: context.remoteNodeKey,
+    challenge: remote.challenge,
+  });
+  return message === undefined ? undefined : context.signHandshake?.(message);
+}
+
+/** Who claims nothing has nothing to prove and must not pretend to. */
+export function isProofValid(
+  context: HandshakeContext,
+  sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
+): boolean {
+  const { own, remote, signature } = sides;
+  const message = claimedBytes(remote, {
+    chainId: context.chainId,
+    epoch: context.validators.set.epoch,
+    validatorSetHash: context.validators.hash,
+    signer: context.remoteNodeKey,
+    verifier: context.ownNodeKey,
+    challenge: own.challenge,
+  });
+  if (message === undefined) return signature === undefined;
+  const isValidator = remote.validator !== undefined;
+  const key = isValidator ? context.validators.set.validators[remote.validator]?.ed25519PublicKey : remote.builder;
+  if (key === undefined || signature === undefined) return false;
+  return context.verifyEd25519(fromHex(key), message, signature);
+}
+
+function helloOf(context: HandshakeContext): Hello {
+  return {
+    chainId: context.chainId,
+    epoch: context.validators.set.epoch,
+    validatorSetHash: context.validators.hash,
+    // Who is none of the set proves its key as an account.
+    validator: context.self !== undefined && context.self < context.validators.set.validators.length ? context.self : undefined,
+    builder: context.builder,
+    challenge: context.randomBytes(CHALLENGE_BYTES),
+    session: context.session,
+  };
+}
+
+/** A message of the peer; undefined: it is malformed. Rejects when the stream has ended: where two dial each other at once, one connection goes
+ *  while hands are shaken on it. */
+async function receive(reader: MessageReader, signal: AbortSignal): Promise<HandshakeMessage | undefined> {
+  const bytes = await reader.next(signal);
+  if (bytes === undefined) throw new NetworkError({ code: "gone", detail: "the peer ended the handshake", cause: undefined });
+  const decoded = handshakeCodec.decode(bytes);
+  return decoded.ok ? decoded.value : undefined;
+}
+
+const send = (stream: Stream, message: HandshakeMessage, signal: AbortSignal): Promise<void> =>
+  writeMessage(stream, handshakeCodec.encode(message), { signal });
+
+const ours = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: true });
+const theirs = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: false });
+
+/** Judges hello and proof of the peer, then whether it may have the connection. */
+function judgeAll(
+  context: HandshakeContext,
+  sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
+): HandshakeRefusal | ProvenIdentity {
+  const refusal = judgeHello(context, sides.remote);
+  if (refusal !== undefined) return refusal;
+  if (bytesEqual(sides.own.challenge, sides.remote.challenge)) return "wrongProof";
+  if (!isProofValid(context, sides)) return "wrongProof";
+  const identity = identityOf(context, sides.remote);
+  return context.judge(identity) ?? identity;
+}
+
+function identityOf({ validators, numbers }: HandshakeContext, { validator, builder, session }: Hello): ProvenIdentity {
+  const claimed = { validator, builder, session: toHex(session) };
+  const key = validator === undefined ? builder : validators.set.validators[validator]?.ed25519PublicKey;
+  if (numbers === undefined || key === undefined) return claimed;
+  const number = numbers.numberOf(key);
+  return { ...claimed, key, validator: number, builder: number === undefined ? builder : undefined };
+}
+
+/** Runs the dialer's side. Rejects when the stream breaks or `signal` aborts. */
+export async function shakeHandsAsDialer(stream: Stream, context: HandshakeContext, signal: AbortSignal): Promise<HandshakeOutcome> {
+  const reader = createMessageReader(stream, handshakeCodec.bytesMax);
+  const own = helloOf(context);
+  await send(stream, { verdict: "accepted", hello: own, signature: undefined }, signal);
+  const reply = await receive(reader, signal);
+  if (reply === undefined) return ours("malformed");
+  if (reply.verdict !== "accepted") return theirs(reply.verdict);
+  if (reply.hello === undefined) return ours("malformed");
+  const judged = judgeAll(context, { own, remote: reply.hello, signature: reply.signature });
+  if (typeof judged === "string") {
+    await send(stream, { verdict: judged, hello: undefined, signature: undefined }, signal);
+    return ours(judged);
+  }
+  await send(stream, { verdict: "accepted", hello: undefined, signature: proofOf(context, own, reply.hello) }, signal);
+  const verdict = await receive(reader, signal);
+  if (verdict === undefined) return ours("malformed");
+  if (verdict.verdict === "accepted") return { ok: true, identity: judged };
+  const holder = verdict.verdict === "twoNodesOneKey" ? await reader.next(signal) : undefined;
+  return { ok: false, refusal: verdict.verdict, isOurs: false, holder: holder === undefined ? undefined : addressOf(holder) };
+}
+
+/** Runs the listener's side up to its verdict, which the caller sends with `sendVerdict` once it has registered the peer. */
+export async function shakeHandsAsListener(stream: Stream, context: HandshakeContext, signal: AbortSignal): Promise<HandshakeOutcome> {
+  const reader = createMessageReader(stream, handshakeCodec.bytesMax);
+  const first = await receive(reader, signal);
+  if (first?.hello === undefined || first.verdict !== "accepted" || first.signature !== undefined) return ours("malformed");
+  const early = judgeHello(context, first.hello);
+  if (early !== undefined) return ours(early);
+  const own = helloOf(context);
+  await send(stream, { verdict: "accepted", hello: own, signature: proofOf(context, own, first.hello) }, signal);
+  const proof = await receive(reader, signal);
+  if (proof === undefined || proof.hello !== undefined) return ours("malformed");
+  if (proof.verdict !== "accepted") return theirs(proof.verdict);
+  const judged = judgeAll(context, { own, remote: first.hello, signature: proof.signature });
+  return typeof judged === "string" ? ours(judged) : { ok: true, identity: judged };
+}
+
+export async function sendVerdict(stream: Stream, verdict: HandshakeMessage["verdict"], signal: AbortSignal): Promise<void> {
+  await send(stream, { verdict, hello: undefined, signature: undefined }, signal);
+}
+
+export async function sendHolder(stream: Stream, address: string, signal: AbortSignal): Promise<void> {
+  await writeMessage(stream, addressBytes(address), { signal });
+}
+
+/** Is the peer known by another number now, or by none any more? */
+export const hasMoved = ({ key, validator }: ProvenIdentity, numbers: ValidatorNumbers | undefined): boolean =>
+  key !== undefined && numbers?.numberOf(key) !== validator;
+
+/** For the log. */
+export function describeIdentity({ validator, builder }: ProvenIdentity, nameOf = nameByNumber): string {
+  if (validator !== undefined) return nameOf(validator);
+  return builder === undefined ? "full node" : `full node of account ${builder}`;
+}

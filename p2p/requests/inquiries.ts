@@ -1,0 +1,132 @@
+/** What every node asks the validators for people to read: the time (`/sealstone/clock/1`), and from when on they have which markets (`/sealstone/markets/1`,
+ *  X8). Whoever opens a stream gets one short answer. Nothing is decided by it (R14 trusts nobody's clock but our own), so an answer costs no score, and a
+ *  peer of a release without the protocol is asked once. */
+
+import type { Connection, Stream } from "@libp2p/interface";
+import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type MarketsPlan } from "../../types/markets/markets_plan.ts";
+import type { PeerKey } from "../../types/sender.ts";
+import type { PeerInfo } from "../interface.ts";
+import type { Peer, PeerTable } from "../peers/peer_table.ts";
+import { createDeadline, createMessageReader, endStream, writeMessage } from "./stream_io.ts";
+
+const CLOCK_PROTOCOL = "/sealstone/clock/1";
+const MARKETS_PROTOCOL = "/sealstone/markets/1";
+export const INQUIRY_PROTOCOLS = [CLOCK_PROTOCOL, MARKETS_PROTOCOL] as const;
+const CLOCK_BYTES = 8;
+/** A validator is asked so often; an answer that takes longer than the deadline says nothing of use. */
+const INTERVAL_MS = 10_000;
+const DEADLINE_MS = 2_000;
+
+export interface Inquiries {
+  /** The clock is right to half of the time that asking took. */
+  answersOf(peer: Peer): Pick<PeerInfo, "clockAheadMs" | "markets">;
+  tick(nowMs: number): void;
+  /** libp2p's handler of inbound streams. Never rejects. */
+  serve(stream: Stream, connection: Connection): Promise<void>;
+}
+
+interface Question<Answer> {
+  readonly protocol: string;
+  readonly answerBytes: number;
+  /** The answer holds as long as the process at the other end runs. */
+  readonly isLasting: boolean;
+  /** Undefined: it makes no sense. */
+  readonly read: (bytes: Uint8Array, tookMs: number) => Answer | undefined;
+}
+
+interface Asking<Answer> {
+  readonly askedMs: number;
+  isUnderWay: boolean;
+  isUnsupported: boolean;
+  answer: Answer | undefined;
+}
+
+export function createInquiries(options: {
+  readonly peers: PeerTable;
+  readonly nowMs: () => number;
+  readonly wallMs: () => number;
+  readonly marketsPlan: MarketsPlan | undefined;
+}): Inquiries {
+  const { peers, nowMs, wallMs } = options;
+  const aheadMs = (bytes: Uint8Array, tookMs: number): number =>
+    Math.round(Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true)) + tookMs / 2 - wallMs());
+  const clocks = createAsker({ protocol: CLOCK_PROTOCOL, answerBytes: CLOCK_BYTES, isLasting: false, read: aheadMs }, nowMs);
+  const plans = createAsker(
+    { protocol: MARKETS_PROTOCOL, answerBytes: MARKETS_PLAN_BYTES, isLasting: true, read: decodeMarketsPlan },
+    nowMs,
+  );
+
+  function answerTo({ protocol }: Stream): Uint8Array {
+    if (protocol === MARKETS_PROTOCOL) return encodeMarketsPlan(options.marketsPlan);
+    const bytes = new Uint8Array(CLOCK_BYTES);
+    new DataView(bytes.buffer).setBigUint64(0, BigInt(Math.max(0, Math.floor(wallMs()))), true);
+    return bytes;
+  }
+
+  return {
+    answersOf({ connection }) {
+      const plan = plans.of(connection);
+      return { clockAheadMs: clocks.of(connection)?.answer, markets: plan?.isUnsupported === true ? "olderRelease" : plan?.answer };
+    },
+    tick(atMs) {
+      for (const { identity, connection } of peers.all) {
+        if (identity.validator === undefined) continue;
+        clocks.askIfDue(connection, atMs);
+        plans.askIfDue(connection, atMs);
+      }
+    },
+    async serve(stream, connection) {
+      const peer = peers.get(connection.remotePeer.toString() as PeerKey);
+      if (peer === undefined || (peer.identity.validator === undefined && !peer.requestLimiter.take(1, nowMs()))) {
+        stream.abort(new Error("inquiry refused"));
+        return;
+      }
+      const deadline = createDeadline(DEADLINE_MS, "answering an inquiry");
+      try {
+        await writeMessage(stream, answerTo(stream), { signal: deadline.signal });
+        await endStream(stream, DEADLINE_MS);
+      } catch (error) {
+        stream.abort(error instanceof Error ? error : new Error(String(error)));
+      } finally {
+        deadline.clear();
+      }
+    },
+  };
+}
+
+/** One question, and what came of it on each connection. */
+function createAsker<Answer>({ protocol, answerBytes, isLasting, read }: Question<Answer>, nowMs: () => number) {
+  const askings = new WeakMap<Connection, Asking<Answer>>();
+
+  async function ask(connection: Connection, askedMs: number): Promise<void> {
+    const asking = { askedMs, isUnderWay: true, isUnsupported: false, answer: askings.get(connection)?.answer };
+    askings.set(connection, asking);
+    const deadline = createDeadline(DEADLINE_MS, protocol);
+    let stream: Stream | undefined;
+    try {
+      stream = await connection.newStream(protocol, { signal: deadline.signal });
+      const bytes = await createMessageReader(stream, answerBytes).next(deadline.signal);
+      if (bytes?.length !== answerBytes) throw new Error(`the answer has ${answerBytes} bytes`);
+      asking.answer = read(bytes, nowMs() - askedMs);
+    } catch (error) {
+      asking.isUnsupported = error instanceof Error && error.name === "UnsupportedProtocolError";
+      asking.answer = undefined;
+      stream?.abort(error instanceof Error ? error : new Error(String(error)));
+    } finally {
+      asking.isUnderWay = false;
+      deadline.clear();
+      if (stream !== undefined) void endStream(stream, DEADLINE_MS);
+    }
+  }
+
+  const isDue = ({ askedMs, isUnderWay, isUnsupported, answer }: Asking<Answer>, atMs: number): boolean =>
+    !isUnderWay && !isUnsupported && !(isLasting && answer !== undefined) && atMs - askedMs >= INTERVAL_MS;
+
+  return {
+    of: (connection: Connection): Readonly<Asking<Answer>> | undefined => askings.get(connection),
+    askIfDue(connection: Connection, atMs: number): void {
+      const last = askings.get(connection);
+      if (last === undefined || isDue(last, atMs)) void ask(connection, atMs);
+    },
+  };
+}

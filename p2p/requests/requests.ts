@@ -1,0 +1,321 @@
+/** Request and response on `/sealstone/sync/1` and `/sealstone/chain/1`: one request per stream, one answer, both length-prefixed, in `it-pipe` pipelines.
+ *
+ *  Bounds: requests under way in all and per peer, in both directions (excess is refused at once: `busy`); a deadline on everything,
+ *  which moves on while an answer makes progress, at `answerBytesPerSecondMin` at least; the size of an answer; for full nodes also requests and bytes per
+ *  second. A full node keeps to that rate by itself. Who exceeds it is refused and may come again: only a flood of refused requests costs score. An answer
+ *  of another type, with more than was asked for, too large or malformed costs its sender score. */
+
+import type { Connection, Stream } from "@libp2p/interface";
+import { decode } from "it-length-prefixed";
+import { pipe } from "it-pipe";
+import { Uint8ArrayList } from "uint8arraylist";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { Height, ValidatorIndex } from "../../types/ids.ts";
+import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
+import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
+import {
+  answerBytesMax,
+  CHAIN_REQUESTS,
+  decodeResponseInPlace,
+  encodeResponseInPlace,
+  type SyncRequest,
+  type SyncResponse,
+} from "../../types/sync/sync.ts";
+import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { describeError, NetworkError } from "../errors.ts";
+import type { NetworkLimits } from "../limits.ts";
+import type { Peer, PeerTable } from "../peers/peer_table.ts";
+import { widenWindow } from "../transport/internals.ts";
+import { CHAIN_PROTOCOL, SYNC_PROTOCOL } from "../wire.ts";
+import { createPartTurns, rateWhenBusy } from "./part_turns.ts";
+import { createDeadline, type Deadline, endStream, isOversizeError, orAborted, writeMessage } from "./stream_io.ts";
+import { createGarbageCount } from "./young_garbage.ts";
+
+export interface Requests {
+  request(
+    peer: PeerKey,
+    request: SyncRequest,
+    options: { readonly deadlineMs: number; readonly signal: AbortSignal },
+  ): Promise<SyncResponse>;
+  /** libp2p's handler of inbound streams. Never rejects. */
+  serve(stream: Stream, connection: Connection): Promise<void>;
+  /** Ends everything that is under way. */
+  stop(): void;
+}
+
+const END_MS = 1_000;
+/** What a line has carried within so long may be under way on it at once: nothing waits behind it for longer. */
+const CARRIED_MS = 1_000;
+
+export function createRequests(options: {
+  /** Undefined for a full node. */
+  readonly self: ValidatorIndex | undefined;
+  readonly limits: NetworkLimits;
+  readonly peers: PeerTable;
+  readonly nowMs: () => number;
+  readonly busyShare: () => number;
+  readonly isPoor: (peer: PeerKey) => boolean;
+  readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
+  readonly onRequest: (peer: Peer, request: SyncRequest) => Promise<SyncResponse>;
+  /** A request could not be answered; for the log. */
+  readonly onUnanswered: (peer: Peer, detail: string) => void;
+}): Requests {
+  const { self, limits, peers, penalize } = options;
+  const underWay = new Set<Deadline>();
+  /** By the last answer with pages; 0: it was slow. */
+  const carriedBytes = new WeakMap<Peer, number>();
+  let outCount = 0;
+  let inCount = 0;
+  const noteMoved = createGarbageCount();
+  const awaitTurn = createPartTurns({
+    bytesPerSecond: () =>
+      self === undefined ? limits.fullNodePartBytesPerSecond : rateWhenBusy(limits.validatorPartBytesPerSecond, options.busyShare()),
+    nowMs: options.nowMs,
+    sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  });
+
+  async function request(
+    key: PeerKey,
+    wanted: SyncRequest,
+    bounds: { readonly deadlineMs: number; readonly signal: AbortSignal },
+  ): Promise<SyncResponse> {
+    const peer = peers.get(key);
+    if (peer === undefined) throw new NetworkError({ code: "gone", detail: `${key} is not connected`, cause: undefined });
+    if (outCount >= limits.requestsOutMax || peer.requestsOut >= limits.requestsOutPerPeerMax) {
+      throw new NetworkError({ code: "busy", detail: "too many requests are under way", cause: undefined });
+    }
+    if (wanted.type !== "parts" && !mayAsk(peer))
+      throw new NetworkError({ code: "busy", detail: "a full node may not ask more often", cause: undefined });
+    const deadline = createDeadline(bounds.deadlineMs, `${wanted.type} request`);
+    const onAbort = () => deadline.cancel(new NetworkError({ code: "aborted", detail: "caller gave up", cause: bounds.signal.reason }));
+    if (bounds.signal.aborted) onAbort();
+    bounds.signal.addEventListener("abort", onAbort, { once: true });
+    underWay.add(deadline);
+    outCount++;
+    peer.requestsOut++;
+    let receivedBytes = 0;
+    const onReceived = (bytes: number) => {
+      receivedBytes += bytes;
+      deadline.extend(earnedMs(bytes));
+    };
+    try {
+      const startMs = options.nowMs();
+      const answer = await exchange(peer, wanted, { signal: deadline.signal, onReceived });
+      if (wanted.type === "parts") carriedBytes.set(peer, options.nowMs() - startMs <= CARRIED_MS ? answer.length : 0);
+      noteMoved(answer.length);
+      return judgeResponse(peer, wanted, answer);
+    } catch (error) {
+      carriedBytes.delete(peer);
+      throw toNetworkError(error, { signal: deadline.signal, connection: peer.connection, receivedBytes });
+    } finally {
+      outCount--;
+      peer.requestsOut--;
+      underWay.delete(deadline);
+      bounds.signal.removeEventListener("abort", onAbort);
+      deadline.clear();
+    }
+  }
+
+  function mayAsk(peer: Peer): boolean {
+    if (self !== undefined || peer.identity.validator === undefined) return true;
+    return (peer.link === undefined ? peer.askLimiter : peer.linkedAskLimiter).take(1, options.nowMs());
+  }
+
+  /** The time that so many bytes may take. */
+  const earnedMs = (bytes: number): number => (bytes * 1_000) / limits.answerBytesPerSecondMin;
+
+  async function exchange(
+    peer: Peer,
+    wanted: SyncRequest,
+    { signal, onReceived }: { readonly signal: AbortSignal; readonly onReceived: (bytes: number) => void },
+  ): Promise<Uint8Array> {
+    signal.throwIfAborted();
+    const protocol = CHAIN_REQUESTS.has(wanted.type) ? CHAIN_PROTOCOL : SYNC_PROTOCOL;
+    const stream = await peer.connection.newStream(protocol, { signal, maxOutboundStreams: limits.requestsOutPerPeerMax + 1 });
+    try {
+      // Twice, or half of it would be used up and announced anew on the way.
+      if (wanted.type === "parts") widenWindow(stream, Math.min(2 * (carriedBytes.get(peer) ?? 0), limits.streamWindowBytesMax));
+      const count = (source: AsyncIterable<Uint8Array | Uint8ArrayList>) => counted(source, onReceived);
+      const maxDataLength = Math.min(limits.responseBytesMax, answerBytesMax(wanted.type));
+      const answer = pipe(stream, count, (source) => decode(source, { maxDataLength }), firstMessage);
+      const written = writeMessage(stream, syncRequestCodec.encode(wanted), { signal }).then(() => stream.close({ signal }));
+      const [bytes] = await orAborted(Promise.all([answer, written]), signal);
+      if (bytes === undefined) throw new NetworkError({ code: "refused", detail: "peer closed the stream unanswered", cause: undefined });
+      return bytes;
+    } catch (error) {
+      stream.abort(error instanceof Error ? error : new Error(String(error)));
+      if (isOversizeError(error)) {
+        penalize(peer, "wrongResponse");
+        throw new NetworkError({ code: "invalid", detail: "answer is larger than allowed", cause: error });
+      }
+      throw error;
+    } finally {
+      // Owned by itself: it never rejects and ends within its deadline.
+      void endStream(stream, END_MS);
+    }
+  }
+
+  function judgeResponse(peer: Peer, wanted: SyncRequest, bytes: Uint8Array): SyncResponse {
+    const decoded = decodeResponseInPlace(bytes);
+    if (!decoded.ok) {
+      penalize(peer, "malformedMessage");
+      throw new NetworkError({ code: "invalid", detail: `answer does not decode: ${decoded.reason}`, cause: undefined });
+    }
+    if (!isAnswerTo(wanted, decoded.value)) {
+      penalize(peer, "wrongResponse");
+      throw new NetworkError({ code: "invalid", detail: `answer is not one to a ${wanted.type} request`, cause: undefined });
+    }
+    return decoded.value;
+  }
+
+  function isRefused(peer: Peer): boolean {
+    if (inCount >= limits.requestsInMax || peer.requestsIn >= limits.requestsInPerPeerMax) return true;
+    if (peer.identity.validator !== undefined) return options.isPoor(peer.key);
+    if (requestLimiterOf(peer).take(1, options.nowMs())) return false;
+    if (!peer.refusalLimiter.take(1, options.nowMs())) penalize(peer, "flood");
+    return true;
+  }
+
+  async function serve(stream: Stream, connection: Connection): Promise<void> {
+    const peer = peers.get(connection.remotePeer.toString() as PeerKey);
+    if (peer === undefined || isRefused(peer)) {
+      stream.abort(new Error("request refused"));
+      return;
+    }
+    const deadline = createDeadline(limits.serveDeadlineMs, "answering a request");
+    underWay.add(deadline);
+    inCount++;
+    peer.requestsIn++;
+    try {
+      await answer(peer, stream, deadline);
+    } catch (error) {
+      stream.abort(error instanceof Error ? error : new Error(String(error)));
+      options.onUnanswered(peer, describeError(error));
+    } finally {
+      inCount--;
+      peer.requestsIn--;
+      underWay.delete(deadline);
+      deadline.clear();
+    }
+  }
+
+  async function answer(peer: Peer, stream: Stream, deadline: Deadline): Promise<void> {
+    const { signal } = deadline;
+    const question = pipe(stream, (source) => decode(source, { maxDataLength: syncRequestCodec.bytesMax }), firstMessage);
+    const bytes = await orAborted(question, signal);
+    // Its connection ended between the stream and the question, as at a restart.
+    if (bytes === undefined) throw new NetworkError({ code: "gone", detail: "nothing was asked", cause: undefined });
+    const decoded = syncRequestCodec.decode(bytes);
+    if (!decoded.ok) {
+      penalize(peer, "malformedMessage");
+      throw new NetworkError({ code: "invalid", detail: "request does not decode", cause: undefined });
+    }
+    let wanted = decoded.value;
+    if (wanted.type === "parts") {
+      wanted = { ...wanted, names: wanted.names.slice(0, await orAborted(awaitTurn(peer.key, wanted.names.length), signal)) };
+      // E29: the rate for all stands in place of the peer's own, so it gets this request back.
+      requestLimiterOf(peer).take(-1, options.nowMs());
+    }
+    const response = await orAborted(options.onRequest(peer, wanted), signal);
+    if (!isAnswerTo(wanted, response)) {
+      throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${wanted.type} request`, cause: undefined });
+    }
+    const encoded = new Uint8ArrayList(...encodeResponseInPlace(response));
+    if (response.type !== "parts") await checkSize(peer, encoded.length);
+    await writeMessage(stream, encoded, { signal, onProgress: (bytes) => deadline.extend(earnedMs(bytes)) });
+    noteMoved(encoded.length);
+    // Waits for what the connection still holds back, which on a slow line takes longer than the end of a stream may.
+    await stream.close({ signal });
+    await endStream(stream, END_MS);
+  }
+
+  /** Full nodes get smaller answers, and only so many bytes a second. */
+  async function checkSize(peer: Peer, bytes: number): Promise<void> {
+    if (peer.identity.validator !== undefined) return;
+    if (bytes > limits.strangerResponseBytesMax || !peer.byteLimiter.take(bytes, options.nowMs())) {
+      throw new NetworkError({ code: "refused", detail: `${bytes} bytes are too many for a full node now`, cause: undefined });
+    }
+  }
+
+  return {
+    request,
+    serve,
+    stop() {
+      const reason = new NetworkError({ code: "stopped", detail: "the network is stopping", cause: undefined });
+      for (const deadline of underWay) deadline.cancel(reason);
+    },
+  };
+}
+
+const requestLimiterOf = (peer: Peer) => (peer.link === undefined ? peer.requestLimiter : peer.builderRequestLimiter);
+
+/** Hands the source on and says how much came. */
+async function* counted<Piece extends { readonly byteLength: number }>(
+  source: AsyncIterable<Piece>,
+  onReceived: (bytes: number) => void,
+): AsyncGenerator<Piece> {
+  for await (const piece of source) {
+    onReceived(piece.byteLength);
+    yield piece;
+  }
+}
+
+async function firstMessage(source: AsyncIterable<Uint8ArrayList>): Promise<Uint8Array | undefined> {
+  for await (const message of source) return message.subarray();
+  return undefined;
+}
+
+/** What the caller sees: the reason of an abort if there was one; a refusal when only the stream broke; a lost peer otherwise. */
+function toNetworkError(
+  error: unknown,
+  context: { readonly signal: AbortSignal; readonly connection: Connection; readonly receivedBytes: number },
+): NetworkError {
+  const { signal, connection, receivedBytes } = context;
+  const known = error instanceof NetworkError ? error : signal.reason;
+  if (known instanceof NetworkError)
+    return new NetworkError({ code: known.code, detail: known.message, cause: known.cause, receivedBytes });
+  const isUnknown = error instanceof Error && error.name === "UnsupportedProtocolError";
+  const code = isUnknown ? "unsupported" : connection.status === "open" ? "refused" : "gone";
+  return new NetworkError({ code, detail: describeError(error), cause: error, receivedBytes });
+}
+
+/** Does the answer have the type that was asked for, and no more than that? Its truth is for the replica to judge. */
+export function isAnswerTo(request: SyncRequest, response: SyncResponse): boolean {
+  switch (request.type) {
+    case "status":
+      return response.type === "status";
+    case "block":
+      return response.type === "block";
+    case "headers":
+      return (
+        response.type === "headers" && response.headers.length <= PAGE_HEADERS_MAX && response.headers.every(isFrom(request.fromHeight))
+      );
+    case "blocks":
+      return response.type === "blocks" && response.blocks.length <= request.hashes.length;
+    case "boundaries":
+      return response.type === "boundaries" && response.proofs.every(({ closing }, index) => closing.epoch === request.fromEpoch + index);
+    case "finalBlocks": {
+      if (response.type !== "finalBlocks" || response.blocks.length > request.count) return false;
+      return response.blocks.every((block, index) => block.header.height === request.fromHeight + index);
+    }
+    case "timeoutCertificates": {
+      if (response.type !== "timeoutCertificates") return false;
+      return response.certificates.every(
+        ({ ballot }) => ballot.kind === "timeout" && ballot.view >= request.fromView && ballot.view <= request.toView,
+      );
+    }
+    case "transactions":
+      return response.type === "transactions" && response.transactions.length <= request.hashes.length;
+    case "snapshot":
+      return response.type === "snapshot" && response.headers.length <= PAGE_HEADERS_MAX;
+    case "parts":
+      return response.type === "parts" && response.parts.length <= request.names.length;
+    case "keygen":
+      return response.type === "keygen";
+  }
+}
+
+const isFrom =
+  (fromHeight: Height) =>
+  ({ height }: BlockHeader): boolean =>
+    height >= fromHeight;

@@ -1,0 +1,28 @@
+/** A store's logs as they are now, however long it takes to read them: their files are held open, so what a running node prunes or writes anew meanwhile is
+ *  still there. First the counter, then the journal, then the other logs, since each may be behind the next and never ahead of it. */
+
+import { LOG_KINDS, type LogName, segmentName, segmentsAmong } from "../logs/segment_header.ts";
+import type { Files, OpenFile } from "./files.ts";
+
+/** For reading. Throws ENOENT where a file goes before it is held. Whoever gave the files closes them. */
+export function holdLogs(files: Files, directory: string): Files {
+  const counterPath = `${directory}/counter`;
+  const counter = files.readAll(counterPath);
+  const held = new Map<string, OpenFile>();
+  const segmentsOf = (names: readonly string[], log: string): string[] =>
+    segmentsAmong(names, log as LogName).map((segment) => segmentName(log as LogName, segment));
+  const hold = (name: string): void => void held.set(`${directory}/${name}`, files.open(`${directory}/${name}`));
+  const before = files.list(directory);
+  segmentsOf(before, "journal").forEach(hold);
+  const after = files.list(directory);
+  const later = Object.keys(LOG_KINDS).flatMap((log) => (log === "journal" ? [] : segmentsOf([...before, ...after], log)));
+  new Set(later).forEach(hold);
+  const names = [...new Set([...before, ...later])].sort();
+  return {
+    ...files,
+    list: (path) => (path === directory ? names : files.list(path)),
+    exists: (path) => held.has(path) || files.exists(path),
+    open: (path) => held.get(path) ?? files.open(path),
+    readAll: (path) => (path === counterPath ? counter : files.readAll(path)),
+  };
+}

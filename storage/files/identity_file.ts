@@ -1,0 +1,109 @@
+/** The store's header file `identity`: which chain and key it belongs to. Written last when a store is created, so that
+ *  its presence proves that everything else once existed. Readable text, sealed by a checksum in its last line. */
+
+import { createHash, randomBytes } from "node:crypto";
+import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
+import { type ChainId, parseHash } from "../../types/ids.ts";
+import { corruptError, StoreError, storeFormatError, versionError } from "../errors.ts";
+import type { StoreIdentity } from "../interface.ts";
+import { STORE_FORMAT } from "../logs/frame.ts";
+import { STORE_ID_BYTES } from "../logs/segment_header.ts";
+import { type Files, replaceNow } from "./files.ts";
+
+export interface StoredIdentity extends StoreIdentity {
+  readonly storeId: Uint8Array;
+  /** E32: what the chain knows it by, where that is no longer `storeId`, which all its files carry. */
+  readonly signingId?: Uint8Array | undefined;
+  /** Of the release that wrote it last. */
+  readonly format?: number;
+  /** E32: the other files of a backup. Left out in a store that has been opened. */
+  readonly contents?: readonly ListedFile[];
+}
+
+export interface ListedFile {
+  /** Relative to the directory. */
+  readonly name: string;
+  readonly size: number;
+  /** CRC-32 of its last bytes. */
+  readonly endCrc: number;
+}
+
+export const IDENTITY_FILE = "identity";
+
+export function writeIdentity(files: Files, directory: string, identity: StoredIdentity, format = STORE_FORMAT): void {
+  const text = [
+    `sealstone store format ${format}`,
+    `chain ${identity.chainId}`,
+    `validator ${identity.validatorKey}`,
+    `store ${toHex(identity.storeId)}`,
+    ...(identity.signingId === undefined ? [] : [`signs as ${toHex(identity.signingId)}`]),
+    ...(identity.contents ?? []).map(({ name, size, endCrc }) => `file ${name} ${size} ${endCrc}`),
+  ].join("\n");
+  const bytes = new TextEncoder().encode(`${text}\nchecksum ${checksumOf(text)}\n`);
+  replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
+}
+
+/** E32: a store that may have forgotten what it signed is another one from here on, which no seat names. */
+export function renewIdentity(files: Files, directory: string, identity: StoredIdentity): StoredIdentity {
+  const renewed = { ...identity, signingId: new Uint8Array(randomBytes(STORE_ID_BYTES)) };
+  writeIdentity(files, directory, renewed, identity.format);
+  return renewed;
+}
+
+/** Undefined when there is none. Throws StoreError "unknownVersion" or "corrupt". */
+export function readIdentity(files: Files, directory: string): StoredIdentity | undefined {
+  const bytes = files.readAll(`${directory}/${IDENTITY_FILE}`);
+  if (bytes === undefined) return undefined;
+  const text = new TextDecoder().decode(bytes);
+  const body = text.slice(0, text.lastIndexOf("\nchecksum "));
+  const match = IDENTITY_TEXT.exec(text);
+  if (`${body}\nchecksum ${checksumOf(body)}\n` !== text) throw corruptError(`The file "${IDENTITY_FILE}" is damaged.`);
+  const format = Number(/^sealstone store format (\d+)\n/.exec(body)?.[1] ?? Number.NaN);
+  if (!Number.isInteger(format)) throw versionError("The store");
+  if (!READ_FORMATS.includes(format)) throw storeFormatError({ found: format, read: READ_FORMATS });
+  const chainId = parseHash<ChainId>(match?.[1] ?? "");
+  const validatorKey = match?.[2];
+  const storeId = tryFromHex(match?.[3] ?? "");
+  if (chainId === undefined || validatorKey === undefined || storeId?.length !== STORE_ID_BYTES) {
+    throw corruptError(`The file "${IDENTITY_FILE}" cannot be read.`);
+  }
+  const signing = match?.[4] === undefined ? {} : { signingId: fromHex(match[4]) };
+  const contents = Array.from(body.matchAll(LISTED_FILE), ([, name = "", size, endCrc]) => ({
+    name,
+    size: Number(size),
+    endCrc: Number(endCrc),
+  }));
+  return { chainId, validatorKey, storeId, format, ...signing, ...(contents.length === 0 ? {} : { contents }) };
+}
+
+/** Throws StoreError "foreign" unless both name the same chain and key. */
+export function checkIdentity(found: StoreIdentity, expected: StoreIdentity, where: string): void {
+  const isSameChain = found.chainId === expected.chainId;
+  if (isSameChain && found.validatorKey === expected.validatorKey) return;
+  const what = isSameChain
+    ? `validator key ${found.validatorKey}, and the node was started with key ${expected.validatorKey}`
+    : `chain ${found.chainId}, and the node was started for chain ${expected.chainId}`;
+  throw new StoreError({
+    code: "foreign",
+    message:
+      `${where} belongs to ${what}. Nothing was changed. ` +
+      "It is the operator's move: correct the data directory, the genesis file or the key file in the configuration so that they belong together.",
+  });
+}
+
+/** A short name of an identity for the counter file. */
+export function identityDigest(identity: StoreIdentity): Uint8Array {
+  return fromHex(checksumOf(`${identity.chainId}/${identity.validatorKey}`));
+}
+
+/** A store of an older one is of ours as soon as it was opened: its logs and its journal are read as they are. */
+const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT];
+const IDENTITY_TEXT =
+  /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
+
+/** Earlier releases skip these lines, so they restore our backups too. */
+const LISTED_FILE = /^file (\S+) (\d+) (\d+)$/gm;
+
+function checksumOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 32);
+}

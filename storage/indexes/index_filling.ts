@@ -1,0 +1,130 @@
+/** Brings the index up to the logs when a store is opened: what was not written before the last stop, or everything when
+ *  the index was deleted, damaged, or does not fit the logs. */
+
+import { Height } from "../../types/ids.ts";
+import { corruptError } from "../errors.ts";
+import type { Files } from "../files/files.ts";
+import type { StoreLimits } from "../limits.ts";
+import type { FrameLocation, LogPosition } from "../logs/segmented_log.ts";
+import type { StoreParts } from "../recovery.ts";
+import { IndexDatabase } from "./index_database.ts";
+import { IndexRange } from "./index_range.ts";
+import { type RangeFile, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
+import { INDEX_NAME, type IndexPlace, StoreIndex } from "./store_index.ts";
+
+interface IndexOptions {
+  readonly files: Files;
+  readonly directory: string;
+  readonly limits: StoreLimits;
+  readonly parts: StoreParts;
+}
+
+interface OpenDatabase extends RangeFile {
+  readonly database: IndexDatabase;
+}
+
+/** An index that knows all of the logs. A range that cannot be used is thrown away, and the one before it goes on. */
+export function openIndex(options: IndexOptions): StoreIndex {
+  const { parts, limits } = options;
+  const place: IndexPlace = { ...options, storeId: parts.storeId };
+  for (let found = openRanges(options); found.length > 0; found = found.slice(0, -1)) {
+    const newest = found.at(-1) as OpenDatabase;
+    try {
+      if (fits(newest.database, parts)) {
+        const ranges = found.map(({ database, ...file }) => ({ ...file, range: new IndexRange(database, limits) }));
+        return fill(new StoreIndex(place, ranges), parts, endOf(found));
+      }
+    } catch (error) {
+      // Damage that SQLite met on the way; damage to our own logs meets the last attempt again and is thrown there.
+      if (!(error instanceof Error)) throw error;
+    }
+    newest.database.close();
+    removeDatabase(options.files, `${options.directory}/${newest.name}`);
+  }
+  const fresh = new StoreIndex(place, []);
+  try {
+    return fill(fresh, parts, undefined);
+  } catch (error) {
+    fresh.close();
+    throw error;
+  }
+}
+
+/** Ranges that are there, up to the first one that lacks something, which goes on growing. What follows it is made again. */
+function openRanges({ files, directory, parts }: IndexOptions): readonly OpenDatabase[] {
+  const { live } = parts.journal;
+  const all = rangeFilesAmong(files.list(directory), INDEX_NAME);
+  const pruned = rangesBelow(all, live.oldestHeight);
+  const found: OpenDatabase[] = [];
+  let isWhole = true;
+  for (const [index, file] of all.entries()) {
+    const path = `${directory}/${file.name}`;
+    const isWanted: boolean = index >= pruned.length && isWhole && file.first <= Height.next(live.finalHeight);
+    const database: IndexDatabase | undefined = isWanted ? IndexDatabase.openExisting(files, path, parts.storeId) : undefined;
+    // Of what was there before the store began anew.
+    const isStale = database !== undefined && database.marks.finalHeight > 0 && database.marks.finalHeight < live.oldestHeight;
+    if (isStale) database?.close();
+    if (database === undefined || isStale) removeDatabase(files, path);
+    else found.push({ ...file, database });
+    if (index < pruned.length) continue;
+    const next = all[index + 1];
+    isWhole &&= database !== undefined && next !== undefined && reaches(database, Height.previous(next.first));
+  }
+  return found;
+}
+
+function reaches({ marks, runs }: IndexDatabase, height: Height): boolean {
+  return marks.finalHeight >= height && marks.operationHeight >= height && runs.end.height >= height;
+}
+
+/** Do the last indexed block and operation agree with the logs? */
+function fits(database: IndexDatabase, { journal, finality, operations }: StoreParts): boolean {
+  const { live } = journal;
+  if (database.marks.finalHeight > live.finalHeight) database.rewindFinality(live.finalHeight);
+  const { finalHeight, operationHeight } = database.marks;
+  if (finalHeight > 0 && database.heightOf(finality.entry(finalHeight).blockHash) !== finalHeight) return false;
+  if (operationHeight > operations.lastHeight) database.rewindOperations(operations.lastHeight);
+  const last = database.marks.operationHeight;
+  if (last === Height.ZERO) return true;
+  const location = database.operationAt(last);
+  return location !== undefined && operations.read(last, location).height === last;
+}
+
+/** `indexed`: the last operation that the index needs no more. */
+function fill(index: StoreIndex, { journal, finality, operations }: StoreParts, indexed: FrameLocation | undefined): StoreIndex {
+  const { live } = journal;
+  let next = Math.max(index.marks.finalHeight + 1, live.oldestHeight);
+  const addFinality = (upTo: Height): void => {
+    for (; live.oldestHeight > 0 && next <= upTo; next++) index.addFinality([finality.read(Height.of(next))]);
+  };
+  const from: LogPosition =
+    indexed === undefined
+      ? { segment: operations.start.segment, length: 0 }
+      : { segment: indexed.segment, length: indexed.offset + indexed.length };
+  let count = 0;
+  for (const stored of operations.entries(from)) {
+    if (stored.entry.height < live.oldestHeight) continue;
+    if (stored.entry.height > live.finalHeight)
+      throw corruptError(`The operation log holds height ${stored.entry.height}, which is not final.`);
+    addFinality(stored.entry.height);
+    index.addOperations([stored]);
+    // Otherwise a long history would become one range.
+    if (++count % FLUSHED_HEIGHTS === 0) index.flush();
+  }
+  addFinality(live.finalHeight);
+  index.flush();
+  const isComplete = index.marks.finalHeight === live.finalHeight && index.marks.operationHeight === operations.lastHeight;
+  if (!isComplete) throw corruptError("The logs do not hold all heights that the journal names.");
+  return index;
+}
+
+const FLUSHED_HEIGHTS = 1_024;
+
+/** Of the last operation that is indexed with its transactions. */
+function endOf(ranges: readonly OpenDatabase[]): FrameLocation | undefined {
+  for (const { database } of ranges.toReversed()) {
+    const last = Height.of(Math.min(database.marks.operationHeight, database.runs.end.height));
+    if (last > Height.ZERO) return database.operationAt(last);
+  }
+  return undefined;
+}

@@ -1,0 +1,204 @@
+/** One range of the index as the store uses it: what is new is found at once in memory and written to SQLite later, in short slices
+ *  between other work, never while a vote waits. Bounded: when too much waits, it is written at once. I2: transactions stay in memory until
+ *  there are enough for a run (I1), and are read from the operation log again after a restart. */
+
+import { setImmediate, setTimeout } from "node:timers";
+import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { assert } from "../../types/assert.ts";
+import type { BlockHash, Height, TransactionHash } from "../../types/ids.ts";
+import { StoreError } from "../errors.ts";
+import type { TransactionLocation } from "../interface.ts";
+import type { StoreLimits } from "../limits.ts";
+import type { StoredFinality } from "../logs/live_state.ts";
+import type { StoredOperation } from "../logs/operation_log.ts";
+import type { FrameLocation } from "../logs/segmented_log.ts";
+import type { IndexDatabase, IndexMarks, IndexRow } from "./index_database.ts";
+import type { PageFilters } from "./page_filters.ts";
+import { PendingRun } from "./pending_run.ts";
+
+export class IndexRange {
+  readonly #database: IndexDatabase;
+  readonly #limits: StoreLimits;
+  readonly #blocks = new Map<BlockHash, Height>();
+  readonly #operations = new Map<Height, FrameLocation>();
+  /** Oldest first; all but the last are complete. */
+  #runs: [PendingRun, ...PendingRun[]];
+  #queue: IndexRow[] = [];
+  #written = 0;
+  #marks: IndexMarks;
+  #isScheduled = false;
+  #isClosed = false;
+  /** Since the last write: every save asks for it. */
+  #bytes: number | undefined;
+  #failure: unknown;
+
+  constructor(database: IndexDatabase, limits: StoreLimits) {
+    this.#database = database;
+    this.#limits = limits;
+    this.#marks = database.marks;
+    this.#runs = [new PendingRun(database.runs.end)];
+  }
+
+  /** How far rows were added, written or not. */
+  get marks(): IndexMarks {
+    return this.#marks;
+  }
+
+  get bytes(): number {
+    this.#bytes ??= this.#database.bytes;
+    return this.#bytes;
+  }
+
+  /** Is there something to write? */
+  get isBusy(): boolean {
+    return this.#isWorkDue && this.#failure === undefined;
+  }
+
+  addFinality(entries: readonly StoredFinality[]): void {
+    if (this.#failure !== undefined) return;
+    for (const { entry } of entries) {
+      this.#blocks.set(entry.blockHash, entry.height);
+      this.#queue.push({ type: "block", height: entry.height, blockHash: entry.blockHash });
+      this.#marks = { ...this.#marks, finalHeight: entry.height };
+    }
+    this.#schedule();
+  }
+
+  addOperations(operations: readonly StoredOperation[]): void {
+    if (this.#failure !== undefined) return;
+    for (const { entry, location } of operations) {
+      this.#operations.set(entry.height, location);
+      this.#addTransactions(entry);
+      this.#queue.push({ type: "operation", height: entry.height, location });
+      this.#marks = { ...this.#marks, operationHeight: entry.height };
+    }
+    this.#schedule();
+  }
+
+  heightOf(blockHash: BlockHash): Height | undefined {
+    this.#checkHealth();
+    return this.#blocks.get(blockHash) ?? this.#database.heightOf(blockHash);
+  }
+
+  operationAt(height: Height): FrameLocation | undefined {
+    this.#checkHealth();
+    return this.#operations.get(height) ?? this.#database.operationAt(height);
+  }
+
+  /** All places at which the transaction may stand, the first one first: older ones are on disk. */
+  *findTransaction(hash: TransactionHash, filters: PageFilters | undefined): Generator<TransactionLocation> {
+    this.#checkHealth();
+    yield* this.#database.findTransaction(hash, filters);
+    for (const run of this.#runs) {
+      const location = run.find(hash);
+      if (location !== undefined) yield location;
+    }
+  }
+
+  /** Writes everything that waits, but for the transactions of a run that is not complete. Throws StoreError "writeFailed". */
+  flush(): void {
+    while (this.#isWorkDue && this.#failure === undefined) this.#tryWork();
+    this.#checkHealth();
+  }
+
+  /** An early end for that run: it is written like the others. */
+  endRun(): void {
+    const { end, heightCount } = this.#runs.at(-1) as PendingRun;
+    if (heightCount > 0) this.#runs.push(new PendingRun(end));
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#database.close();
+  }
+
+  /** A failing index stops lookups by hash, never a save: it is derived, and a restart makes it again. */
+  #checkHealth(): void {
+    if (this.#failure === undefined) return;
+    const message =
+      "The index (index.sqlite) could not be written; lookups by hash are off, consensus goes on. " +
+      "It is the operator's move: check the disk and its free space, then restart the node, which completes the index from the logs.";
+    throw new StoreError({ code: "writeFailed", message, cause: this.#failure });
+  }
+
+  /** What is in a run already comes again after a restart. */
+  #addTransactions(entry: OperationEntry): void {
+    const run = this.#runs.at(-1) as PendingRun;
+    if (entry.height <= run.end.height) return;
+    run.add(entry);
+    const { indexRunTransactions, indexRunHeights } = this.#limits;
+    if (run.size >= indexRunTransactions || run.heightCount >= indexRunHeights) this.#runs.push(new PendingRun(run.end));
+  }
+
+  get #isWorkDue(): boolean {
+    return this.#queue.length > 0 || this.#runs.length > 1 || this.#database.runs.isMergeDue;
+  }
+
+  #schedule(): void {
+    const isOverfull = (): boolean =>
+      this.#queue.length - this.#written > this.#limits.indexQueueRowsMax || this.#runs.length > RUNS_WAITING_MAX;
+    while (isOverfull() && this.#failure === undefined) this.#tryWork();
+    if (this.#isScheduled || !this.#isWorkDue) return;
+    this.#isScheduled = true;
+    setTimeout(() => this.#runSlice(), this.#limits.indexFlushDelayMs).unref();
+  }
+
+  #runSlice(): void {
+    this.#isScheduled = false;
+    if (this.#isClosed || this.#failure !== undefined || !this.#isWorkDue) return;
+    this.#tryWork();
+    if (this.#failure !== undefined || !this.#isWorkDue) return;
+    this.#isScheduled = true;
+    setImmediate(() => this.#runSlice());
+  }
+
+  /** One short piece of it: rows, then a run, then a part of a merge. */
+  #tryWork(): void {
+    this.#bytes = undefined;
+    const [run, ...later] = this.#runs;
+    try {
+      if (this.#queue.length > 0) this.#writeSlice();
+      else if (isFilled(later)) {
+        this.#database.runs.write(run);
+        this.#runs = later;
+      } else this.#database.runs.mergeSome();
+    } catch (error) {
+      this.#failure = error;
+      this.#queue = [];
+      this.#runs = [new PendingRun(this.#database.runs.end)];
+    }
+  }
+
+  #writeSlice(): void {
+    const rows = this.#queue.slice(this.#written, this.#written + this.#limits.indexSliceRows);
+    this.#database.write(rows, marksAfter(this.#database.marks, rows));
+    this.#written += rows.length;
+    for (const row of rows) this.#forget(row);
+    assert(this.#written <= this.#queue.length, "only queued rows were written");
+    // Under steady load the queue is never empty: drop the written half, or it would grow for ever.
+    if (this.#written * 2 < this.#queue.length) return;
+    this.#queue = this.#queue.slice(this.#written);
+    this.#written = 0;
+  }
+
+  /** A written row is found in the database from now on. */
+  #forget(row: IndexRow): void {
+    if (row.type === "block") this.#blocks.delete(row.blockHash);
+    else this.#operations.delete(row.height);
+  }
+}
+
+/** Complete runs that wait to be written; beyond it they are written at once. */
+const RUNS_WAITING_MAX = 2;
+
+const isFilled = (runs: PendingRun[]): runs is [PendingRun, ...PendingRun[]] => runs.length > 0;
+
+function marksAfter(marks: IndexMarks, rows: readonly IndexRow[]): IndexMarks {
+  let { finalHeight, operationHeight } = marks;
+  for (const row of rows) {
+    if (row.type === "block") finalHeight = row.height;
+    if (row.type === "operation") operationHeight = row.height;
+  }
+  return { finalHeight, operationHeight };
+}

@@ -1,0 +1,93 @@
+/** What the dashboard makes of the answers of nodes, without a browser. */
+
+import t from "tap";
+import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds.ts";
+import { bandsAfter, type TestnetStatus, testnetStatusOf } from "../../../client/dashboard/feed/testnet.ts";
+import { type VerdictInput, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
+import { createViewWindow, latestViewsOf, outcomesOf, type SeenView } from "../../../client/dashboard/feed/views.ts";
+
+const NOW = 1_000_000;
+
+/** As `/v1/views/latest` tells it: final after 20 ms, but for the views that are named lost. */
+function answerOf(views: readonly number[], { lost = [] as readonly number[], silent = [] as readonly number[] } = {}) {
+  const times = (atMs: number) => Object.fromEntries([0, 1, 2, 3].filter((each) => !silent.includes(each)).map((each) => [each, atMs]));
+  return {
+    ...{ timeMs: NOW + 5_000, finalHeight: 90, quietMs: 30, whyNotFinal: null, weights: [1, 1, 1, 1] },
+    views: views.map((view) => ({
+      ...{ view, startTimeMs: NOW + 5_000 - 100 * (100 - view), why: `view ${view}` },
+      ...(lost.includes(view)
+        ? { proposal: null, votesMs: {}, commitVotesMs: {}, timeoutsMs: times(60), certifiedMs: null, finalMs: null, executed: null }
+        : {
+            proposal: { leader: view % 4, height: view - 10, atMs: 5 },
+            ...{ votesMs: times(9), commitVotesMs: times(19), timeoutsMs: {}, certifiedMs: 10, finalMs: 20 },
+            executed: { atMs: 21, transactionCount: 3, sealedCount: 1, isBuilt: false },
+          }),
+    })),
+  };
+}
+
+const viewsOf = (...given: Parameters<typeof answerOf>): readonly SeenView[] => latestViewsOf(answerOf(...given), NOW)?.views ?? [];
+const RANGE = Array.from({ length: 40 }, (_, index) => 60 + index);
+
+t.test("latestViewsOf: times are those of this clock, and what is no answer is none", async (t) => {
+  const latest = latestViewsOf(answerOf([98, 99]), NOW);
+  t.match(latest, { finalHeight: 90, lastFinalMs: NOW - 30, views: [{ view: 98, startMs: NOW - 200 }, { startMs: NOW - 100 }] });
+  for (const value of [undefined, {}, { ...answerOf([1]), views: [{}] }, "<html>"]) t.equal(latestViewsOf(value, NOW), undefined);
+});
+
+t.test("createViewWindow: newer words about a view take the place of older ones; a new chain begins anew", async (t) => {
+  const window = createViewWindow(60_000);
+  window.take(viewsOf([97, 98], { lost: [98] }), NOW);
+  t.ok(window.next <= 86, "late votes are asked for");
+  window.take(viewsOf([98, 99]), NOW);
+  t.same(outcomesOf(window.views), ["final", "final", "final"]);
+  window.take(viewsOf([1, 2]), NOW);
+  t.equal(window.views.length, 2);
+});
+
+t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follows it", async (t) => {
+  const blocks = finalBlocksOf(viewsOf([96, 97, 98, 99], { lost: [97, 98] }));
+  t.same(
+    blocks.map(({ tookMs }) => tookMs),
+    [15, 220],
+  );
+  const seconds = secondsOf(blocks, { count: 3, nowMs: NOW });
+  t.same(seconds.transactions, [null, null, 6], "nothing is known of the time before the first block");
+  t.same([seconds.medianMs[2], seconds.worstMs[2]], [220, 220]);
+});
+
+t.test("verdictOf: the answer, and why", async (t) => {
+  const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
+  const input: VerdictInput = {
+    ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, toldWhy: undefined },
+    ...{ views: viewsOf(RANGE), weights: [1, 1, 1, 1] },
+  };
+  t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
+  t.match(verdictOf({ ...input, views: viewsOf(RANGE, { silent: [3] }) }), {
+    state: "final",
+    sentence: "v3 does not vote; the others are enough, but none of them may fail.",
+  });
+  const waiting = [node("v0", 90, "view 9: waiting for this node to propose"), node("v1", 90, "view 9: waiting for v0 to propose")];
+  t.match(verdictOf({ ...input, witnesses: waiting, lastFinalMs: NOW - 9_000 }), {
+    state: "stopped",
+    sentence: "View 9: waiting for v0 to propose.",
+  });
+  t.match(verdictOf({ ...input, lastFinalMs: NOW - 9_000, toldWhy: "only 1, 2 are up" }), {
+    state: "stopped",
+    sentence: "Only 1, 2 are up.",
+  });
+  t.match(verdictOf({ ...input, witnesses: [{ name: "v0", said: undefined }] }), { state: "unknown" });
+  t.match(verdictOf({ ...input, witnesses: [node("v0", 0)] }), { state: "starting" });
+});
+
+t.test("bandsAfter: faults and validators that are not up, from their beginning to their end", async (t) => {
+  const status = (faults: TestnetStatus["faults"], states: readonly string[]) =>
+    testnetStatusOf({ name: "local", faults, validators: states.map((state) => ({ state })) }) as TestnetStatus;
+  const begun = bandsAfter([], status([{ fault: "cut 0-3", forMs: 500 }], ["up", "killed"]), NOW);
+  t.same(begun, [
+    { label: "cut 0-3", fromMs: NOW - 500, toMs: undefined },
+    { label: "v1 killed", fromMs: NOW, toMs: undefined },
+  ]);
+  const healed = bandsAfter(begun, status([], ["up", "killed"]), NOW + 1_000);
+  t.match(healed, [{ toMs: NOW + 1_000 }, { label: "v1 killed", fromMs: NOW, toMs: undefined }]);
+});

@@ -1,0 +1,99 @@
+/** A node that follows the chain without a vote has nothing to ask for but what nobody sends it: without a link, what sealed lanes turned out to be.
+ *  Transactions reach it long after the blocks that order them, as on a busy machine, where their signatures wait for a worker. */
+
+import t, { type Test } from "tap";
+import type { Passing } from "../../../../simulator/cluster/hooks.ts";
+import { type ClusterNode, disagreements } from "../../../support/cluster.ts";
+import { createSealedCluster, type SealedCluster } from "../../../support/sealed_cluster.ts";
+
+const VALIDATORS = 4;
+const LATE_MS = 60;
+const SECONDS = 20;
+const SYNC_DELAY_MS = 500;
+/** What a node gets over a link alone. */
+const OPENING = new Set<string>(["shares", "seeds", "openingRequest", "proofRequest", "proofs"]);
+
+interface Following {
+  readonly cluster: SealedCluster;
+  readonly observer: ClusterNode;
+  /** What the observer has asked for since it was there. */
+  asked(): readonly string[];
+  /** Twenty transactions a second. Returns by how many blocks the observer was behind at most. */
+  work(): number;
+}
+
+/** `passes`: does this message reach the observer? */
+function follow(seed: number, passes: (passing: Passing, following: Following) => boolean): Following {
+  const cluster = createSealedCluster({ count: VALIDATORS, observers: 1, seed, config: { syncDelayMs: SYNC_DELAY_MS } });
+  const [validator, observer] = [cluster.nodes[0], cluster.nodes[VALIDATORS]] as [ClusterNode, ClusterNode];
+  cluster.generateKey();
+  cluster.run({ forMs: 2_000 });
+  const before = observer.effects.length;
+  const following: Following = {
+    cluster,
+    observer,
+    asked: () => observer.effects.slice(before).flatMap((effect) => (effect.type === "request" ? [effect.request.type] : [])),
+    work() {
+      let behindMax = 0;
+      for (let round = 0; round < 20 * SECONDS; round++) {
+        cluster.submitSealed(round % VALIDATORS, round % 8);
+        cluster.run({ forMs: 50 });
+        behindMax = Math.max(behindMax, validator.finalized.length - observer.finalized.length);
+      }
+      cluster.run({ forMs: 3_000 });
+      return behindMax;
+    },
+  };
+  cluster.filter = (passing) => passing.to !== VALIDATORS || passes(passing, following);
+  return following;
+}
+
+/** Holds transactions for the observer up, and lets everything else pass. */
+function delayTransactions({ from, message }: Passing, { cluster, observer }: Following): boolean {
+  if (message.type !== "transactions") return true;
+  const transactions = message.transactions.flatMap((bytes) => {
+    const parsed = observer.replica.parse(bytes);
+    return parsed.ok ? [parsed.transaction] : [];
+  });
+  const source = { type: "peer", sender: cluster.senderOf(cluster.nodes[from] as ClusterNode) } as const;
+  cluster.after(LATE_MS, () => cluster.inject(observer, { type: "transactions", source, transactions }));
+  return false;
+}
+
+function followed(t: Test, { cluster, observer }: Following): void {
+  const [validator] = cluster.nodes as [ClusterNode];
+  t.ok(validator.replica.status.executedHeight > 5 * SECONDS, "blocks came all the time");
+  t.equal(observer.replica.status.executedHeight, validator.replica.status.executedHeight, "the observer has executed them all");
+  t.same(disagreements(cluster.nodes), []);
+}
+
+t.test("observer: transactions come long after their blocks, it waits for them and asks for nothing", async (t) => {
+  const following = follow(1, delayTransactions);
+  following.work();
+  followed(t, following);
+  // A proposal may be overtaken by what is certified above it.
+  t.same(
+    following.asked().filter((type) => type !== "block"),
+    [],
+  );
+  t.ok(following.asked().length <= SECONDS / 5);
+});
+
+t.test("observer: a transaction never comes, it is asked for", async (t) => {
+  const following = follow(2, ({ kind }) => kind !== "transactions");
+  const { cluster, observer } = following;
+  const hash = cluster.submitSealed(0, 0);
+  const isExecuted = () => observer.finalized.some(({ receipts }) => receipts.some((receipt) => receipt.hash === hash));
+  t.ok(cluster.run({ forMs: 1_000, until: isExecuted }));
+  t.ok(following.asked().length <= 2);
+});
+
+t.test("observer without a link: every block has a sealed lane, one request a second brings the openings of many", async (t) => {
+  const following = follow(3, ({ kind }) => !OPENING.has(kind));
+  const behindMax = following.work();
+  followed(t, following);
+  const asked = following.asked();
+  t.same([...new Set(asked)], ["blocks"]);
+  t.ok(asked.length <= SECONDS + 4, `${asked.length} requests`);
+  t.ok(behindMax < 2 * 20, `never two seconds behind: ${behindMax} blocks`);
+});

@@ -1,0 +1,43 @@
+/** Command lines: what is read, what is refused, and what the help shows. */
+
+import t from "tap";
+import { helpOf, readOptions, readOptionsAndWords } from "../../../node/command/options.ts";
+
+const TABLE = {
+  load: { type: "string", value: "N", about: "transactions per second" },
+  only: { type: "string", multiple: true, value: "NAME", about: "may be repeated" },
+  "no-bids": { type: "boolean", about: "no bids" },
+  json: { type: "boolean" },
+  help: { type: "boolean", short: "h", about: "this text" },
+} as const;
+
+t.test("readOptionsAndWords: options in any order, with words between them", async (t) => {
+  const read = (...args: readonly string[]) => readOptionsAndWords(args, TABLE);
+  t.same(read("--load", "5", "a", "--json", "b"), { values: { load: "5", json: true }, words: ["a", "b"] });
+  t.same(read("--only", "a", "--only=b", "c"), { values: { only: ["a", "b"] }, words: ["c"] });
+  t.same(read("--load=", "--no-bids", "-h"), { values: { load: "", "no-bids": true, help: true }, words: [] });
+  t.same(read("--load=-5", "--", "--json"), { values: { load: "-5" }, words: ["--json"] });
+});
+
+t.test("readOptions: mistakes are named, with what may have been meant", async (t) => {
+  const cases: readonly (readonly [readonly string[], RegExp])[] = [
+    [["--laod", "5"], /unknown option '--laod' \(Did you mean --load\?\); --help lists the options/],
+    [["--load"], /'--load <N>' argument missing/],
+    [["--load", "--json"], /--load needs a value, not "--json"/],
+    [["--json=true"], /unknown option '--json=true'/],
+    [["keygne"], /"keygne" is no command or option of this program \(did you mean "keygen"\?\); see --help/],
+  ];
+  for (const [args, message] of cases) t.throws(() => readOptions(args, TABLE, ["keygen"]), { code: "usage", message }, args.join(" "));
+});
+
+t.test("helpOf: usage, options with what they say, examples", async (t) => {
+  const text = helpOf(TABLE, {
+    usage: "npm run x -- [options]",
+    about: "Does x.",
+    examples: ["npm run x -- --load 5"],
+    notes: "Exit codes: 0.",
+  });
+  t.match(text, /^Usage: npm run x -- \[options\]\n\nDoes x\.\n\nOptions:\n {2}--load <N> +transactions per second\n/);
+  t.match(text, /Examples:\n {2}npm run x -- --load 5\n\nExit codes: 0\.$/);
+  t.notMatch(text, /--json/, "what has no words is not shown");
+});

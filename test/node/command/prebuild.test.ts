@@ -1,0 +1,101 @@
+/** The prebuild: what names it, that its programs run, and that nothing depends on its being there. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import t from "tap";
+import {
+  findPrebuilt,
+  PREBUILT_FOLDERS,
+  PREBUILT_PROGRAMS,
+  prebuildNameOf,
+  prebuildPlace,
+  runProgram,
+} from "../../../node/command/prebuild.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { makePrebuild, PREBUILDS_MAX, providePrebuild } from "../../../scripts/package/prebuild.ts";
+
+const ONLY_WITH_PREBUILDS = { skip: prebuildPlace() === undefined };
+
+function makeCheckout(root: string): string {
+  for (const folder of [...PREBUILT_FOLDERS, "node_modules", "node/rpc", "docs"]) mkdirSync(join(root, folder), { recursive: true });
+  for (const file of ["node_modules/.package-lock.json", "package-lock.json", "package.json", "tsconfig.json", "node/rpc/app.ts"])
+    writeFileSync(join(root, file), "1");
+  utimesSync(join(root, "node/rpc/app.ts"), 1, 1);
+  return root;
+}
+
+t.test("prebuildNameOf: whatever a prebuild is made of changes its name, and nothing else does", async (t) => {
+  const root = makeCheckout(join(t.testdir(), "one"));
+  const names = [prebuildNameOf(root)];
+  t.match(names[0], /^[0-9a-f]{32}$/);
+  writeFileSync(join(root, "node", "README.md"), "words");
+  t.equal(prebuildNameOf(root), names[0], "a page");
+  const changes: Record<string, () => void> = {
+    "a source, at the same length and time": () => {
+      writeFileSync(join(root, "node/rpc/app.ts"), "2");
+      utimesSync(join(root, "node/rpc/app.ts"), 1, 1);
+    },
+    "its name": () => renameSync(join(root, "node/rpc/app.ts"), join(root, "node/rpc/core.ts")),
+    "a new source": () => writeFileSync(join(root, "types/ids.ts"), ""),
+    "other packages": () => writeFileSync(join(root, "node_modules/.package-lock.json"), "2"),
+    "packages that another installer brought": () => writeFileSync(join(root, "package-lock.json"), "2"),
+    "the compiler's options": () => writeFileSync(join(root, "tsconfig.json"), "2"),
+  };
+  for (const [what, change] of Object.entries(changes)) {
+    change();
+    t.notOk(names.includes(prebuildNameOf(root)), what);
+    names.push(prebuildNameOf(root));
+  }
+  t.not(prebuildNameOf(makeCheckout(join(t.testdirName, "two"))), names[0], "another place");
+  rmSync(join(root, "simulator"), { recursive: true });
+  t.equal(prebuildNameOf(root), undefined, "a checkout that is not whole has none");
+});
+
+t.test("runProgram: from the prebuild where it has the program, otherwise from the sources", async (t) => {
+  const place = t.testdir({ "testnet_launcher.mjs": 'process.env.RAN_FROM = "prebuild";' });
+  const fromSources = async (): Promise<void> => void Object.assign(process.env, { RAN_FROM: "sources" });
+  await runProgram("testnet/launcher.ts", fromSources, place);
+  t.equal(process.env.RAN_FROM, "prebuild");
+  await runProgram("testnet/launcher.ts", fromSources, join(place, "gone"));
+  t.equal(process.env.RAN_FROM, "sources");
+});
+
+t.test("makePrebuild: all programs are in it and answer as their sources do; the oldest prebuilds go", ONLY_WITH_PREBUILDS, async (t) => {
+  // Beside the packages, where a prebuild finds the native ones.
+  const prebuilds = join(PROJECT_ROOT, "node_modules", ".cache", `prebuild-test-${process.pid}`);
+  t.teardown(() => rmSync(prebuilds, { recursive: true, force: true }));
+  for (let age = 1; age <= PREBUILDS_MAX; age++) {
+    mkdirSync(join(prebuilds, `old${age}`), { recursive: true });
+    utimesSync(join(prebuilds, `old${age}`), 1_000 - age, 1_000 - age);
+  }
+  const place = join(prebuilds, "new");
+  await makePrebuild(place, () => true);
+  for (const program of PREBUILT_PROGRAMS) t.ok(findPrebuilt(program, place), program);
+  t.equal(readdirSync(prebuilds).length, PREBUILDS_MAX);
+  t.notOk(existsSync(join(prebuilds, `old${PREBUILDS_MAX}`)));
+
+  const help = (file: string): string =>
+    execFileSync(process.execPath, [file, "--help"], { encoding: "utf8", env: { ...process.env, SEALSTONE_SOURCES: "1" } });
+  t.equal(help(findPrebuilt("scripts/programs/validator.ts", place) ?? ""), help(join(PROJECT_ROOT, "scripts/validator.ts")));
+
+  await makePrebuild(join(prebuilds, "overtaken"), () => false);
+  t.equal(readdirSync(prebuilds).filter((name) => name.startsWith("overtaken")).length, 0, "a source was saved meanwhile");
+});
+
+t.test("providePrebuild: where none can be made, there is none and no error", async (t) => {
+  const place = join(t.testdir({ file: "" }), "file", "prebuild");
+  await providePrebuild(place);
+  t.notOk(existsSync(place));
+});
+
+t.test("commandLineOf: validators of a testnet run the prebuild, unless the sources are asked for", ONLY_WITH_PREBUILDS, async (t) => {
+  await providePrebuild();
+  const fileOf = (checkout?: string) => commandLineOf(OWN_RUNTIME, "testnet/launcher.ts", [], checkout).args.at(-1);
+  t.equal(fileOf(), join(prebuildPlace() ?? "", "testnet_launcher.mjs"));
+  t.equal(fileOf("/other"), join("/other", "testnet/launcher.ts"), "another release");
+  process.env.SEALSTONE_SOURCES = "1";
+  t.teardown(() => void Reflect.deleteProperty(process.env, "SEALSTONE_SOURCES"));
+  t.equal(fileOf(), join(PROJECT_ROOT, "testnet/launcher.ts"));
+});

@@ -1,0 +1,42 @@
+/** The bounded map of the product: beyond its bound it forgets the entry that was set or read longest ago. */
+
+import { LRUCache } from "lru-cache";
+import { assert } from "../assert.ts";
+
+export type BoundedMap<Key extends string | number, Value extends {}> = LRUCache<Key, Value>;
+
+export interface BoundedMapOptions<Value> {
+  /** Hears of every value that leaves, whatever the reason. */
+  readonly onForget?: (value: Value) => void;
+  /** A second bound. What is larger by itself is not kept. */
+  readonly bytes?: { readonly max: number; readonly of: (value: Value) => number };
+}
+
+/** Without `bytes` the entries are counted by size and not by number, or the room for all of them would be taken at once: 15 ms for 65,536. */
+export function createBoundedMap<Key extends string | number, Value extends {}>(
+  countMax: number,
+  { onForget, bytes }: BoundedMapOptions<Value> = {},
+): BoundedMap<Key, Value> {
+  assert(countMax > 0, "a bounded map holds at least one entry");
+  const dispose = onForget === undefined ? {} : { dispose: onForget };
+  if (bytes !== undefined) return new LRUCache<Key, Value>({ max: countMax, maxSize: bytes.max, sizeCalculation: bytes.of, ...dispose });
+  return new LRUCache<Key, Value>({ maxSize: countMax, sizeCalculation: () => 1, ...dispose });
+}
+
+export interface BoundedCache<Key extends string | number, Value extends {}> {
+  get(key: Key): Value | undefined;
+  /** `bytes` measures the value. What is larger than the whole cache is not kept. */
+  set(key: Key, value: Value, bytes: number): void;
+}
+
+/** Bounded by entries and by bytes. */
+export function createBoundedCache<Key extends string | number, Value extends {}>(limits: {
+  readonly cacheEntriesMax: number;
+  readonly cacheBytesMax: number;
+}): BoundedCache<Key, Value> {
+  const cache = new LRUCache<Key, Value>({ max: limits.cacheEntriesMax, maxSize: limits.cacheBytesMax });
+  return {
+    get: (key) => cache.get(key),
+    set: (key, value, bytes) => void cache.set(key, value, { size: Math.max(1, bytes) }),
+  };
+}

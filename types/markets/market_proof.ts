@@ -1,0 +1,209 @@
+/** What shows something of the markets to whoever has a certified state root: what happened at any height (X59), and what a subaccount holds and has open. Codecs only;
+ *  nodes make proofs, and the client verifies them.
+ *
+ *  The state is a container of eight fields, the markets the seventh and the list of heights the eighth. The markets are a container of eight more: subaccounts
+ *  the third, holdings the fourth and orders the fifth. Siblings go from a leaf up to the root, without the length of a list, which is mixed in after the list's depth. */
+
+import { type Codec, defineCodec, ssz } from "../codec.ts";
+import { Height } from "../ids.ts";
+import { MARKET_EVENT_BYTES } from "./market_event.ts";
+
+/** log2 of the most entries in each list. */
+export const EVENTS_DEPTH = 24;
+export const RECEIPTS_DEPTH = 15;
+export const HISTORY_DEPTH = 40;
+export const SUBACCOUNTS_DEPTH = 26;
+export const HOLDINGS_DEPTH = 28;
+export const ORDERS_DEPTH = 22;
+/** Places in the two containers. */
+export const STATE_FIELDS = { markets: 6, history: 7 } as const;
+export const MARKET_FIELDS = { subaccounts: 2, holdings: 3, orders: 4 } as const;
+export const CONTAINER_DEPTH = 3;
+
+const RECORD_BYTES = 128;
+const HOLDINGS_MAX = 1_024;
+const OPERATION_CODES_MAX = 1_024;
+
+export interface MarketEventProof {
+  readonly height: Height;
+  /** Of its height, from 0. */
+  readonly index: number;
+  /** For `decodeMarketEvents`. */
+  readonly event: Uint8Array;
+  readonly eventCount: number;
+  readonly eventSiblings: readonly Uint8Array[];
+  /** The other half of the height's entry. */
+  readonly receiptsRoot: Uint8Array;
+  /** Entries of the list: one more than the height of the state. */
+  readonly historyCount: number;
+  readonly historySiblings: readonly Uint8Array[];
+  readonly stateSiblings: readonly Uint8Array[];
+}
+
+export interface ReceiptProof extends Pick<MarketEventProof, "height" | "historyCount" | "historySiblings" | "stateSiblings"> {
+  /** In the order of execution, from 0. */
+  readonly index: number;
+  readonly code: number;
+  /** One byte for each operation. */
+  readonly operationCodes: Uint8Array;
+  readonly receiptCount: number;
+  readonly receiptSiblings: readonly Uint8Array[];
+  /** The other half of the height's entry. */
+  readonly eventsRoot: Uint8Array;
+}
+
+export interface ProvenLeaf {
+  readonly slot: number;
+  /** 128 bytes. */
+  readonly record: Uint8Array;
+  readonly siblings: readonly Uint8Array[];
+}
+
+export interface SubaccountProof {
+  readonly subaccount: ProvenLeaf;
+  readonly subaccountCount: number;
+  /** All of them, in the order in which they name each other. */
+  readonly holdings: readonly ProvenLeaf[];
+  readonly holdingCount: number;
+  /** From the roots of the two tables. */
+  readonly subaccountsSiblings: readonly Uint8Array[];
+  readonly holdingsSiblings: readonly Uint8Array[];
+}
+
+/** An open order, and the subaccount that it names by its slot. */
+export interface OrderProof extends Pick<SubaccountProof, "subaccount" | "subaccountCount" | "subaccountsSiblings"> {
+  readonly order: ProvenLeaf;
+  readonly orderCount: number;
+  readonly ordersSiblings: readonly Uint8Array[];
+}
+
+const hashes = (countMax: number) => ssz.list(ssz.bytes(32), countMax);
+
+export const marketEventProofCodec: Codec<MarketEventProof> = defineCodec({
+  name: "MarketEventProof",
+  version: 1,
+  type: ssz.container(
+    {
+      height: ssz.uint64,
+      index: ssz.uint32,
+      event: ssz.bytes(MARKET_EVENT_BYTES),
+      eventCount: ssz.uint32,
+      eventSiblings: hashes(EVENTS_DEPTH),
+      receiptsRoot: ssz.bytes(32),
+      historyCount: ssz.uint64,
+      historySiblings: hashes(HISTORY_DEPTH),
+      stateSiblings: hashes(CONTAINER_DEPTH),
+    },
+    "MarketEventProof",
+  ),
+  bytesMax: 4_096,
+  toSsz: (proof: MarketEventProof) => ({
+    ...proof,
+    eventSiblings: [...proof.eventSiblings],
+    historySiblings: [...proof.historySiblings],
+    stateSiblings: [...proof.stateSiblings],
+  }),
+  fromSsz(value) {
+    const { index, eventCount, height, historyCount, eventSiblings, historySiblings, stateSiblings } = value;
+    const lengths = [eventSiblings.length, historySiblings.length, stateSiblings.length];
+    const isWhole = lengths.join() === [EVENTS_DEPTH, HISTORY_DEPTH, CONTAINER_DEPTH].join();
+    return isWhole && index < eventCount && height < historyCount ? { ...value, height: Height.of(height) } : undefined;
+  },
+});
+
+export const receiptProofCodec: Codec<ReceiptProof> = defineCodec({
+  name: "ReceiptProof",
+  version: 1,
+  type: ssz.container(
+    {
+      height: ssz.uint64,
+      index: ssz.uint32,
+      code: ssz.uint16,
+      operationCodes: ssz.byteList(OPERATION_CODES_MAX),
+      receiptCount: ssz.uint32,
+      receiptSiblings: hashes(RECEIPTS_DEPTH),
+      eventsRoot: ssz.bytes(32),
+      historyCount: ssz.uint64,
+      historySiblings: hashes(HISTORY_DEPTH),
+      stateSiblings: hashes(CONTAINER_DEPTH),
+    },
+    "ReceiptProof",
+  ),
+  bytesMax: 4_096,
+  toSsz: (proof: ReceiptProof) => ({
+    ...proof,
+    receiptSiblings: [...proof.receiptSiblings],
+    historySiblings: [...proof.historySiblings],
+    stateSiblings: [...proof.stateSiblings],
+  }),
+  fromSsz(value) {
+    const { index, receiptCount, height, historyCount, receiptSiblings, historySiblings, stateSiblings } = value;
+    const lengths = [receiptSiblings.length, historySiblings.length, stateSiblings.length];
+    const isWhole = lengths.join() === [RECEIPTS_DEPTH, HISTORY_DEPTH, CONTAINER_DEPTH].join();
+    return isWhole && index < receiptCount && height < historyCount ? { ...value, height: Height.of(height) } : undefined;
+  },
+});
+
+const leafType = (depth: number) =>
+  ssz.container({ slot: ssz.uint32, record: ssz.bytes(RECORD_BYTES), siblings: hashes(depth) }, "ProvenLeaf");
+const leafToSsz = (leaf: ProvenLeaf) => ({ ...leaf, siblings: [...leaf.siblings] });
+
+export const subaccountProofCodec: Codec<SubaccountProof> = defineCodec({
+  name: "SubaccountProof",
+  version: 1,
+  type: ssz.container(
+    {
+      subaccount: leafType(SUBACCOUNTS_DEPTH),
+      subaccountCount: ssz.uint32,
+      holdings: ssz.list(leafType(HOLDINGS_DEPTH), HOLDINGS_MAX),
+      holdingCount: ssz.uint32,
+      subaccountsSiblings: hashes(2 * CONTAINER_DEPTH),
+      holdingsSiblings: hashes(2 * CONTAINER_DEPTH),
+    },
+    "SubaccountProof",
+  ),
+  bytesMax: 2 * 1024 * 1024,
+  toSsz: (proof: SubaccountProof) => ({
+    ...proof,
+    subaccount: leafToSsz(proof.subaccount),
+    holdings: proof.holdings.map(leafToSsz),
+    subaccountsSiblings: [...proof.subaccountsSiblings],
+    holdingsSiblings: [...proof.holdingsSiblings],
+  }),
+  fromSsz(value) {
+    const { subaccount, holdings, subaccountsSiblings, holdingsSiblings } = value;
+    const areWhole =
+      subaccount.siblings.length === SUBACCOUNTS_DEPTH && holdings.every(({ siblings }) => siblings.length === HOLDINGS_DEPTH);
+    const isLedUp = subaccountsSiblings.length === 2 * CONTAINER_DEPTH && holdingsSiblings.length === 2 * CONTAINER_DEPTH;
+    return areWhole && isLedUp ? value : undefined;
+  },
+});
+
+export const orderProofCodec: Codec<OrderProof> = defineCodec({
+  name: "OrderProof",
+  version: 1,
+  type: ssz.container(
+    {
+      subaccount: leafType(SUBACCOUNTS_DEPTH),
+      subaccountCount: ssz.uint32,
+      order: leafType(ORDERS_DEPTH),
+      orderCount: ssz.uint32,
+      subaccountsSiblings: hashes(2 * CONTAINER_DEPTH),
+      ordersSiblings: hashes(2 * CONTAINER_DEPTH),
+    },
+    "OrderProof",
+  ),
+  bytesMax: 4_096,
+  toSsz: (proof: OrderProof) => ({
+    ...proof,
+    subaccount: leafToSsz(proof.subaccount),
+    order: leafToSsz(proof.order),
+    subaccountsSiblings: [...proof.subaccountsSiblings],
+    ordersSiblings: [...proof.ordersSiblings],
+  }),
+  fromSsz(value) {
+    const { subaccount, order, subaccountsSiblings, ordersSiblings } = value;
+    const lengths = [subaccount.siblings.length, order.siblings.length, subaccountsSiblings.length, ordersSiblings.length];
+    return lengths.join() === [SUBACCOUNTS_DEPTH, ORDERS_DEPTH, 2 * CONTAINER_DEPTH, 2 * CONTAINER_DEPTH].join() ? value : undefined;
+  },
+});

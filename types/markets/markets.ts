@@ -1,0 +1,178 @@
+/** Markets as every part of the system sees them: what a chain chooses for them, their terms, and what reads answer. The rules (X1 to X28)
+ *  belong to the ledger. Amounts are numbers: markets count in grains, of which there are less than 2^52 of any asset. */
+
+import { asciiBytes } from "../bytes.ts";
+import { hashFromBytes } from "../codec.ts";
+import type { AccountId } from "../ids.ts";
+
+/** Reserved account in which everything lies that the markets hold. It is no sender on a chain with markets. */
+export const MARKETS_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone markets account 000001"));
+
+/** Stands for all markets where an operation names one. */
+export const ALL_MARKETS = 2 ** 32 - 1;
+/** Ids that users choose for orders are below this; those of quotes begin here. */
+export const ORDER_ID_MAX = 2 ** 52;
+export const QUOTE_LAYERS = 16;
+
+/** noTakers: orders rest and nothing trades, while a first book builds up. */
+export const MARKET_STATES = { open: 0, noTakers: 1, cancelsOnly: 2 } as const;
+export type MarketState = keyof typeof MARKET_STATES;
+
+export type Side = "buy" | "sell";
+
+/** What trading costs whoever has traded `fromUnits` or more within 30 days, in millionths of the value. */
+export interface FeeLevel {
+  readonly fromUnits: number;
+  readonly takerPpm: number;
+  /** Below zero: what the maker gets. */
+  readonly makerPpm: number;
+}
+
+/** What all validators of a chain with markets share. */
+export interface MarketParameters {
+  /** Admits assets, opens markets and sets their state; its subaccount 0 takes the fees of trades. */
+  readonly venue: AccountId;
+  /** For opening a subaccount, in the smallest unit of the chain's fee asset; never 0. */
+  readonly subaccountFee: bigint;
+  /** The least value of a new order, in units of the asset that the price is in. */
+  readonly orderUnitsMin: number;
+  /** How far from the first price that it meets a taker may trade, in millionths. */
+  readonly bandPpm: number;
+  /** Ascending; the first begins at 0. */
+  readonly feeLevels: readonly FeeLevel[];
+}
+
+/** What a venue that chooses nothing gets. */
+export const DEFAULT_MARKET_FIGURES = {
+  orderUnitsMin: 10,
+  bandPpm: 100_000,
+  feeLevels: [
+    { fromUnits: 0, takerPpm: 450, makerPpm: 100 },
+    { fromUnits: 5_000_000, takerPpm: 400, makerPpm: 50 },
+    { fromUnits: 25_000_000, takerPpm: 350, makerPpm: 0 },
+    { fromUnits: 100_000_000, takerPpm: 300, makerPpm: -10 },
+    { fromUnits: 500_000_000, takerPpm: 250, makerPpm: -20 },
+  ],
+} as const satisfies Partial<MarketParameters>;
+
+/** An asset that the venue has admitted. */
+export interface MarketAsset {
+  readonly asset: number;
+  /** A grain is 10^grainDigits of the asset's smallest units. */
+  readonly grainDigits: number;
+  /** Grains that make about a dollar; 0: no prices are quoted in it. */
+  readonly unit: number;
+  /** Grains of it in all subaccounts together. */
+  readonly held: number;
+}
+
+export interface Market {
+  readonly market: number;
+  readonly base: number;
+  readonly quote: number;
+  /** Grains of `base` that a size of 1 is. */
+  readonly lot: number;
+  /** Grains of `quote` that one lot at a price of 1 is worth. */
+  readonly tickValue: number;
+  readonly state: MarketState;
+}
+
+export interface BookLevel {
+  /** In ticks. */
+  readonly price: number;
+  /** In lots, of all orders at this price. */
+  readonly size: number;
+  readonly orders: number;
+}
+
+export interface Book {
+  readonly market: number;
+  /** Best prices first. */
+  readonly bids: readonly BookLevel[];
+  readonly asks: readonly BookLevel[];
+}
+
+export interface SubaccountId {
+  readonly owner: AccountId;
+  /** 0 to 65,535. */
+  readonly number: number;
+}
+
+/** In grains. */
+export interface Holding {
+  readonly asset: number;
+  readonly free: number;
+  /** What open orders may need. */
+  readonly reserved: number;
+  /** Value traded in the current 30 days and in the 30 days before, where prices are quoted in this asset. */
+  readonly volume: number;
+  readonly volumeBefore: number;
+}
+
+export interface Subaccount extends SubaccountId {
+  /** How events name it. */
+  readonly slot: number;
+  readonly holdings: readonly Holding[];
+  readonly openOrders: number;
+  /** Above this height all its orders are cancelled; 0: never. */
+  readonly cancelAfter: number;
+  /** A quote needs this number or a higher one. */
+  readonly quoteNumber: number;
+}
+
+export type AgentRights = "none" | "cancel" | "trade";
+
+/** What an account may do for somebody else's subaccount. */
+export interface Agent {
+  readonly key: AccountId;
+  readonly serves: SubaccountId;
+  readonly rights: AgentRights;
+  /** ALL_MARKETS or one. */
+  readonly market: number;
+  /** Until this block time; 0: no end. */
+  readonly tillMs: number;
+}
+
+/** An order that rests in the book. */
+export interface OpenOrder {
+  readonly market: number;
+  readonly id: number;
+  readonly side: Side;
+  readonly price: number;
+  /** Lots that are still open. */
+  readonly size: number;
+  /** 0: no end. */
+  readonly tillMs: number;
+  /** Of two orders at one price, the lower one trades first. */
+  readonly place: number;
+}
+
+/** Reads of the state after the last executed block. */
+export interface MarketsReader {
+  readonly parameters: MarketParameters;
+  assets(): readonly MarketAsset[];
+  markets(): readonly Market[];
+  market(market: number): Market | undefined;
+  /** At most `depth` prices of each side. */
+  book(query: { readonly market: number; readonly depth: number }): Book | undefined;
+  subaccount(id: SubaccountId): Subaccount | undefined;
+  /** Whose subaccount events mean by this slot. One that is closed keeps its name until the next block. */
+  subaccountAt(slot: number): SubaccountId | undefined;
+  holding(query: SubaccountId & { readonly asset: number }): Holding | undefined;
+  /** By id; of one market or, left out, of all. */
+  openOrders(query: SubaccountId & { readonly market?: number | undefined }): readonly OpenOrder[];
+  /** Undefined: this account serves nobody. */
+  agent(key: AccountId): Agent | undefined;
+}
+
+/** The id of the order that a quote keeps on one side of a layer. */
+export function quoteOrderId({ market, layer, side }: { readonly market: number; readonly layer: number; readonly side: Side }): number {
+  return ORDER_ID_MAX + (market * QUOTE_LAYERS + layer) * 2 + (side === "sell" ? 1 : 0);
+}
+
+/** Undefined: the id is one that a user chose. */
+export function quoteOfOrderId(id: number): { readonly market: number; readonly layer: number; readonly side: Side } | undefined {
+  if (id < ORDER_ID_MAX) return undefined;
+  const place = Math.floor((id - ORDER_ID_MAX) / 2);
+  return { market: Math.floor(place / QUOTE_LAYERS), layer: place % QUOTE_LAYERS, side: id % 2 === 1 ? "sell" : "buy" };
+}

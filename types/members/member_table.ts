@@ -1,0 +1,79 @@
+/** All that the state holds of members: they themselves, the sets that evidence is judged by (E21), and the keys that were convicted (E22). */
+
+import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import type { AccountId, ValidatorSetHash } from "../ids.ts";
+import { type Member, membersCodec, type SigningKeys } from "./members.ts";
+
+/** Twice the epochs that the default figures allow while evidence counts. Of more, the oldest are forgotten; so are convictions. */
+export const LIABLE_SETS_MAX = 4_096;
+export const CONVICTIONS_MAX = 1_024;
+
+/** A validator set that still answers for what it has signed. */
+export interface LiableSet {
+  readonly hash: ValidatorSetHash;
+  /** What was signed before the chain had members is nobody's to answer for. */
+  readonly firstView: number;
+  /** 0: it is the present one. */
+  readonly endMs: number;
+}
+
+export interface Conviction extends SigningKeys {
+  readonly member: AccountId;
+  /** Of the two signatures. */
+  readonly epoch: number;
+  readonly view: number;
+  /** Of the block that holds the evidence. */
+  readonly height: number;
+  readonly fine: bigint;
+}
+
+/** Sets and convictions stand oldest first. */
+export interface MemberTable {
+  readonly members: readonly Member[];
+  readonly sets: readonly LiableSet[];
+  readonly convictions: readonly Conviction[];
+}
+
+const convictionType = ssz.container(
+  {
+    ...{ member: ssz.bytes(32), blsPublicKey: ssz.bytes(48), ed25519PublicKey: ssz.bytes(32) },
+    ...{ epoch: ssz.uint64, view: ssz.uint64, height: ssz.uint64, fine: ssz.uint128 },
+  },
+  "Conviction",
+);
+
+export const memberTableCodec: Codec<MemberTable> = defineCodec({
+  name: "MemberTable",
+  version: 1,
+  type: ssz.container(
+    {
+      members: ssz.byteList(membersCodec.bytesMax),
+      sets: ssz.list(ssz.container({ hash: ssz.bytes(32), firstView: ssz.uint64, endMs: ssz.uint64 }, "LiableSet"), LIABLE_SETS_MAX),
+      convictions: ssz.list(convictionType, CONVICTIONS_MAX),
+    },
+    "MemberTable",
+  ),
+  bytesMax: membersCodec.bytesMax + 512 * 1024,
+  toSsz: ({ members, sets, convictions }: MemberTable) => ({
+    members: membersCodec.encode(members),
+    sets: sets.map((set) => ({ ...set, hash: hashToBytes(set.hash) })),
+    convictions: convictions.map((each) => ({
+      ...each,
+      member: hashToBytes(each.member),
+      ed25519PublicKey: hashToBytes(each.ed25519PublicKey),
+    })),
+  }),
+  fromSsz: (value) => {
+    const members = membersCodec.decode(value.members);
+    if (!members.ok) return undefined;
+    return {
+      members: members.value,
+      sets: value.sets.map((set) => ({ ...set, hash: hashFromBytes<ValidatorSetHash>(set.hash) })),
+      convictions: value.convictions.map((each) => ({
+        ...each,
+        member: hashFromBytes<AccountId>(each.member),
+        ed25519PublicKey: hashFromBytes<string>(each.ed25519PublicKey),
+      })),
+    };
+  },
+});

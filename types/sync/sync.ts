@@ -1,0 +1,358 @@
+/** Messages of the request/response protocols: status, pages of headers, blocks, certificates, transactions.
+ *  A request names what it wants; the response is checked against it (failure 7).
+ *
+ *  Catching up asks for headers first: from a certified block down to what the asker has, page by page, each checked by hash on arrival.
+ *  Then for the blocks that they name, from any number of peers, whose openings may come in parts. `CHAIN_REQUESTS` travel by a protocol of
+ *  their own, which nodes of release 35ac78c do not know; those are asked by `finalBlocks` and `block`. */
+
+import type { ChunkName } from "../application.ts";
+import { assert, unreachable } from "../assert.ts";
+import {
+  BLOCK_BYTES_MAX,
+  type Block,
+  type BlockHeader,
+  blockCodec,
+  blockHeaderCodec,
+  ENDING_HEADERS,
+  type HeaderForm,
+  PLAIN_HEADERS,
+} from "../blocks/block.ts";
+import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../blocks/boundary.ts";
+import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../ids.ts";
+import {
+  BODY_REQUEST_TRANSACTIONS_MAX,
+  PAGE_HEADERS_MAX,
+  RANGE_BLOCKS_MAX,
+  RANGE_BYTES_MAX,
+  RANGE_CERTIFICATES_MAX,
+  RANGE_HEADERS_MAX,
+  RESPONSE_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
+} from "../limits.ts";
+import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "../sealing/opening_message.ts";
+import type { Opening } from "../sealing/sealing.ts";
+import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
+import { headOfParts, partsIn } from "./parts_answer.ts";
+import { REQUEST_TYPES } from "./sync_request.ts";
+
+/** Where a peer stands; exchanged on connect, on change of height at intervals, and on request. */
+export interface PeerStatus {
+  readonly epoch: Epoch;
+  readonly view: View;
+  readonly finalHeight: Height;
+  readonly finalHash: BlockHash;
+  /** Lowest height whose block this peer can serve. */
+  readonly oldestHeight: Height;
+}
+
+export type SyncRequest =
+  | { readonly type: "status" }
+  /** Headers that end with `last` and go down to `fromHeight` at the lowest. Without `last` they end with the block of a CC that makes
+   *  `fromHeight` final, the highest that fits a page or else the nearest. */
+  | { readonly type: "headers"; readonly fromHeight: Height; readonly last: BlockHash | undefined }
+  /** Blocks of consecutive heights from `fromHeight` on, with what they had to open. `openingsFrom` above 0: of the one block named only openings,
+   *  from that position on. */
+  | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
+  /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
+  | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }
+  /** One block by hash, final or not. */
+  | { readonly type: "block"; readonly hash: BlockHash }
+  /** Timeout certificates of views in [fromView, toView]. */
+  | { readonly type: "timeoutCertificates"; readonly fromView: View; readonly toView: View }
+  /** Transactions of a proposed block by hash. */
+  | { readonly type: "transactions"; readonly hashes: readonly TransactionHash[] }
+  /** E11: how epochs ended, from this one on. */
+  | { readonly type: "boundaries"; readonly fromEpoch: Epoch }
+  /** The newest snapshot of a common height from `fromHeight` on, with what proves its root (E26). */
+  | { readonly type: "snapshot"; readonly fromHeight: Height }
+  /** Parts of snapshots by name: chunks of the application's state. */
+  | { readonly type: "parts"; readonly names: readonly ChunkName[] }
+  /** The state of key generation by its SHA-256. */
+  | { readonly type: "keygen"; readonly name: ChunkName };
+
+export type SyncResponse =
+  | { readonly type: "status"; readonly status: PeerStatus }
+  /** Ascending, each the parent of the next. The certificate is there when the request named no last block, or when they end with another one. */
+  | { readonly type: "headers"; readonly headers: readonly BlockHeader[]; readonly certificate: Certificate | undefined }
+  /** The first of the named blocks, as many as fit, and openings of each; the last of them may be continued. A block that its server has not
+   *  opened comes without. */
+  | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly Opening[])[] }
+  | {
+      readonly type: "finalBlocks";
+      readonly blocks: readonly Block[];
+      /** What the sealed lane of each block turned out to be; empty where it has none. As many as blocks. */
+      readonly openings: readonly (readonly Opening[])[];
+      /** One CC may make more blocks final than a range holds: the headers from the last block up to the one that the CC is of. */
+      readonly trailingHeaders: readonly BlockHeader[];
+      readonly commitCertificate: Certificate | undefined;
+    }
+  | { readonly type: "block"; readonly block: Block | undefined }
+  | { readonly type: "timeoutCertificates"; readonly certificates: readonly Certificate[] }
+  | { readonly type: "transactions"; readonly transactions: readonly Uint8Array[] }
+  /** Of consecutive epochs, at most BOUNDARIES_MAX. */
+  | { readonly type: "boundaries"; readonly proofs: readonly BoundaryProof[] }
+  /** Headers from the first one that names the snapshot's height and root up to the one that the CC is of; none: there is no such snapshot. `manifest` in
+   *  pieces, before them the name of the state of key generation. */
+  | {
+      readonly type: "snapshot";
+      readonly headers: readonly BlockHeader[];
+      readonly certificate: Certificate | undefined;
+      readonly manifest: readonly Uint8Array[];
+    }
+  /** The first of the named parts, as many as are there. */
+  | { readonly type: "parts"; readonly parts: readonly Uint8Array[] }
+  /** In pieces. */
+  | { readonly type: "keygen"; readonly pieces: readonly Uint8Array[] };
+
+/** Does the answer say "I have nothing of that"? */
+export function isEmptyResponse(response: SyncResponse): boolean {
+  switch (response.type) {
+    case "status":
+      return false;
+    case "headers":
+      return response.headers.length === 0;
+    case "blocks":
+      return response.openings.length === 0;
+    case "finalBlocks":
+      return response.blocks.length === 0;
+    case "block":
+      return response.block === undefined;
+    case "timeoutCertificates":
+      return response.certificates.length === 0;
+    case "transactions":
+      return response.transactions.length === 0;
+    case "boundaries":
+      return response.proofs.length === 0;
+    case "snapshot":
+      return response.headers.length === 0;
+    case "parts":
+      return response.parts.length === 0;
+    case "keygen":
+      return response.pieces.length === 0;
+    default:
+      return unreachable(response);
+  }
+}
+
+/** What nodes of release 35ac78c do not understand. */
+export const CHAIN_REQUESTS: ReadonlySet<SyncRequest["type"]> = new Set(["headers", "blocks", "snapshot", "parts", "keygen"]);
+
+const statusType = ssz.container(
+  { epoch: ssz.uint64, view: ssz.uint64, finalHeight: ssz.uint64, finalHash: ssz.bytes(32), oldestHeight: ssz.uint64 },
+  "PeerStatus",
+);
+
+const responseFieldsOf = (form: HeaderForm) => ({
+  type: ssz.uint8,
+  status: ssz.list(statusType, 1),
+  blocks: ssz.list(ssz.byteList(BLOCK_BYTES_MAX), RANGE_BLOCKS_MAX),
+  openings: ssz.list(ssz.byteList(RANGE_BYTES_MAX), RANGE_BLOCKS_MAX),
+  headers: ssz.list(form.type, RANGE_HEADERS_MAX),
+  certificates: ssz.list(certificateType, RANGE_CERTIFICATES_MAX),
+  transactions: ssz.list(ssz.byteList(TRANSACTION_BYTES_MAX), BODY_REQUEST_TRANSACTIONS_MAX),
+});
+const responseType = ssz.container(responseFieldsOf(PLAIN_HEADERS), "SyncResponse");
+const endingResponseType = ssz.container(
+  { ...responseFieldsOf(ENDING_HEADERS), boundaries: ssz.list(ssz.byteList(boundaryCodec.bytesMax), BOUNDARIES_MAX) },
+  "EndingSyncResponse",
+);
+
+type ResponseSsz = ReturnType<typeof responseType.defaultValue>;
+
+function responseToSsz(response: SyncResponse, { toSsz: headerToSsz }: HeaderForm): ResponseSsz {
+  const type = REQUEST_TYPES.indexOf(response.type);
+  const flat: ResponseSsz = { type, status: [], blocks: [], openings: [], headers: [], certificates: [], transactions: [] };
+  switch (response.type) {
+    case "status":
+      return { ...flat, status: [{ ...response.status, finalHash: hashToBytes(response.status.finalHash) }] };
+    case "finalBlocks": {
+      const proof = response.commitCertificate;
+      return {
+        ...flat,
+        blocks: response.blocks.map(blockCodec.encode),
+        openings: response.openings.map(openingsCodec.encode),
+        headers: response.trailingHeaders.map(headerToSsz),
+        certificates: proof === undefined ? [] : [certificateToSsz(proof)],
+      };
+    }
+    case "headers": {
+      const proof = response.certificate;
+      return { ...flat, headers: response.headers.map(headerToSsz), certificates: proof === undefined ? [] : [certificateToSsz(proof)] };
+    }
+    case "blocks":
+      return { ...flat, blocks: response.blocks.map(blockCodec.encode), openings: response.openings.map(openingsCodec.encode) };
+    case "block":
+      return { ...flat, blocks: response.block === undefined ? [] : [blockCodec.encode(response.block)] };
+    case "timeoutCertificates":
+      return { ...flat, certificates: response.certificates.map(certificateToSsz) };
+    case "transactions":
+      return { ...flat, transactions: [...response.transactions] };
+    case "boundaries":
+      return flat;
+    case "snapshot": {
+      const { headers, certificate, manifest } = response;
+      const proof = certificate === undefined ? [] : [certificateToSsz(certificate)];
+      return { ...flat, headers: headers.map(headerToSsz), certificates: proof, transactions: [...manifest] };
+    }
+    case "parts":
+      return { ...flat, transactions: [...response.parts] };
+    case "keygen":
+      return { ...flat, transactions: [...response.pieces] };
+  }
+}
+
+function decodeAll<T, S>(values: readonly S[], decode: (value: S) => T | undefined): readonly T[] | undefined {
+  const decoded: T[] = [];
+  for (const value of values) {
+    const item = decode(value);
+    if (item === undefined) return undefined;
+    decoded.push(item);
+  }
+  return decoded;
+}
+
+function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderForm): SyncResponse | undefined {
+  const type = REQUEST_TYPES[value.type];
+  const blocks = decodeAll(value.blocks, (bytes) => {
+    const decoded = blockCodec.decode(bytes);
+    return decoded.ok ? decoded.value : undefined;
+  });
+  const openings = decodeAll(value.openings, (bytes) => {
+    const decoded = openingsCodec.decode(bytes);
+    return decoded.ok ? decoded.value : undefined;
+  });
+  const trailingHeaders = decodeAll(value.headers, headerFromSsz);
+  const certificates = decodeAll(value.certificates, certificateFromSsz);
+  const [status] = value.status;
+  if (type === undefined || blocks === undefined || openings === undefined || trailingHeaders === undefined || certificates === undefined)
+    return undefined;
+  const [firstBlock] = blocks;
+  const [firstCertificate] = certificates;
+  // Each type uses only its own fields; anything in another one is not canonical.
+  const uses = fieldsUsed(value);
+  switch (type) {
+    case "status":
+      if (uses !== "s" || status === undefined) return undefined;
+      return {
+        type,
+        status: {
+          epoch: Epoch.of(status.epoch),
+          view: View.of(status.view),
+          finalHeight: Height.of(status.finalHeight),
+          finalHash: hashFromBytes(status.finalHash),
+          oldestHeight: Height.of(status.oldestHeight),
+        },
+      };
+    case "finalBlocks": {
+      const isProven =
+        blocks.length > 0 ? certificates.length === 1 && firstCertificate?.ballot.kind === "commit" : certificates.length === 0;
+      if (!isProven || openings.length !== blocks.length || (uses !== "boc" && uses !== "bohc" && uses !== "")) return undefined;
+      return { type, blocks, openings, trailingHeaders, commitCertificate: firstCertificate };
+    }
+    case "headers":
+      if (certificates.length > 1 || (uses !== "h" && uses !== "hc" && uses !== "")) return undefined;
+      if (firstCertificate !== undefined && firstCertificate.ballot.kind !== "commit") return undefined;
+      return { type, headers: trailingHeaders, certificate: firstCertificate };
+    case "blocks": {
+      const isPart = uses === "o" && openings.length === 1;
+      return isPart || ((uses === "bo" || uses === "") && openings.length === blocks.length) ? { type, blocks, openings } : undefined;
+    }
+    case "block":
+      return (uses === "b" && blocks.length === 1) || uses === "" ? { type, block: firstBlock } : undefined;
+    case "timeoutCertificates":
+      return uses === "c" || uses === "" ? { type, certificates } : undefined;
+    case "transactions":
+      return uses === "t" || uses === "" ? { type, transactions: value.transactions } : undefined;
+    case "boundaries":
+      return undefined;
+    case "snapshot":
+      if ((uses !== "hct" && uses !== "") || certificates.length > 1 || (uses === "hct" && firstCertificate?.ballot.kind !== "commit"))
+        return undefined;
+      return { type, headers: trailingHeaders, certificate: firstCertificate, manifest: value.transactions };
+    case "parts":
+      return uses === "t" || uses === "" ? { type, parts: value.transactions } : undefined;
+    case "keygen":
+      return uses === "t" || uses === "" ? { type, pieces: value.transactions } : undefined;
+  }
+}
+
+/** The lists that hold something, one letter each, in the order of the container. */
+function fieldsUsed({ status, blocks, openings, headers, certificates, transactions }: ResponseSsz): string {
+  const lists: readonly (readonly [string, readonly unknown[]])[] = [
+    ["s", status],
+    ["b", blocks],
+    ["o", openings],
+    ["h", headers],
+    ["c", certificates],
+    ["t", transactions],
+  ];
+  return lists.map(([letter, list]) => (list.length > 0 ? letter : "")).join("");
+}
+
+const RANGE_OVERHEAD_BYTES =
+  1 + 25 + 64 + RANGE_BLOCKS_MAX * 8 + RANGE_HEADERS_MAX * blockHeaderCodec.bytesMax + RANGE_CERTIFICATES_MAX * CERTIFICATE_BYTES;
+assert(RANGE_OVERHEAD_BYTES + RANGE_BYTES_MAX <= RESPONSE_BYTES_MAX, "a range with its headers and its proof fits a response");
+assert(
+  BLOCK_BYTES_MAX + 10 + FAILED_SHARES_MAX * PROVEN_SHARE_BYTES < RANGE_BYTES_MAX,
+  "a response holds any block and an opening at least",
+);
+
+/** What answers without blocks and transactions take, at most. */
+const BARE_ANSWER_BYTES = 1 + 25 + 64 + PAGE_HEADERS_MAX * blockHeaderCodec.bytesMax + RANGE_CERTIFICATES_MAX * CERTIFICATE_BYTES;
+
+/** An encoded answer to a request of this type takes no more. */
+export function answerBytesMax(type: SyncRequest["type"]): number {
+  return type === "status" || type === "headers" || type === "timeoutCertificates" ? BARE_ANSWER_BYTES : RESPONSE_BYTES_MAX;
+}
+
+const RESPONSE_SSZ_BYTES_MAX = RANGE_OVERHEAD_BYTES + RANGE_BYTES_MAX;
+
+/** Knows the ends of epochs. */
+const endingResponseCodec: Codec<SyncResponse> = defineCodec({
+  name: "SyncResponse",
+  bytesMax: RESPONSE_SSZ_BYTES_MAX,
+  version: 3,
+  type: endingResponseType,
+  toSsz: (response: SyncResponse) => ({
+    ...responseToSsz(response, ENDING_HEADERS),
+    boundaries: response.type === "boundaries" ? response.proofs.map(boundaryCodec.encode) : [],
+  }),
+  fromSsz: ({ boundaries, ...value }) => {
+    if (REQUEST_TYPES[value.type] !== "boundaries") return boundaries.length > 0 ? undefined : responseFromSsz(value, ENDING_HEADERS);
+    const proofs = decodeAll(boundaries, (bytes) => {
+      const decoded = boundaryCodec.decode(bytes);
+      return decoded.ok ? decoded.value : undefined;
+    });
+    return proofs === undefined || fieldsUsed(value) !== "" ? undefined : { type: "boundaries", proofs };
+  },
+});
+
+export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
+  earlier: defineCodec({
+    name: "SyncResponse",
+    bytesMax: RESPONSE_SSZ_BYTES_MAX,
+    version: 2,
+    type: responseType,
+    toSsz: (response: SyncResponse) => responseToSsz(response, PLAIN_HEADERS),
+    fromSsz: (value) => responseFromSsz(value, PLAIN_HEADERS),
+  }),
+  later: endingResponseCodec,
+  needsLater(response) {
+    if (response.type === "boundaries") return true;
+    if (response.type === "headers" || response.type === "snapshot") return response.headers.some(({ end }) => end !== undefined);
+    return response.type === "finalBlocks" && response.trailingHeaders.some(({ end }) => end !== undefined);
+  },
+});
+
+/** The bytes of the codec in pieces, among which are the pages themselves. */
+export function encodeResponseInPlace(response: SyncResponse): readonly Uint8Array[] {
+  if (response.type !== "parts") return [syncResponseCodec.encode(response)];
+  return [headOfParts(response.parts, syncResponseCodec.version), ...response.parts];
+}
+
+/** For a caller that never writes to `bytes` again: the same as the codec reads, but pages are views of them. */
+export function decodeResponseInPlace(bytes: Uint8Array): ReturnType<typeof syncResponseCodec.decode> {
+  const parts = partsIn(bytes, syncResponseCodec.version);
+  return parts === undefined ? syncResponseCodec.decode(bytes) : { ok: true, value: { type: "parts", parts } };
+}

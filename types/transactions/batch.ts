@@ -1,0 +1,71 @@
+/** D4: transactions on their way from the validator whose clients brought them to the others:
+ *
+ *    version 1 | count 2 | length of each 4 | the transactions, one after the other       (integers little-endian)
+ *
+ *  A list has one encoding, so a reader has nothing to encode again and compare. It reads in place: the transactions that it gives are views. */
+
+import { assert } from "../assert.ts";
+import { plainBytes } from "../bytes.ts";
+import type { Codec, Decoded } from "../codec.ts";
+import { TRANSACTION_BYTES_MAX } from "../limits.ts";
+
+export const BATCH_TRANSACTIONS_MAX = 1_024;
+/** Of all transactions together. A larger one travels alone. */
+export const BATCH_BODY_BYTES_MAX = 64 * 1024;
+
+const VERSION = 1;
+const HEAD_BYTES = 3;
+const LENGTH_BYTES = 4;
+
+assert(TRANSACTION_BYTES_MAX > BATCH_BODY_BYTES_MAX + LENGTH_BYTES * BATCH_TRANSACTIONS_MAX, "the longest batch is a single transaction");
+
+function sizeOf(transactions: readonly Uint8Array[]): number {
+  let bytes = HEAD_BYTES + LENGTH_BYTES * transactions.length;
+  for (const { length } of transactions) bytes += length;
+  return bytes;
+}
+
+/** Behind `before` bytes that are left free for whoever frames it. */
+export function encodeBatch(transactions: readonly Uint8Array[], before: number): Uint8Array {
+  assert(transactions.length > 0 && transactions.length <= BATCH_TRANSACTIONS_MAX, "a batch has 1 to BATCH_TRANSACTIONS_MAX transactions");
+  const bytes = new Uint8Array(before + sizeOf(transactions));
+  const view = new DataView(bytes.buffer);
+  view.setUint8(before, VERSION);
+  view.setUint16(before + 1, transactions.length, true);
+  let at = before + HEAD_BYTES + LENGTH_BYTES * transactions.length;
+  for (const [index, transaction] of transactions.entries()) {
+    view.setUint32(before + HEAD_BYTES + LENGTH_BYTES * index, transaction.length, true);
+    bytes.set(transaction, at);
+    at += transaction.length;
+  }
+  return bytes;
+}
+
+/** Never throws; a peer chooses the bytes. */
+function decodeBatch(given: Uint8Array): Decoded<readonly Uint8Array[]> {
+  const bytes = plainBytes(given);
+  if (bytes.length === 0) return { ok: false, reason: "empty" };
+  if (bytes.length > batchCodec.bytesMax) return { ok: false, reason: "oversize" };
+  if (bytes[0] !== VERSION) return { ok: false, reason: "unknownVersion" };
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const count = bytes.length < HEAD_BYTES ? 0 : view.getUint16(1, true);
+  let at = HEAD_BYTES + LENGTH_BYTES * count;
+  if (count === 0 || count > BATCH_TRANSACTIONS_MAX || at > bytes.length) return { ok: false, reason: "malformed" };
+  if (count > 1 && bytes.length - at > BATCH_BODY_BYTES_MAX) return { ok: false, reason: "oversize" };
+  const transactions: Uint8Array[] = [];
+  for (let index = 0; index < count; index++) {
+    const end = at + view.getUint32(HEAD_BYTES + LENGTH_BYTES * index, true);
+    if (end === at || end > bytes.length) return { ok: false, reason: "malformed" };
+    transactions.push(bytes.subarray(at, end));
+    at = end;
+  }
+  return at === bytes.length ? { ok: true, value: transactions } : { ok: false, reason: "malformed" };
+}
+
+export const batchCodec: Codec<readonly Uint8Array[]> = {
+  name: "Batch",
+  version: VERSION,
+  bytesMax: HEAD_BYTES + LENGTH_BYTES + TRANSACTION_BYTES_MAX,
+  encode: (transactions) => encodeBatch(transactions, 0),
+  decode: decodeBatch,
+};
