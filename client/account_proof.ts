@@ -11,7 +11,7 @@ import type { AccountId } from "../types/ids.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
 import { type Leaf, type Proof, proofCodec, TREE_DEPTH } from "./account_proof_codec.ts";
 import type { CertifiedAccount } from "./answers.ts";
-import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
 
 /** notCertified: the node shows no certificate, as in the first seconds after its start. wrongRoot: the record does not lead to the header's root.
  *  wrongKey, notAdjacent: it is another account's, or proves no absence. */
@@ -19,7 +19,7 @@ export type AccountProofFlaw =
   | "notCertified"
   | "malformedHeader"
   | "malformedCertificate"
-  | CertificateFlaw
+  | CertificateError
   | "malformedProof"
   | "wrongRoot"
   | "wrongKey"
@@ -49,7 +49,7 @@ export function verifyAccount(
   if (!header.ok) return refuse("malformedHeader");
   const certificate = certificateCodec.decode(certified.certificate);
   if (!certificate.ok) return refuse("malformedCertificate");
-  const flaw = flawOfCertificate(certificate.value, header.value, trust);
+  const flaw = findCertificateError(certificate.value, header.value, trust);
   if (flaw !== undefined) return refuse(flaw);
   const proof = proofCodec.decode(certified.proof);
   if (!proof.ok) return refuse("malformedProof");

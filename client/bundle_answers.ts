@@ -25,7 +25,7 @@ export type ReasonDetails =
   | { readonly type: "tipNotPaid"; readonly declared: bigint; readonly measured: bigint }
   | { readonly type: "noBid"; readonly gain: bigint }
   | { readonly type: "lostAuction" | "unopened"; readonly height: Height }
-  | { readonly type: "conflict"; readonly with: BundleRival }
+  | { readonly type: "conflict"; readonly with: ConflictingBundle }
   | { readonly type: "orderedApart"; readonly height: Height; readonly transaction: TransactionHash }
   /** A reason that this version does not know, by the builder's name for it. */
   | { readonly type: "other"; readonly name: string };
@@ -39,7 +39,7 @@ export interface TransactionFailure {
   readonly operations: readonly { readonly index: number; readonly code: number; readonly codeName: string }[];
 }
 
-export type BundleRival =
+export type ConflictingBundle =
   | { readonly type: "bundle"; readonly id: BundleId }
   | { readonly type: "transaction"; readonly hash: TransactionHash };
 
@@ -212,7 +212,7 @@ function detailsOf(json: JsonObject): ReasonDetails | undefined {
       return gain === undefined ? undefined : { type: name, gain };
     }
     case "conflict": {
-      const rival = rivalOf(objectOf(json.with));
+      const rival = conflictOf(objectOf(json.with));
       return rival === undefined ? undefined : { type: name, with: rival };
     }
     case "lostAuction":
@@ -250,7 +250,7 @@ function operationFailureOf(value: unknown): TransactionFailure["operations"][nu
   return index === undefined || code === undefined || codeName === undefined ? undefined : { index, code, codeName };
 }
 
-function rivalOf(json: JsonObject | undefined): BundleRival | undefined {
+function conflictOf(json: JsonObject | undefined): ConflictingBundle | undefined {
   if (json?.type === "bundle") {
     const id = hashOf<BundleId>(json.id);
     return id === undefined ? undefined : { type: "bundle", id };

@@ -18,9 +18,9 @@ import {
   type TransactionPayload,
   transactionPayloadCodec,
 } from "../types/transactions/transaction.ts";
-import { rulesHeardOf } from "./chain_rules.ts";
+import { rulesObserved } from "./chain_rules.ts";
 import { type PreparedTransaction, signedForGroup, type TransactionTerms } from "./open.ts";
-import { flawOfOperations, isUnsigned, transfer } from "./operations.ts";
+import { findOperationsError, isUnsigned, transfer } from "./operations.ts";
 
 export interface BundleContents {
   /** At least one, of any senders; those of one sender in the order of their nonces. Let them expire at `to`: what is not signed for the
@@ -64,7 +64,7 @@ export type PrepareBundleResult =
  *  newest that this program has heard of from a node, 1 if none. */
 export function prepareBundle(given: BundleContents & { readonly rules?: ProtocolRules | undefined }): PrepareBundleResult {
   const { from, to, tip } = given;
-  const flaw = flawOf(given);
+  const flaw = findError(given);
   if (flaw !== undefined) return { ok: false, reason: flaw, position: undefined };
   const transactions = signedTogether(given);
   const lastNonces = new Map<AccountId, number>();
@@ -87,7 +87,7 @@ export function prepareBundle(given: BundleContents & { readonly rules?: Protoco
 export function groupOf(members: readonly TransactionTerms[]): GroupHash | undefined {
   const isEncodable = members.every(({ operations, nonce, expiryHeight, feeMax }) => {
     const isInRange = isUnsigned(nonce, 53) && isUnsigned(expiryHeight, 53) && feeMax >= 0n && feeMax < 2n ** 64n;
-    return isInRange && flawOfOperations(operations, TRANSACTION_OPERATIONS_MAX) === undefined;
+    return isInRange && findOperationsError(operations, TRANSACTION_OPERATIONS_MAX) === undefined;
   });
   return members.length === 0 || !isEncodable ? undefined : groupHashOf(members.map((terms) => transactionPayloadCodec.encode(terms)));
 }
@@ -95,7 +95,7 @@ export function groupOf(members: readonly TransactionTerms[]): GroupHash | undef
 function signedTogether({ transactions, rules }: Parameters<typeof prepareBundle>[0]): readonly PreparedTransaction[] {
   const payloads = transactions.map(({ bytes }) => payloadOf(bytes));
   const [first] = payloads;
-  if (first === undefined || (rules ?? rulesHeardOf(first.chainId)) === 1) return [...transactions];
+  if (first === undefined || (rules ?? rulesObserved(first.chainId)) === 1) return [...transactions];
   if (!payloads.every((payload) => payload !== undefined)) return [...transactions];
   const group = groupHashOf(payloads.map((payload) => transactionPayloadCodec.encode(payload)));
   return transactions.map((transaction) => signedForGroup(transaction, group));
@@ -118,7 +118,7 @@ export function encodeBundleRequest({ transactions, from, to, tip }: PreparedBun
   return new TextEncoder().encode(JSON.stringify(request));
 }
 
-function flawOf({ transactions, from, to, tip }: BundleContents): BundleFlaw | undefined {
+function findError({ transactions, from, to, tip }: BundleContents): BundleFlaw | undefined {
   if (transactions.length === 0) return "empty";
   if (transactions.length > BUNDLE_TRANSACTIONS_MAX) return "tooManyTransactions";
   if (tip < 0n || tip >= 2n ** 128n) return "tipOutOfRange";

@@ -27,13 +27,13 @@ export interface ChainTrust {
 
 /** otherBlock: the certificate is not over this header. notCommit: it certifies less than finality. wrongEpoch: of another validator set.
  *  noQuorum, badSignature: not certified. */
-export type CertificateFlaw = "notCommit" | "otherBlock" | "wrongEpoch" | "noQuorum" | "badSignature";
+export type CertificateError = "notCommit" | "otherBlock" | "wrongEpoch" | "noQuorum" | "badSignature";
 
-export function flawOfCertificate(
+export function findCertificateError(
   { ballot, signers, signature }: Certificate,
   header: BlockHeader,
   { chainId, validators, bls }: ChainTrust,
-): CertificateFlaw | undefined {
+): CertificateError | undefined {
   if (ballot.kind !== "commit") return "notCommit";
   const isOfHeader = ballot.blockHash === hashHeader(header) && ballot.height === header.height && ballot.view === header.view;
   if (!isOfHeader || ballot.view === View.ZERO) return "otherBlock";

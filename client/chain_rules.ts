@@ -6,13 +6,13 @@ import type { ChainId } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 
 const CHAINS_MAX = 64;
-const heard = createBoundedMap<ChainId, ProtocolRules>(CHAINS_MAX);
+const observed = createBoundedMap<ChainId, ProtocolRules>(CHAINS_MAX);
 
 export function noteRules(chainId: ChainId, rules: ProtocolRules): void {
-  if (rules > rulesHeardOf(chainId)) heard.set(chainId, rules);
+  if (rules > rulesObserved(chainId)) observed.set(chainId, rules);
 }
 
 /** 1 when nobody has told more. */
-export function rulesHeardOf(chainId: ChainId): ProtocolRules {
-  return heard.get(chainId) ?? 1;
+export function rulesObserved(chainId: ChainId): ProtocolRules {
+  return observed.get(chainId) ?? 1;
 }

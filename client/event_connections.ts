@@ -25,12 +25,12 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
   async function* listen(): AsyncGenerator<JsonObject> {
     let waiting: JsonObject[] = [];
     let isOpen = true;
-    let news = Promise.withResolvers<void>();
+    let update = Promise.withResolvers<void>();
     const socket = connect(Socket, url);
     if (socket === undefined) return;
     const end = (): void => {
       isOpen = false;
-      news.resolve();
+      update.resolve();
       socket.close();
     };
     let silence = setTimeout(end, SILENCE_MS_MAX);
@@ -40,7 +40,7 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
       silence = setTimeout(end, SILENCE_MS_MAX);
       waiting.push(...eventsIn(String(data)));
       if (waiting.length > WAITING_MAX) end();
-      else news.resolve();
+      else update.resolve();
     };
     socket.onclose = end;
     socket.onerror = end;
@@ -51,8 +51,8 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
         waiting = [];
         yield* taken;
         if (waiting.length > 0 || !isOpen) continue;
-        await news.promise;
-        news = Promise.withResolvers();
+        await update.promise;
+        update = Promise.withResolvers();
       }
     } finally {
       clearTimeout(silence);

@@ -72,7 +72,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
   if (events === undefined || !isReachable(events, options)) return yield { type: "refused", failure: BAD_ADDRESS };
   const Socket =
     "authorization" in events.headers ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
-  const place = createPlace(options.from);
+  const place = createEpochContext(options.from);
   let pauseMs = PAUSE_MS_MIN;
   let statusRetries = 0;
   let isSocketGood = Socket !== undefined;
@@ -133,7 +133,7 @@ async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | 
 }
 
 /** How far events were handed on. After half of a height all of it comes again. */
-function createPlace(from: Height | undefined) {
+function createEpochContext(from: Height | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,

@@ -8,13 +8,13 @@ import { type BlockHeader, blockHeaderCodec, isClosing } from "../types/blocks/b
 import { type BlockHash, Height } from "../types/ids.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedBlock } from "./answers.ts";
-import { flawOfCertificate } from "./certified_header.ts";
+import { findCertificateError } from "./certified_header.ts";
 import type { RpcFailure } from "./http.ts";
 import type { Rpc } from "./rpc.ts";
-import type { BoundaryFlaw, ValidatorSets } from "./validator_sets.ts";
+import type { BoundaryError, ValidatorSets } from "./validator_sets.ts";
 
 export type HeaderRefusal =
-  | { readonly ok: false; readonly reason: BoundaryFlaw | "malformedHeader" | "malformedCertificate" | "notCertified" }
+  | { readonly ok: false; readonly reason: BoundaryError | "malformedHeader" | "malformedCertificate" | "notCertified" }
   | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
 
 /** Each costs a question. A node that has caught up may have its next certificate further on: ask another one. */
@@ -30,7 +30,7 @@ export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: Validato
   async function isCertified({ header, certificate }: Decoded): Promise<true | HeaderRefusal> {
     const known = await sets.of(header, certificate);
     if (!known.ok) return known;
-    const flaw = flawOfCertificate(certificate, header, known.trust);
+    const flaw = findCertificateError(certificate, header, known.trust);
     return flaw === undefined ? true : { ok: false, reason: flaw };
   }
 

@@ -81,14 +81,14 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     const withinMs = isOptional ? SECOND_OPINION_DEADLINES * deadlineMs : deadlineMs + waitMs;
     const answer = await send(fetchLike, { url: `${node}${url.pathname}${url.search}`, body, signal, deadlineMs: withinMs });
     if (!answer.ok) return { type: "failed", reason: "message" in answer.failure ? answer.failure.message : answer.failure.type };
-    const told = attemptOf(answer.value);
-    if (told.type !== "unproven" || body !== undefined) return told;
-    const { httpStatus, json } = told.response;
+    const reported = attemptOf(answer.value);
+    if (reported.type !== "unproven" || body !== undefined) return reported;
+    const { httpStatus, json } = reported.response;
     const proven = await prove(node, { url, json, signal });
     if (proven === TOO_OLD) return { type: "refused", response: { httpStatus: 410, json: RETIRED_SET }, rank: 0, claim: TOO_OLD };
     if (typeof proven === "string") return { type: "failed", reason: proven };
     const response = { httpStatus, json: { ...json, proven } };
-    if (Object.keys(proven).length === 0) return { ...told, response };
+    if (Object.keys(proven).length === 0) return { ...reported, response };
     return { type: "index" in proven && !("code" in proven) ? "partial" : "proven", response };
   }
 

@@ -30,18 +30,18 @@ export async function proveAnswer(url: URL, json: JsonObject, judge: Judge): Pro
 }
 
 async function proveStatus(json: JsonObject, { light, chainId }: Judge): Promise<Verdict> {
-  const told = nodeStatusOf(json);
-  if (told?.chainId !== chainId) return told === undefined ? "malformed" : "otherChain";
+  const reported = nodeStatusOf(json);
+  if (reported?.chainId !== chainId) return reported === undefined ? "malformed" : "otherChain";
   const head = await light.head();
   if (!head.ok) return head.reason;
-  return told.finalHeight > head.value ? "otherAnswer" : { height: head.value, timeMs: head.header.timeMs };
+  return reported.finalHeight > head.value ? "otherAnswer" : { height: head.value, timeMs: head.header.timeMs };
 }
 
 async function proveAccount(query: { readonly account: AccountId; readonly asset: number }, json: JsonObject, judge: Judge) {
-  const told = accountStatusOf(json);
-  if (told === undefined) return "malformed";
-  if (told.account !== query.account || told.asset !== query.asset) return "otherAnswer";
-  const verdict = await judge.light.verifyBalance(told);
+  const reported = accountStatusOf(json);
+  if (reported === undefined) return "malformed";
+  if (reported.account !== query.account || reported.asset !== query.asset) return "otherAnswer";
+  const verdict = await judge.light.verifyBalance(reported);
   if (!verdict.ok) return verdict.reason;
   const { executedHeight: height, timeMs } = verdict.header;
   return { available: verdict.value?.toString() ?? null, height, timeMs };
@@ -58,26 +58,27 @@ async function proveSealing(json: JsonObject, { light }: Judge): Promise<Verdict
 
 /** What is not final yet is named by nothing, what a bundle executed by no header, and results only by some chains, a few blocks later. */
 async function proveTransaction(hash: TransactionHash, json: JsonObject, { light }: Judge): Promise<Verdict> {
-  const told = transactionStatusOf(json);
-  if (told?.type !== "executed") return told === undefined ? "malformed" : {};
-  const place = told.lane === "bundle" ? undefined : await light.place(hash);
-  if (place?.ok === false) return place.reason === "retiredSet" ? proveOldTransaction(hash, told, light) : place.reason;
-  if (place !== undefined && (place.value.height !== told.height || place.value.index !== json.index)) return "otherAnswer";
+  const reported = transactionStatusOf(json);
+  if (reported?.type !== "executed") return reported === undefined ? "malformed" : {};
+  const place = reported.lane === "bundle" ? undefined : await light.place(hash);
+  if (place?.ok === false) return place.reason === "retiredSet" ? proveOldTransaction(hash, reported, light) : place.reason;
+  if (place !== undefined && (place.value.height !== reported.height || place.value.index !== json.index)) return "otherAnswer";
   const placed = place === undefined ? {} : { ...place.value, timeMs: place.header.timeMs };
   const receipt = await light.receipt(hash);
   if (!receipt.ok) return ["notCertified", "inBundle", "unanswered"].includes(receipt.reason) ? placed : receipt.reason;
-  return withOutcome(placed, receipt.value, told);
+  return withOutcome(placed, receipt.value, reported);
 }
 
 /** E25, X59: those who certified its block prove nothing any more, but a root over results has all heights, and today's validators certify it. */
-async function proveOldTransaction(hash: TransactionHash, told: ExecutedStatus, light: LightClient): Promise<Verdict> {
+async function proveOldTransaction(hash: TransactionHash, reported: ExecutedStatus, light: LightClient): Promise<Verdict> {
   const receipt = await light.receipt(hash);
   if (!receipt.ok) return receipt.reason === "retiredSet" ? TOO_OLD : receipt.reason;
-  return receipt.value.codes === undefined ? "otherAnswer" : withOutcome({}, receipt.value, told);
+  return receipt.value.codes === undefined ? "otherAnswer" : withOutcome({}, receipt.value, reported);
 }
 
-function withOutcome(placed: JsonObject, { height, codes }: ProvenOutcome, told: ExecutedStatus): Verdict {
+function withOutcome(placed: JsonObject, { height, codes }: ProvenOutcome, reported: ExecutedStatus): Verdict {
   if (codes === undefined) return placed;
-  const isAsTold = height === told.height && codes.code === told.code && codes.operationCodes.join() === told.operationCodes.join();
-  return isAsTold ? { ...placed, height, ...codes } : "otherAnswer";
+  const isAsReported =
+    height === reported.height && codes.code === reported.code && codes.operationCodes.join() === reported.operationCodes.join();
+  return isAsReported ? { ...placed, height, ...codes } : "otherAnswer";
 }

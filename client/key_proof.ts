@@ -9,7 +9,7 @@ import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { SEALING_SIZES, type SealingKey } from "../types/sealing/sealing.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
 import type { KeyProof } from "./answers.ts";
-import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
 
 export type KeyTrust = ChainTrust;
 
@@ -24,7 +24,7 @@ export type KeyProofFlaw =
   | "otherKeyInHeader"
   | "malformedCertificate"
   | "replacedValidators"
-  | CertificateFlaw;
+  | CertificateError;
 
 export type KeyProofResult =
   /** `header` tells height and time at which the key was certainly live. */
@@ -35,19 +35,19 @@ export function verifyKeyProof(proof: KeyProof, trust: KeyTrust): KeyProofResult
   const { validators } = trust.validators.set;
   // E17: a later set holds a key that an earlier one of any size has made, and its certificate vouches for the id.
   const isLaterSet = validators.some(({ seat }) => seat !== undefined);
-  const keyFlaw = flawOfKey(proof, (isLaterSet ? proof.key.shareKeys : validators).length);
-  if (keyFlaw !== undefined) return { ok: false, reason: keyFlaw };
+  const keyError = findKeyError(proof, (isLaterSet ? proof.key.shareKeys : validators).length);
+  if (keyError !== undefined) return { ok: false, reason: keyError };
   const header = blockHeaderCodec.decode(proof.header);
   if (!header.ok) return { ok: false, reason: "malformedHeader" };
   if (header.value.keyId !== proof.key.keyId) return { ok: false, reason: "otherKeyInHeader" };
   const certificate = certificateCodec.decode(proof.certificate);
   if (!certificate.ok) return { ok: false, reason: "malformedCertificate" };
-  const flaw = flawOfCertificate(certificate.value, header.value, trust);
+  const flaw = findCertificateError(certificate.value, header.value, trust);
   return flaw === undefined ? { ok: true, key: proof.key, header: header.value } : { ok: false, reason: flaw };
 }
 
 /** The keys that a set of n opens with n − f shares, f = ⌊(n − 1) / 3⌋: fewer would let Byzantine validators open, more would let them block. */
-function flawOfKey({ key, suite }: KeyProof, validatorCount: number): KeyProofFlaw | undefined {
+function findKeyError({ key, suite }: KeyProof, validatorCount: number): KeyProofFlaw | undefined {
   const { keyId, threshold, publicKey, shareKeys } = key;
   const arePoints = [publicKey, ...shareKeys].every((point) => point.length === SEALING_SIZES.point);
   if (!arePoints || shareKeys.length !== validatorCount) return "malformedKey";

@@ -11,7 +11,7 @@ import { signedTransactionCodec, type TransactionPayload } from "../types/transa
 import { certificateCodec } from "../types/votes/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock, KeyProof } from "./answers.ts";
-import type { CertificateFlaw, ChainTrust } from "./certified_header.ts";
+import type { CertificateError, ChainTrust } from "./certified_header.ts";
 import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
@@ -20,7 +20,7 @@ import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
 import { type ProvenReceipt, verifyReceipt } from "./market_proof.ts";
 import type { Rpc } from "./rpc.ts";
 import {
-  type BoundaryFlaw,
+  type BoundaryError,
   type Checkpoint,
   createValidatorSets,
   type ValidatorSets,
@@ -30,7 +30,15 @@ import {
 /** unanswered: no answer at all, see `failure`. otherChain: the genesis is that of another chain. stale: older than it may be, or than what was proven
  *  before. otherBody: the transactions are not those that the header names. notFinal: the node does not say that the transaction is final. inBundle: the
  *  node says that it ran in a builder's bundle, and no header names those by their hashes. */
-export type LightFlaw = BoundaryFlaw | CertificateFlaw | AccountProofFlaw | "otherChain" | "stale" | "otherBody" | "notFinal" | "inBundle";
+export type LightFlaw =
+  | BoundaryError
+  | CertificateError
+  | AccountProofFlaw
+  | "otherChain"
+  | "stale"
+  | "otherBody"
+  | "notFinal"
+  | "inBundle";
 
 export type Proven<Value> =
   | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }
@@ -187,8 +195,8 @@ async function proveKey(
 export async function awaitHead<Head extends BlockHeader | Proven<Height>>(ask: () => Promise<Head>): Promise<Head> {
   for (let count = 1; ; count++) {
     const head = await ask();
-    const told: BlockHeader | Proven<Height> = head;
-    if (!("reason" in told) || told.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
+    const reported: BlockHeader | Proven<Height> = head;
+    if (!("reason" in reported) || reported.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
     await new Promise((resolve) => setTimeout(resolve, HEAD_RETRIES.pauseMs));
   }
 }

@@ -25,7 +25,7 @@ import {
 import type { OpenOrder, SubaccountId } from "../types/markets/markets.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedAccount } from "./answers.ts";
-import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
 
 /** notCertified: the node shows no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: it is of another one. incomplete:
@@ -34,7 +34,7 @@ export type MarketProofFlaw =
   | "notCertified"
   | "malformedHeader"
   | "malformedCertificate"
-  | CertificateFlaw
+  | CertificateError
   | "malformedProof"
   | "wrongRoot"
   | "wrongSubaccount"
@@ -81,8 +81,8 @@ export function verifyFill(fill: Fill, shown: CertifiedAccount | undefined, trus
   const proven = verifyMarketEvent(shown, trust);
   if (!proven.ok) return proven;
   const { height, index, event } = proven.value;
-  const isParty = (told: TradeParty, party: FillParty): boolean =>
-    told.id === party.id && told.fee === party.fee && told.left === party.left;
+  const isParty = (reported: TradeParty, party: FillParty): boolean =>
+    reported.id === party.id && reported.fee === party.fee && reported.left === party.left;
   const isSame =
     event.type === "fill" &&
     height === fill.height &&
@@ -101,7 +101,7 @@ export function verifyHoldings(
   return verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
     const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
     if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings }, root))) return "wrongRoot";
-    const flaw = flawOfSubaccount({ owner, number }, proof, root);
+    const flaw = findSubaccountError({ owner, number }, proof, root);
     if (flaw !== undefined) return flaw;
     const { record, slot } = proof.subaccount;
     let next = uint32At(record, AT.holding);
@@ -125,7 +125,7 @@ export function verifySlot(
   return verify(
     certified,
     { trust, codec: subaccountProofCodec },
-    (proof, root) => flawOfSubaccount(id, proof, root) ?? { slot: proof.subaccount.slot },
+    (proof, root) => findSubaccountError(id, proof, root) ?? { slot: proof.subaccount.slot },
   );
 }
 
@@ -150,7 +150,7 @@ export function verifyOpenOrder(
   return verify<OrderProof, OpenOrder>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
     const { order, orderCount: count, ordersSiblings: siblings } = proof;
     if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings }, root)) return "wrongRoot";
-    const flaw = flawOfSubaccount(name, proof, root);
+    const flaw = findSubaccountError(name, proof, root);
     if (flaw !== undefined) return flaw;
     const { record } = order;
     if (uint32At(record, 0) !== proof.subaccount.slot) return "wrongSubaccount";
@@ -167,7 +167,7 @@ export function verifyOpenOrder(
   });
 }
 
-function flawOfSubaccount(
+function findSubaccountError(
   { owner, number }: SubaccountId,
   proof: SubaccountProof | OrderProof,
   root: Uint8Array,
@@ -214,7 +214,7 @@ function verify<Proof, Value extends object>(
   if (!header.ok) return refuse("malformedHeader");
   const certificate = certificateCodec.decode(shown.certificate);
   if (!certificate.ok) return refuse("malformedCertificate");
-  const flaw = flawOfCertificate(certificate.value, header.value, trust);
+  const flaw = findCertificateError(certificate.value, header.value, trust);
   if (flaw !== undefined) return refuse(flaw);
   const proof = codec.decode(shown.proof);
   if (!proof.ok) return refuse("malformedProof");

@@ -9,7 +9,7 @@ import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { buildTransaction, type Operation } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
-import { flawOfOperations, isUnsigned, type OperationFlaw } from "./operations.ts";
+import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
 
 /** Ready to be submitted. Sending the same bytes again is safe: the nonce lets them run once. */
 export interface PreparedTransaction {
@@ -43,7 +43,7 @@ export interface HeightRange {
 }
 
 /** Undefined: in range, or nobody said where the chain stands. */
-export function expiryFlaw(
+export function expiryError(
   expiryHeight: Height,
   given: { readonly finalHeight: Height | undefined; readonly aheadMax: number | undefined },
 ): { readonly ok: false; readonly reason: "expiryOutOfRange"; readonly range: HeightRange } | undefined {
@@ -69,11 +69,11 @@ export function signOpen(given: {
   readonly group?: GroupHash | undefined;
 }): PrepareResult<OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange"> {
   const { account, chainId, nonce, expiryHeight, feeMax, operations, group } = given;
-  const flaw = flawOfOperations(operations, TRANSACTION_OPERATIONS_MAX);
+  const flaw = findOperationsError(operations, TRANSACTION_OPERATIONS_MAX);
   if (flaw !== undefined) return { ok: false, reason: flaw };
   const isFeeInRange = feeMax >= 0n && feeMax < 2n ** 64n;
   if (!isFeeInRange || !isUnsigned(nonce, 53) || !isUnsigned(expiryHeight, 53)) return { ok: false, reason: "fieldOutOfRange" };
-  const late = expiryFlaw(expiryHeight, { finalHeight: given.finalHeight, aheadMax: undefined });
+  const late = expiryError(expiryHeight, { finalHeight: given.finalHeight, aheadMax: undefined });
   if (late !== undefined) return late;
   const payload = { chainId, sender: account.id, nonce, expiryHeight, feeMax, operations };
   noteSigned(account.id, nonce);

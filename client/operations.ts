@@ -90,7 +90,7 @@ export function linked(operations: readonly Operation[]): readonly Operation[] {
 }
 
 /** What keeps a list of operations from being encoded. */
-export function flawOfOperations(operations: readonly Operation[], countMax: number): OperationFlaw | undefined {
+export function findOperationsError(operations: readonly Operation[], countMax: number): OperationFlaw | undefined {
   if (operations.length === 0) return "noOperations";
   if (operations.length > countMax) return "tooManyOperations";
   return operations.every(isInRange) ? undefined : "operationOutOfRange";

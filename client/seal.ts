@@ -13,8 +13,8 @@ import type { SealingKey, SealingSuite } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
-import { expiryFlaw, type PrepareResult } from "./open.ts";
-import { flawOfOperations, isUnsigned, type OperationFlaw } from "./operations.ts";
+import { expiryError, type PrepareResult } from "./open.ts";
+import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
 
 /** `badKey`: no point of the suite's group, so nothing can be sealed to it. */
 export type SealFlaw = OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange" | "gasLimitOutOfRange" | "sizeClassOutOfRange" | "badKey";
@@ -47,10 +47,10 @@ export interface SealOptions {
 const RANDOMNESS_BYTES = 64;
 
 export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
-  const flaw = flawOf(options);
+  const flaw = findError(options);
   if (flaw !== undefined) return { ok: false, reason: flaw };
   const { account, chainId, key, nonce, expiryHeight, gasLimit, fee, finalHeight } = options;
-  const outside = expiryFlaw(expiryHeight, { finalHeight, aheadMax: SEALED_EXPIRY_HEIGHTS_MAX });
+  const outside = expiryError(expiryHeight, { finalHeight, aheadMax: SEALED_EXPIRY_HEIGHTS_MAX });
   if (outside !== undefined) return outside;
   const content = paddedContent(options);
   if (content === undefined) return { ok: false, reason: "sizeClassOutOfRange" };
@@ -85,8 +85,8 @@ export function nobleSealing(): SealingSuite {
   return noble;
 }
 
-function flawOf({ nonce, expiryHeight, gasLimit, fee, operations }: SealOptions): SealFlaw | undefined {
-  const flaw = flawOfOperations(operations, SEALED_OPERATIONS_MAX);
+function findError({ nonce, expiryHeight, gasLimit, fee, operations }: SealOptions): SealFlaw | undefined {
+  const flaw = findOperationsError(operations, SEALED_OPERATIONS_MAX);
   if (flaw !== undefined) return flaw;
   if (!isUnsigned(nonce, 53) || !isUnsigned(expiryHeight, 53) || !isUnsigned(fee, 53)) return "fieldOutOfRange";
   const isGasEnough = Number.isSafeInteger(gasLimit) && gasLimit >= operations.length && gasLimit <= TRANSACTION_OPERATIONS_MAX;

@@ -11,7 +11,7 @@ import { type BlockHeader, isTail } from "../types/blocks/block.ts";
 import { BOUNDARY_AGE_MS_MAX, boundaryCodec } from "../types/blocks/boundary.ts";
 import { Epoch } from "../types/ids.ts";
 import type { Certificate } from "../types/votes/vote.ts";
-import { type CertificateFlaw, type ChainTrust, flawOfCertificate } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
 import type { Answer, RpcFailure } from "./http.ts";
 
 /** As `sealstone checkpoint --client` prints it for a node that you trust. */
@@ -24,11 +24,11 @@ export interface Checkpoint {
 
 /** malformedBoundary: no proof of how an epoch ended. checkpointNeeded: all that the client trusts is more than ten days old. otherCheckpoint: that epoch had
  *  other validators, on the chain that this node shows. retiredSet: signed by validators from before the checkpoint, or whose epoch ended more than ten days ago. */
-export type BoundaryFlaw = CertificateFlaw | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint" | "retiredSet";
+export type BoundaryError = CertificateError | "malformedBoundary" | "checkpointNeeded" | "otherCheckpoint" | "retiredSet";
 
 export type TrustAnswer =
   | { readonly ok: true; readonly trust: ChainTrust }
-  | { readonly ok: false; readonly reason: BoundaryFlaw }
+  | { readonly ok: false; readonly reason: BoundaryError }
   | { readonly ok: false; readonly reason: "unanswered"; readonly failure: RpcFailure };
 
 export interface ValidatorSets {
@@ -75,10 +75,10 @@ interface KnownSets {
   trustIn(epoch: Epoch): ChainTrust | undefined;
   closingOf(epoch: Epoch): BlockHeader | undefined;
   /** Takes the end of the newest epoch; at first, the one that names the set of the checkpoint. */
-  follow(bytes: Uint8Array): BoundaryFlaw | undefined;
+  follow(bytes: Uint8Array): BoundaryError | undefined;
   renew(header: BlockHeader, isCertified: () => boolean): void;
   /** Why no set is believed. */
-  flaw(): BoundaryFlaw | undefined;
+  flaw(): BoundaryError | undefined;
   isRetired(epoch: Epoch): boolean;
   canExpire(): boolean;
 }
@@ -100,7 +100,7 @@ function createKnownSets({ genesis, membersSinceMs, checkpoint, nowMs }: Validat
   const isOld = (timeMs: number): boolean => checkpoint !== "genesis" && !(nowMs() - timeMs <= BOUNDARY_AGE_MS_MAX);
   const isExpired = (): boolean => canChange() && isOld(activeMs);
 
-  function follow(bytes: Uint8Array): BoundaryFlaw | undefined {
+  function follow(bytes: Uint8Array): BoundaryError | undefined {
     const decoded = boundaryCodec.decode(bytes);
     const validators = decoded.ok ? nextSetOf(decoded.value) : undefined;
     if (!decoded.ok || validators === undefined) return "malformedBoundary";
@@ -112,7 +112,7 @@ function createKnownSets({ genesis, membersSinceMs, checkpoint, nowMs }: Validat
       if (validators.hash !== trusted?.validatorSetHash) return "otherCheckpoint";
     } else {
       if (isExpired()) return "checkpointNeeded";
-      const flaw = flawOfCertificate(certificate, provenHeaderOf(decoded.value), newest);
+      const flaw = findCertificateError(certificate, provenHeaderOf(decoded.value), newest);
       if (flaw !== undefined) return flaw;
       closings.push(closing);
       // An old end shows that the set had left, whatever a checkpoint without a time said of it.
@@ -179,7 +179,7 @@ function setsThrough(ask: AskBoundaries, known: KnownSets, nowMs: () => number):
       const isAfterEnd = closing !== undefined && (header.height > closing.height || header.timeMs > closing.timeMs);
       if (isAfterEnd || isTail(header)) return refuse("wrongEpoch");
       if (known.isRetired(header.epoch)) return refuse("retiredSet");
-      known.renew(header, () => certificate !== undefined && flawOfCertificate(certificate, header, answer.trust) === undefined);
+      known.renew(header, () => certificate !== undefined && findCertificateError(certificate, header, answer.trust) === undefined);
       const isReplaced = closing !== undefined && nowMs() - closing.timeMs > HANDOVER_MS;
       return isReplaced ? { ok: true, trust: { ...answer.trust, isReplaced } } : answer;
     },
@@ -191,4 +191,4 @@ function setsThrough(ask: AskBoundaries, known: KnownSets, nowMs: () => number):
   };
 }
 
-const refuse = (reason: BoundaryFlaw): Refusal => ({ ok: false, reason });
+const refuse = (reason: BoundaryError): Refusal => ({ ok: false, reason });

@@ -5,8 +5,8 @@
 import { unreachable } from "../types/assert.ts";
 import { Height, type Moment, type View } from "../types/ids.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
+import { askForSignatures, endDoubleSignCheck, hearWhenDue, heldSignaturesOf, onHeldSignatures } from "./double_sign_check.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
-import { askForSignatures, endHearing, hearWhenDue, heldSignaturesOf, onHeldSignatures } from "./hearing.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
@@ -96,7 +96,7 @@ function onTimer(machine: Machine, timer: ConsensusTimer): void {
   const { pacemaker, nowMs } = machine;
   pacemaker.fired(timer);
   // Nobody could hear the leader's silence before the view began for us (R16).
-  if (timer === "view" && machine.hearing.isOver && nowMs >= pacemaker.deadlineMs) machine.shouldTimeOut = true;
+  if (timer === "view" && machine.doubleSignCheck.isOver && nowMs >= pacemaker.deadlineMs) machine.shouldTimeOut = true;
   if (timer === "resend" && nowMs >= pacemaker.resendDueMs && isAnythingPending(machine)) {
     askForSignatures(machine);
     repeatAll(machine);
@@ -124,7 +124,7 @@ function decide(machine: Machine): void {
   if (machine.hasEnded) return;
   machine.pacemaker.setUnfinal(unfinalHeightsOf(machine));
   resumeSigning(machine);
-  endHearing(machine);
+  endDoubleSignCheck(machine);
   castCommitVotes(machine);
   if (isBeforeGenesis(machine)) return;
   if (machine.shouldTimeOut) castTimeout(machine);

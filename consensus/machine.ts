@@ -41,7 +41,7 @@ export interface BestParent {
 }
 
 /** R16: what a validator waits for before its first signature. */
-export interface Hearing {
+export interface DoubleSignCheck {
   /** Validators that were heard; false: of an older release, which proves nothing. */
   readonly told: Map<ValidatorIndex, boolean>;
   /** Set when enough were heard: the last view that they proved final. */
@@ -79,7 +79,7 @@ export interface Machine {
   hasEnded: boolean;
   /** R14: since the start, the chain's genesis time has been ahead of our clock. */
   isAwaitingGenesis: boolean;
-  readonly hearing: Hearing;
+  readonly doubleSignCheck: DoubleSignCheck;
   /** The newest certificate with each validator's signature. */
   readonly lastSigned: Map<ValidatorIndex, Certificate>;
   /** The CC that made the root final, or a descendant of it; undefined over genesis. */
@@ -115,7 +115,8 @@ export function unfinalHeightsOf({ certificates, tree }: Machine): number {
 }
 
 /** R16, R17: may we sign at all? Each signature has its own rule besides. */
-export const canSign = ({ self, stop, hearing }: Machine): boolean => self !== undefined && stop === undefined && hearing.isOver;
+export const canSign = ({ self, stop, doubleSignCheck }: Machine): boolean =>
+  self !== undefined && stop === undefined && doubleSignCheck.isOver;
 
 export function weightOf(machine: Machine, indices: Iterable<ValidatorIndex>): number {
   let weight = 0;

@@ -61,10 +61,10 @@ function stopSigning(machine: Machine, { kind, view }: SigningStop): void {
  *  shares an honest validator with the quorum of others that answered: it proved a view of s - 1 at least, which moved us there (R6). So s is
  *  at most one above our view now. Once the chain is final beyond that, the records that we lack would be forgotten anyway (R9). */
 export function resumeSigning(machine: Machine): void {
-  const { resumption, hearing, options } = machine;
+  const { resumption, doubleSignCheck, options } = machine;
   if (machine.stop === undefined || resumption === undefined) return;
   if (resumption.aboveView === undefined) {
-    const others = [...hearing.told].filter(([, hasProof]) => hasProof).map(([validator]) => validator);
+    const others = [...doubleSignCheck.told].filter(([, hasProof]) => hasProof).map(([validator]) => validator);
     if (!isQuorum(weightOf(machine, others), options.validators.totalWeight)) return;
     resumption.aboveView = View.next(machine.view);
   }

@@ -12,8 +12,8 @@ import type { Certificate } from "../types/votes/vote.ts";
 import { createBlockTree, type ParentFacts } from "./block_tree.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
+import { askForSignatures, createDoubleSignCheck } from "./double_sign_check.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
-import { askForSignatures, createHearing } from "./hearing.ts";
 import type { ConsensusOptions, RecoveredConsensus } from "./interface.ts";
 import type { ScheduleBlock } from "./leader_schedule.ts";
 import { emit, finalViewOf, leaderOfView, type Machine, PAUSES_KEPT_MAX, SEEN_VIEWS_MAX } from "./machine.ts";
@@ -72,7 +72,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     hasStarted: false,
     hasEnded: false,
     isAwaitingGenesis: false,
-    hearing: createHearing(options),
+    doubleSignCheck: createDoubleSignCheck(options),
     lastSigned,
     finalCertificate,
     stop: recovered.stop ?? foreign,

@@ -19,7 +19,7 @@ export function isAnythingPending(machine: Machine): boolean {
   const hasSigned = record.hasTimedOut || record.votedHash !== ZERO_HASH || record.proposedHash !== ZERO_HASH;
   const isUnfinal = (certificates.highestQuorum?.ballot.view ?? 0) > finalViewOf(machine);
   const isAsking = machine.wanted.size > 0 || machine.timeoutsAsked !== undefined;
-  return hasSigned || isUnfinal || isAsking || !machine.hearing.isOver || certificates.commits().length > 0;
+  return hasSigned || isUnfinal || isAsking || !machine.doubleSignCheck.isOver || certificates.commits().length > 0;
 }
 
 /** While stuck: everything again. */

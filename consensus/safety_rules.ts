@@ -26,7 +26,7 @@ export interface SigningState {
 }
 
 /** R1: at most one proposal per view, and none after giving the view up. */
-export function judgePropose({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validatePropose({ record, currentView, finalView }: SigningState): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.proposedHash !== ZERO_HASH) return refuse("alreadyProposed");
@@ -35,7 +35,7 @@ export function judgePropose({ record, currentView, finalView }: SigningState): 
 }
 
 /** R2: in the current view, once, and not after Timeout of it. */
-export function judgeVote({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validateVote({ record, currentView, finalView }: SigningState): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.votedHash !== ZERO_HASH) return refuse("alreadyVoted");
@@ -45,7 +45,7 @@ export function judgeVote({ record, currentView, finalView }: SigningState): Sig
 }
 
 /** R4: at any time after QC(view, blockHash), unless we timed out in that view or voted for another block of it. */
-export function judgeCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningVerdict {
+export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.hasTimedOut) return refuse("hasTimedOut");
   if (record.votedHash !== ZERO_HASH && record.votedHash !== blockHash) return refuse("votedForAnother");
@@ -54,7 +54,7 @@ export function judgeCommit({ record, finalView }: SigningState, blockHash: Bloc
 }
 
 /** R5: in the current view only (so never after its QC moved us on), never after CommitVote of it; allowed after Vote. */
-export function judgeTimeout({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validateTimeout({ record, currentView, finalView }: SigningState): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");

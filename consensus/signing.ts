@@ -10,7 +10,7 @@ import { type Ballot, timeoutBallot } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
-import { judgeCommit, judgePropose, judgeTimeout, judgeVote, type SigningState } from "./safety_rules.ts";
+import { type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 
 /** A clock that is off is looked at again after so long at most. */
 const CLOCK_LOOK_MS_MAX = 1_000;
@@ -18,7 +18,7 @@ const CLOCK_LOOK_MS_MAX = 1_000;
 /** R4: for every QC whose block is held and valid by now, however far the network has moved on. */
 export function castCommitVotes(machine: Machine): void {
   // R16: before we may sign they wait, since finality may need them; nobody else would bring them up again.
-  if (machine.self !== undefined && !machine.hearing.isOver) return;
+  if (machine.self !== undefined && !machine.doubleSignCheck.isOver) return;
   for (const view of machine.pendingCommits) {
     const quorum = machine.certificates.of("vote", view);
     const block = quorum === undefined ? undefined : machine.tree.get(quorum.ballot.blockHash);
@@ -30,7 +30,7 @@ export function castCommitVotes(machine: Machine): void {
     if (block?.isConnected !== true || block.body !== "valid" || block.proposal.header.height !== quorum.ballot.height) continue;
     machine.pendingCommits.delete(view);
     const { blockHash, height } = quorum.ballot;
-    if (!judgeCommit(signingState(machine, view), blockHash).ok) continue;
+    if (!validateCommit(signingState(machine, view), blockHash).ok) continue;
     persist(machine, view, { committedHash: blockHash, committedHeight: height });
     cast(machine, { kind: "commit", epoch: machine.epoch, view, height, blockHash });
   }
@@ -38,7 +38,7 @@ export function castCommitVotes(machine: Machine): void {
 
 /** R5: `reason` to leave the current view was seen by the caller; the rules decide whether we may. */
 export function castTimeout(machine: Machine): void {
-  if (!canSign(machine) || !judgeTimeout(signingState(machine, machine.view)).ok) return;
+  if (!canSign(machine) || !validateTimeout(signingState(machine, machine.view)).ok) return;
   persist(machine, machine.view, { hasTimedOut: true });
   cast(machine, timeoutBallot(machine.epoch, machine.view));
 }
@@ -46,7 +46,7 @@ export function castTimeout(machine: Machine): void {
 /** R2: the first valid proposal of the current view, once its body is held and valid and every skipped view has its TC.
  *  R14: returns when to come back if its time is too far ahead of our clock now; until then, and while the view lasts, it waits. */
 export function castVoteForProposal(machine: Machine): number | undefined {
-  if (!canSign(machine) || !judgeVote(signingState(machine, machine.view)).ok) return undefined;
+  if (!canSign(machine) || !validateVote(signingState(machine, machine.view)).ok) return undefined;
   const block = candidateOf(machine);
   if (block === undefined) return undefined;
   const { header } = block.proposal;
@@ -95,7 +95,7 @@ export function candidateOf(machine: Machine): TreeBlock | undefined {
 /** R1: as leader, once per view, when a proposal is due. Returns when to come back, if the time is all that is missing. */
 export function startBuild(machine: Machine): number | undefined {
   if (!canSign(machine) || machine.building !== undefined) return undefined;
-  if (!judgePropose(signingState(machine, machine.view)).ok) return undefined;
+  if (!validatePropose(signingState(machine, machine.view)).ok) return undefined;
   const { facts, quorum, missingTimeout } = bestParentOf(machine);
   if (leaderUnder(machine, facts, machine.view) !== machine.self) return undefined;
   if (missingTimeout !== undefined) {
@@ -134,7 +134,7 @@ export function onBuilt(
   }
   assert(header.view === building.view && header.parentHash === building.parentHash, "the build is the one that was asked for");
   assert(header.proposer === machine.self && header.epoch === machine.epoch, "the build is our own");
-  if (!canSign(machine) || !judgePropose(signingState(machine, machine.view)).ok) return;
+  if (!canSign(machine) || !validatePropose(signingState(machine, machine.view)).ok) return;
   const blockHash = hashHeader(header);
   persist(machine, header.view, { proposedHash: blockHash });
   machine.pacemaker.noteSent(machine.nowMs);

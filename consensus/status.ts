@@ -53,7 +53,7 @@ function waiting(machine: Machine, first: ConsensusStatus["waitingFor"]): Pick<C
 
 function waitingFor(machine: Machine): ConsensusStatus["waitingFor"] {
   if (machine.stop !== undefined) return "stopped";
-  if (!machine.hasStarted || !machine.hearing.isOver) return "start";
+  if (!machine.hasStarted || !machine.doubleSignCheck.isOver) return "start";
   if (machine.certificates.commits().length > 0) return "certificates";
   const record = machine.records.get(machine.view);
   if (record.hasTimedOut) return "timeouts";

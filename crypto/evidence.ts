@@ -26,13 +26,13 @@ export function areVotesConflicting(first: SignedVote, second: SignedVote): bool
 }
 
 /** Does the evidence prove a fault by itself, with nothing but the validator set? Returns the offender. */
-export function judgeEvidence(evidence: Evidence, context: EvidenceContext): ValidatorIndex | undefined {
+export function validateEvidence(evidence: Evidence, context: EvidenceContext): ValidatorIndex | undefined {
   return evidence.type === "doubleVote"
-    ? judgeVotes(evidence.first, evidence.second, context)
-    : judgeProposals(evidence.first, evidence.second, context);
+    ? validateVotes(evidence.first, evidence.second, context)
+    : validateProposals(evidence.first, evidence.second, context);
 }
 
-function judgeVotes(first: SignedVote, second: SignedVote, context: EvidenceContext): ValidatorIndex | undefined {
+function validateVotes(first: SignedVote, second: SignedVote, context: EvidenceContext): ValidatorIndex | undefined {
   const { domain, validators, bls } = context;
   const validator = validators.set.validators[first.validator];
   if (validator === undefined || first.ballot.epoch !== domain.epoch || !areVotesConflicting(first, second)) return undefined;
@@ -41,7 +41,7 @@ function judgeVotes(first: SignedVote, second: SignedVote, context: EvidenceCont
   return isSigned(first) && isSigned(second) ? first.validator : undefined;
 }
 
-function judgeProposals(first: SignedHeader, second: SignedHeader, context: EvidenceContext): ValidatorIndex | undefined {
+function validateProposals(first: SignedHeader, second: SignedHeader, context: EvidenceContext): ValidatorIndex | undefined {
   const [left, right] = [first.header, second.header];
   const isOfOneView = left.proposer === right.proposer && left.epoch === right.epoch && left.view === right.view;
   if (!isOfOneView || left.epoch !== context.domain.epoch || hashHeader(left) === hashHeader(right)) return undefined;

@@ -8,10 +8,10 @@ import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../t
 import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "./limits.ts";
-import { findMarketsFlaw, type MarketsFlaw } from "./markets/genesis_markets.ts";
+import { findMarketsError, type MarketsError } from "./markets/genesis_markets.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
-export type GenesisFlaw =
+export type GenesisError =
   | "wrongApplication"
   | "duplicateAsset"
   | "tooManyDecimals"
@@ -24,20 +24,20 @@ export type GenesisFlaw =
   | "duplicateBalance"
   | "supplyOverflow"
   | "depositTooHigh"
-  | MarketsFlaw;
+  | MarketsError;
 
 /** So that no number of deposits outgrows the 128 bits of their account within the life of a chain. */
 const DEPOSIT_MAX = 2n ** 64n - 1n;
 const ZERO_ID = "0".repeat(64);
 
 /** Why the ledger cannot start from this genesis; undefined when it can. */
-export function findGenesisFlaw(genesis: Genesis): GenesisFlaw | undefined {
+export function findGenesisError(genesis: Genesis): GenesisError | undefined {
   if (genesis.application !== "ledger") return "wrongApplication";
   const issuers = new Map<number, string>();
   for (const { asset, decimals, issuer } of genesis.assets) {
     if (issuers.has(asset)) return "duplicateAsset";
     if (decimals > ASSET_DECIMALS_MAX) return "tooManyDecimals";
-    const reserved = reservedFlaw(issuer, genesis);
+    const reserved = reservedError(issuer, genesis);
     if (reserved !== undefined) return reserved;
     issuers.set(asset, issuer);
   }
@@ -46,16 +46,16 @@ export function findGenesisFlaw(genesis: Genesis): GenesisFlaw | undefined {
   if (accountDeposit > DEPOSIT_MAX || assetDeposit > DEPOSIT_MAX) return "depositTooHigh";
   if (genesis.parameters.builderBondMin > 0n) {
     for (const { ed25519PublicKey } of genesis.validators) {
-      const reserved = reservedFlaw(ed25519PublicKey, genesis);
+      const reserved = reservedError(ed25519PublicKey, genesis);
       if (reserved !== undefined) return reserved;
     }
   }
-  const marketsFlaw = genesis.markets && (reservedFlaw(genesis.markets.venue, genesis) ?? findMarketsFlaw(genesis.markets));
-  if (marketsFlaw !== undefined) return marketsFlaw;
+  const marketsError = genesis.markets && (reservedError(genesis.markets.venue, genesis) ?? findMarketsError(genesis.markets));
+  if (marketsError !== undefined) return marketsError;
   const supplies = new Map<number, bigint>();
   const seen = new Set<string>();
   for (const { account, asset, amount } of genesis.balances) {
-    const reserved = reservedFlaw(account, genesis);
+    const reserved = reservedError(account, genesis);
     if (reserved !== undefined) return reserved;
     if (!issuers.has(asset)) return "unknownAsset";
     if (issuers.get(asset) === account) return "issuerBalance";
@@ -71,7 +71,7 @@ export function findGenesisFlaw(genesis: Genesis): GenesisFlaw | undefined {
 }
 
 /** Why nobody can be this account. */
-function reservedFlaw(account: string, { parameters, markets }: Genesis): GenesisFlaw | undefined {
+function reservedError(account: string, { parameters, markets }: Genesis): GenesisError | undefined {
   if (account === ZERO_ID) return "accountZero";
   const isReserved =
     account === BUILDER_BOND_ACCOUNT ||
@@ -80,10 +80,10 @@ function reservedFlaw(account: string, { parameters, markets }: Genesis): Genesi
   return isReserved ? "reservedAccount" : undefined;
 }
 
-/** Fills a fresh state. Asserts that `findGenesisFlaw` found none. */
+/** Fills a fresh state. Asserts that `findGenesisError` found none. */
 export function applyGenesis(state: LedgerState, genesis: Genesis): void {
-  const flaw = findGenesisFlaw(genesis);
-  assert(flaw === undefined, `genesis suits the ledger: ${flaw ?? "yes"}`);
+  const error = findGenesisError(genesis);
+  assert(error === undefined, `genesis suits the ledger: ${error ?? "yes"}`);
   state.meta.advance(0, genesis.timeMs);
   const issuerSlots = new Map<number, number>();
   for (const { asset, decimals, issuer } of genesis.assets) {

@@ -49,8 +49,8 @@ export class MemberBonds {
     if (amount === 0n) return CODES.amountZero;
     if (this.#parts.parameters.bondMin === undefined) return CODES.otherAdmission;
     const payment = { from: member.owner, to: MEMBER_BOND_ACCOUNT, amount };
-    const flaw = this.#flawOf(payment);
-    if (flaw !== CODES.ok) return flaw;
+    const error = this.#findError(payment);
+    if (error !== CODES.ok) return error;
     if (this.weightOf(member.bond + amount) === 0) return CODES.bondTooLow;
     this.#pay(payment);
     this.#put({ ...member, bond: member.bond + amount });
@@ -67,12 +67,12 @@ export class MemberBonds {
     return CODES.ok;
   }
 
-  /** After each block. `seatWeight`: the most that it has in the present set or the next. An owner whose account is closed or full is paid when that is over. */
-  release(member: Member, { seatWeight, timeMs }: { readonly seatWeight: number; readonly timeMs: number }): void {
+  /** After each block. `activeWeight`: the most that it has in the present set or the next. An owner whose account is closed or full is paid when that is over. */
+  release(member: Member, { activeWeight, timeMs }: { readonly activeWeight: number; readonly timeMs: number }): void {
     const { unbonding: amount, payableMs, weight, owner } = member;
     if (amount === 0n) return;
     if (payableMs === 0) {
-      if (seatWeight <= weight) this.#put({ ...member, payableMs: timeMs + this.#parts.parameters.evidenceMs });
+      if (activeWeight <= weight) this.#put({ ...member, payableMs: timeMs + this.#parts.parameters.evidenceMs });
     } else if (timeMs >= payableMs && this.#pay({ from: MEMBER_BOND_ACCOUNT, to: owner, amount })) {
       this.#put({ ...member, unbonding: 0n, payableMs: 0 });
     }
@@ -92,7 +92,7 @@ export class MemberBonds {
     this.#parts.store.put({ ...member, weight: this.weightOf(member.bond) });
   }
 
-  #flawOf(payment: Payment): number {
+  #findError(payment: Payment): number {
     const { accounts, payer, payee, words } = this.#read(payment);
     if (payer === 0) return CODES.payerNotFound;
     if (payee === 0) return CODES.payeeNotFound;
@@ -102,7 +102,7 @@ export class MemberBonds {
   }
 
   #pay(payment: Payment): boolean {
-    if (this.#flawOf(payment) !== CODES.ok) return false;
+    if (this.#findError(payment) !== CODES.ok) return false;
     const { accounts, payer, payee, words } = this.#read(payment);
     const isExact = accounts.move(payer, payee, words, 0);
     assert(isExact, "L7: a bond in range does not carry");

@@ -8,18 +8,18 @@ import type { Genesis } from "../types/genesis.ts";
 import { type AccountId, type ChainId, TimestampMs } from "../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../types/members/member_request.ts";
 import {
+  type AdmissionVote,
   ANY_STORE,
   FIRST_STANDING,
   MEMBERS_MAX,
   type Member,
   type MembersParameters,
   sharesKey,
-  type Voice,
 } from "../types/members/members.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import { isQuorum, type Validator } from "../types/votes/validator_set.ts";
 import type { MemberBonds } from "./member_bonds.ts";
-import { type MemberConduct, PRESENT } from "./member_conduct.ts";
+import { type MemberSlashing, PRESENT } from "./member_slashing.ts";
 import type { MemberStore } from "./member_store.ts";
 import { OPERATION_CODES as CODES } from "./transactions/result_codes.ts";
 
@@ -40,9 +40,9 @@ export class MemberExecutor {
   readonly #members: MemberStore;
   readonly #rules: MemberRules;
   readonly #bonds: MemberBonds;
-  readonly conduct: MemberConduct;
+  readonly conduct: MemberSlashing;
 
-  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly conduct: MemberConduct }, rules: MemberRules) {
+  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly conduct: MemberSlashing }, rules: MemberRules) {
     this.#bonds = parts.bonds;
     this.conduct = parts.conduct;
     this.#members = members;
@@ -88,7 +88,7 @@ export class MemberExecutor {
   }
 
   /** E14: are these of more than two thirds of the seats? */
-  areQuorum(voices: readonly Voice[]): boolean {
+  areQuorum(voices: readonly AdmissionVote[]): boolean {
     const counted = voices.filter(({ member }) => this.#members.get(member)?.isSeated === true);
     return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
   }
@@ -102,8 +102,8 @@ export class MemberExecutor {
     const { keys, address } = change;
     const known = this.#members.ownedBy(sender) ?? this.#members.get(sender);
     if (known !== undefined && (known.owner !== sender || (known.isSeated && known.leavingMs === 0))) return CODES.memberExists;
-    const flaw = this.#flawOf(sender, change, known?.id);
-    if (flaw !== CODES.ok) return flaw;
+    const error = this.#findError(sender, change, known?.id);
+    if (error !== CODES.ok) return error;
     if (known === undefined && !this.#makeRoom(timeMs)) return CODES.memberTableFull;
     const member = known ?? this.#newMember(sender, keys, timeMs);
     // Voices are for the keys that were shown, too.
@@ -111,8 +111,8 @@ export class MemberExecutor {
   }
 
   #rotate(member: Member, change: OperationOf<"rotate">, timeMs: number): number {
-    const flaw = this.#flawOf(member.owner, change, member.id);
-    if (flaw !== CODES.ok) return flaw;
+    const error = this.#findError(member.owner, change, member.id);
+    if (error !== CODES.ok) return error;
     return this.#ask(member, change, timeMs);
   }
 
@@ -129,13 +129,13 @@ export class MemberExecutor {
     if (!own.isSeated) return CODES.notSeated;
     if (this.#rules.parameters.bondMin !== undefined) return CODES.otherAdmission;
     const side = isExpulsion ? "expelling" : "admitting";
-    const voice: Voice = { member: own.id, timeMs: TimestampMs.of(timeMs) };
+    const vote: AdmissionVote = { member: own.id, timeMs: TimestampMs.of(timeMs) };
     const others = about[side].filter((other) => other.member !== own.id && this.#counts(other, timeMs));
-    const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, voice]));
-    return this.#change(about, { isAdmitted, [side]: [...others, voice].sort((left, right) => (left.member < right.member ? -1 : 1)) });
+    const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, vote]));
+    return this.#change(about, { isAdmitted, [side]: [...others, vote].sort((left, right) => (left.member < right.member ? -1 : 1)) });
   }
 
-  #flawOf(owner: AccountId, { keys, store, proof }: KeyChange, id: AccountId | undefined): number {
+  #findError(owner: AccountId, { keys, store, proof }: KeyChange, id: AccountId | undefined): number {
     const { bls, verifyEd25519, chainId } = this.#rules;
     const message = keyProofBytes({ chainId, owner, store });
     const isProven =
@@ -152,7 +152,7 @@ export class MemberExecutor {
     if (this.#members.count < MEMBERS_MAX) return true;
     const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
       this.#rules.parameters.bondMin === undefined
-        ? isAdmitted || admitting.some((voice) => this.#counts(voice, timeMs))
+        ? isAdmitted || admitting.some((vote) => this.#counts(vote, timeMs))
         : bond + unbonding > 0n;
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
@@ -162,8 +162,8 @@ export class MemberExecutor {
     return oldest !== undefined;
   }
 
-  #counts(voice: Voice, timeMs: number): boolean {
-    return voice.timeMs + this.#rules.parameters.voiceMs > timeMs;
+  #counts(vote: AdmissionVote, timeMs: number): boolean {
+    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
   }
 
   #newMember(id: AccountId, keys: Omit<Validator, "weight" | "seat">, timeMs: number): Member {

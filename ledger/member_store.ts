@@ -5,7 +5,7 @@ import { sha256 } from "../crypto/hashes.ts";
 import type { MembersTable } from "../types/application.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { CONVICTIONS_MAX, type Conviction, LIABLE_SETS_MAX, type LiableSet, memberTableCodec } from "../types/members/member_table.ts";
+import { LIABLE_SETS_MAX, type LiableSet, memberTableCodec, SLASH_RECORDS_MAX, type SlashRecord } from "../types/members/member_table.ts";
 import { type Member, type SigningKeys, sharesKey } from "../types/members/members.ts";
 import type { MetaRecord } from "./tables/meta_record.ts";
 import { META } from "./tables/record_layout.ts";
@@ -17,7 +17,7 @@ export class MemberStore implements MembersTable {
   readonly #meta: () => MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
-  #convictions: readonly Conviction[] = [];
+  #convictions: readonly SlashRecord[] = [];
   /** Made anew after a change. */
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
@@ -64,18 +64,18 @@ export class MemberStore implements MembersTable {
     this.#forget();
   }
 
-  get convictions(): readonly Conviction[] {
+  get convictions(): readonly SlashRecord[] {
     return this.#convictions;
   }
 
-  convict(conviction: Conviction): void {
-    this.#convictions = [...this.#convictions, conviction].slice(-CONVICTIONS_MAX);
+  convict(slashRecord: SlashRecord): void {
+    this.#convictions = [...this.#convictions, slashRecord].slice(-SLASH_RECORDS_MAX);
     this.#forget();
   }
 
   /** E22: has one of these keys ended? */
   isConvicted(keys: SigningKeys): boolean {
-    return this.#convictions.some((conviction) => sharesKey(conviction, keys));
+    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
   }
 
   get epochDigest(): Uint8Array | undefined {

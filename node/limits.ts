@@ -9,7 +9,7 @@ import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../types/limits.ts
 import type { NodeConfig } from "./config/config.ts";
 import type { InputQueueLimits } from "./driver/input_queue.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
-import type { DoorLimits } from "./ingress/door.ts";
+import type { AdmissionLimits } from "./ingress/admission_control.ts";
 import type { TransactionIngressLimits } from "./ingress/transaction_ingress.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
 
@@ -21,7 +21,7 @@ export const INPUT_QUEUE_LIMITS: InputQueueLimits = { peerInputsMax: 4_096, peer
 export const INGRESS_LIMITS: TransactionIngressLimits = { admissionsMax: 16_384, verifiedMax: 65_536, repeatedBytesMax: 16 * MIB };
 
 /** W1 to W5. */
-export const DOOR_LIMITS: DoorLimits = {
+export const ADMISSION_LIMITS: AdmissionLimits = {
   waitMsMax: 320,
   workPerSecondMin: 2_000,
   rateWindowMs: 2_000,
@@ -30,7 +30,7 @@ export const DOOR_LIMITS: DoorLimits = {
 };
 
 /** W6. A sealed transaction costs about eight times as much as an open one. */
-export const SEALED_DOOR_LIMITS: DoorLimits = { ...DOOR_LIMITS, workPerSecondMin: 250 };
+export const SEALED_ADMISSION_LIMITS: AdmissionLimits = { ...ADMISSION_LIMITS, workPerSecondMin: 250 };
 
 export const TRACKER_LIMITS: TransactionTrackerLimits = { acceptedMax: 65_536, droppedMax: 8_192, waitersMax: 1_024 };
 
@@ -80,7 +80,7 @@ export const LOG_FLUSH_MS = 500;
 export const STOP_DEADLINE_MS = 5_000;
 
 /** E30: what takes longer is asked elsewhere, in ms. */
-export const JOINING_DEADLINE_MS = 5_000;
+export const STATE_SYNC_DEADLINE_MS = 5_000;
 
 /** Interval of the summary line in the log. */
 export const SUMMARY_INTERVAL_MS = 10_000;
@@ -91,7 +91,7 @@ export interface HeightDistances {
   readonly snapshotBlocks: number;
   readonly commonHeightsApart: number;
   /** E30: a node this far behind loads a snapshot instead of all blocks; an archive never does if anybody has the blocks. */
-  readonly joiningLeadMin: number;
+  readonly stateSyncLeadMin: number;
   /** A start reads no more of the last blocks, where a test has pruned closer than E33 allows. Left out: all that lanes and leaders depend on. */
   readonly recalledBlocks?: number | undefined;
 }
@@ -99,7 +99,7 @@ export interface HeightDistances {
 export const HEIGHT_DISTANCES: HeightDistances = {
   snapshotBlocks: 1_024,
   commonHeightsApart: COMMON_HEIGHTS_APART,
-  joiningLeadMin: 4 * COMMON_HEIGHTS_APART,
+  stateSyncLeadMin: 4 * COMMON_HEIGHTS_APART,
 };
 
 /** Paces of the machine that are not the chain's business. Times in ms, sizes in bytes. */

@@ -23,36 +23,35 @@ import { createEffects } from "./driver/effects.ts";
 import { createInputQueue, type InputQueue } from "./driver/input_queue.ts";
 import { createLatestMessages } from "./driver/latest_messages.ts";
 import { createViewLog } from "./driver/view_log.ts";
-import { type Cleanup, createEnding, type Ending, type NodeExit, runCleanups } from "./ending.ts";
 import { startPruner } from "./history/pruner.ts";
 import { type NodeHistory, startNodeHistory } from "./history/setup.ts";
-import type { Door } from "./ingress/door.ts";
-import { createNodeBatchIngress, createNodeDoor, createNodeIngress, startSignatureWorkers } from "./ingress/setup.ts";
+import type { AdmissionControl } from "./ingress/admission_control.ts";
+import { createNodeAdmissionControl, createNodeBatchIngress, createNodeIngress, startSignatureWorkers } from "./ingress/setup.ts";
 import type { TransactionIngress } from "./ingress/transaction_ingress.ts";
 import { createTransactionTracker } from "./ingress/transaction_tracker.ts";
 import {
   HEIGHT_DISTANCES,
   type HeightDistances,
   INPUT_QUEUE_LIMITS,
-  JOINING_DEADLINE_MS,
   RECENT_SUMMARIES_MAX,
   RPC_LIMITS,
   SEALED_PROGRESS_LIMITS,
+  STATE_SYNC_DEADLINE_MS,
   SUMMARY_INTERVAL_MS,
   TRACKER_LIMITS,
 } from "./limits.ts";
 import { buildMachine, type Machine, type MachineOptions, type ReplaceableParts } from "./machine/machine.ts";
 import { useNativeBytes } from "./machine/native_bytes.ts";
 import { createArrivals } from "./network/arrivals.ts";
+import { createDuplicateNodes, type DuplicateNodes } from "./network/duplicate_nodes.ts";
 import { createNetworkHandlers } from "./network/handlers.ts";
-import { createKeyRivals, type KeyRivals } from "./network/key_rivals.ts";
 import { reportLinks } from "./network/linked_validators.ts";
 import { followValidators, startNetwork } from "./network/network.ts";
 import { ownStatusOf } from "./network/own_status.ts";
 import type { RenewableNetwork } from "./network/renewable_network.ts";
-import { weightsOfLinks } from "./network/seats.ts";
 import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
+import { weightsOfLinks } from "./network/validator_links.ts";
 import { type ActivityLog, createActivityLog } from "./operator/activity_log.ts";
 import { activityState, standingOf } from "./operator/activity_state.ts";
 import type { Logger } from "./operator/logger.ts";
@@ -62,7 +61,8 @@ import { type RpcServer, startRpcServer } from "./rpc/http/server.ts";
 import { createNodeCore } from "./rpc/node_core.ts";
 import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
 import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
-import { type Joining, startJoining } from "./state_sync/joining.ts";
+import { type Cleanup, createShutdown, type NodeExit, runCleanups, type Shutdown } from "./shutdown.ts";
+import { type Joining, startStateSync } from "./state_sync/state_sync.ts";
 
 export interface RunningNode {
   readonly rpcUrl: string;
@@ -101,7 +101,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const { log } = options;
   const machine = await buildMachine(config, options, cleanups);
   const { identity, replica, signer } = machine;
-  const ending = createEnding({ log, cleanups, signer, dataDirectory: config.dataDirectory });
+  const ending = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
   const inputs = createInputQueue(INPUT_QUEUE_LIMITS);
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });
@@ -149,7 +149,7 @@ interface Base extends Records {
   readonly log: Logger;
   readonly cleanups: Cleanup[];
   readonly machine: Machine;
-  readonly ending: Ending;
+  readonly ending: Shutdown;
   /** Every part submits here; the driver takes from it. */
   readonly inputs: InputQueue;
   readonly history: NodeHistory;
@@ -177,7 +177,7 @@ interface Traffic {
   /** Undefined where the node is no builder's. */
   readonly builder: BuilderParts | undefined;
   readonly ingress: TransactionIngress;
-  readonly door: Door;
+  readonly admissionControl: AdmissionControl;
   readonly activity: ActivityLog;
   readonly syncClient: SyncClient;
   readonly joining: Joining;
@@ -201,8 +201,8 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     inputs.submit(input);
     if (input.type === "transactions") builder?.agent.onArrival();
   };
-  const door = createNodeDoor(machine, network);
-  const ingress = createNodeIngress({ machine, workers, network, tracker, door, submit });
+  const admissionControl = createNodeAdmissionControl(machine, network);
+  const ingress = createNodeIngress({ machine, workers, network, tracker, admissionControl, submit });
   const { fromBatch, patient } = createNodeBatchIngress({ machine, workers, network, ingress, submit });
   const activity = createActivityLog({
     log,
@@ -213,8 +213,8 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     convictions: () => machine.application.application.members?.convictions ?? [],
   });
   cleanups.push({ name: "activity log", run: activity.stop });
-  const rivals = watchForRivals(base, network);
-  const joining = startNodeJoining(base, { network, syncClient: () => syncClient, driving });
+  const rivals = watchForDuplicateNodes(base, network);
+  const joining = startNodeStateSync(base, { network, syncClient: () => syncClient, driving });
   const take = (input: ReplicaInput): void => {
     if (!joining.take(input)) inputs.submit(input);
   };
@@ -233,17 +233,17 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
       builder?.agent.onArrival();
     },
     onLinksChanged: () => reportLinks(base, network),
-    onKeyRival: rivals.onRival,
+    onDuplicateNode: rivals.onDuplicate,
     wantsGossip: () => !joining.isFarBehind,
     busyShare: () => base.busy.at(performance.now()),
     onBid: (bid) => built.noteBid(bid, performance.now()),
   });
   arrivals.deliverTo(handlers);
-  return { network, builder, ingress, door, activity, syncClient, joining };
+  return { network, builder, ingress, admissionControl, activity, syncClient, joining };
 }
 
 /** E30. */
-function startNodeJoining(
+function startNodeStateSync(
   base: Base,
   { network, syncClient, driving }: { readonly network: Network; readonly syncClient: () => SyncClient; readonly driving: Driving },
 ): Joining {
@@ -261,7 +261,7 @@ function startNodeJoining(
     if (isAdoptable(history, own())) await store.adopt(history);
     ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
   };
-  const joining = startJoining({
+  const joining = startStateSync({
     ...{ store, own, network, syncClient, log, submit: inputs.submit },
     rules: {
       planOf: application.application.planOf,
@@ -269,8 +269,8 @@ function startNodeJoining(
       bls: identity.bls,
       commonHeightsApart: distances.commonHeightsApart,
       vouchersWanted: faultsOf(identity.genesis.validators.length) + 1,
-      leadMin: config.history === "all" ? undefined : distances.joiningLeadMin,
-      requestDeadlineMs: JOINING_DEADLINE_MS,
+      leadMin: config.history === "all" ? undefined : distances.stateSyncLeadMin,
+      requestDeadlineMs: STATE_SYNC_DEADLINE_MS,
       checkpoint: config.checkpoint,
     },
     onLoaded: (history) => void onLoaded(history).catch(ending.end),
@@ -283,9 +283,9 @@ function startNodeJoining(
 /** Of equals. */
 const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
 
-function watchForRivals({ machine, ending, log }: Base, network: Network): KeyRivals {
+function watchForDuplicateNodes({ machine, ending, log }: Base, network: Network): DuplicateNodes {
   const { replica } = machine;
-  return createKeyRivals({
+  return createDuplicateNodes({
     weights: () => weightsOfLinks(machine),
     linked: () => network.peers.flatMap(({ validator, isLinked }) => (validator === undefined || !isLinked ? [] : [validator])),
     hasHeard: () => replica.status.waitingFor !== "start",
@@ -297,11 +297,11 @@ function watchForRivals({ machine, ending, log }: Base, network: Network): KeyRi
 
 function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   const { log, cleanups, machine, ending, inputs, now, tracker, sealed, built, latest, views } = base;
-  const { network, builder, ingress, door, activity, joining } = traffic;
+  const { network, builder, ingress, admissionControl, activity, joining } = traffic;
   const { replica, store, signer, application, pacing } = machine;
   const follow = followValidators(base, { network, onRenewed: () => reportLinks(base, network), onFailure: (error) => ending.end(error) });
   const perform = createEffects({
-    ...{ signer, network, latest, ingress, door, tracker, sealed, syncClient: joining, store, log },
+    ...{ signer, network, latest, ingress, admissionControl, tracker, sealed, syncClient: joining, store, log },
     onEpoch: () => undefined,
     onFinalized: (blocks) => {
       activity.onFinalized(blocks);
@@ -349,7 +349,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
 
 async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
   const { config, log, cleanups, machine, tracker, sealed, built, views, history } = base;
-  const { network, builder, ingress, door, syncClient, joining } = traffic;
+  const { network, builder, ingress, admissionControl, syncClient, joining } = traffic;
   const { identity, application, store, replica } = machine;
   const core = createNodeCore({
     identity,
@@ -358,7 +358,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     replica,
     network,
     ingress,
-    door,
+    admissionControl,
     tracker,
     sealed,
     built,

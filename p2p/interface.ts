@@ -1,7 +1,7 @@
 /** The network as `node/` sees it: frames to validators and builders, gossip to all, requests with deadlines. Moves bytes, decides nothing. */
 
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
-import type { ToldMarketsPlan } from "../types/markets/markets_plan.ts";
+import type { ReportedMarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync/sync.ts";
@@ -22,7 +22,7 @@ export interface PeerInfo {
   /** How far a validator's wall clock is ahead of ours; undefined while it has not said. */
   readonly clockAheadMs: number | undefined;
   /** X8: what a validator says of its markets; undefined while it has not said. */
-  readonly markets?: ToldMarketsPlan | undefined;
+  readonly markets?: ReportedMarketsPlan | undefined;
   readonly queuedBytes: number;
   readonly status: PeerStatus | undefined;
 }
@@ -38,7 +38,7 @@ export interface UnreachablePeer {
 
 /** Two processes prove our key. rival: another one tried to be linked with validator `by`, which refused it. refused: `by` refused us, since
  *  another one is linked with it. `address`: where that one comes from; undefined where `by` cannot tell. */
-export interface KeyRival {
+export interface DuplicateNode {
   readonly type: "rival" | "refused";
   readonly by: ValidatorIndex;
   readonly address: string | undefined;
@@ -56,7 +56,7 @@ export interface NetworkHandlers {
   onValidatorLink(validator: ValidatorIndex, isUp: boolean): void;
   /** A validator's link came up whose release cannot tell what it holds of our signatures (R16). */
   onOldRelease(from: Sender): void;
-  onKeyRival(rival: KeyRival): void;
+  onDuplicateNode(rival: DuplicateNode): void;
   /** Is this account registered as a builder now? Cheap: asked when a link is opened and on every tick while it is there. */
   isBuilder(account: AccountId): boolean;
   /** Our own status, for peers that ask or that just connected. */
@@ -100,7 +100,7 @@ export interface Network {
   /** Asks `peer`; rejects with a NetworkError whose `code` says why (deadline, gone, refused, invalid, busy).
    *
    *  `deadlineMs` is for an answer that does not come. One that has begun may take longer, as long as it makes progress at
-   *  `answerBytesPerSecondMin` (`limits.ts`): a caller must not set a shorter deadline of its own around this one, nor ask the same of
+   *  `responseBytesPerSecondMin` (`limits.ts`): a caller must not set a shorter deadline of its own around this one, nor ask the same of
    *  somebody else meanwhile. Where the error has `receivedBytes`, the line was too slow or broke on the way: ask for less next time. */
   request(
     peer: PeerKey,

@@ -113,7 +113,7 @@ export interface NetworkLimits {
   /** To read a request, have it answered, and begin to write the answer. */
   readonly serveDeadlineMs: number;
   /** The slowest answer: what was transferred at this rate moves the deadlines of both sides on. */
-  readonly answerBytesPerSecondMin: number;
+  readonly responseBytesPerSecondMin: number;
   readonly responseBytesMax: number;
   readonly strangerResponseBytesMax: number;
   readonly strangerRequestsPerSecond: number;
@@ -206,7 +206,7 @@ export const NETWORK_LIMITS: NetworkLimits = {
   requestsInMax: 32,
   requestsInPerPeerMax: 8,
   serveDeadlineMs: 10_000,
-  answerBytesPerSecondMin: 64 * KIB,
+  responseBytesPerSecondMin: 64 * KIB,
   responseBytesMax: RESPONSE_BYTES_MAX,
   strangerResponseBytesMax: RESPONSE_BYTES_MAX,
   strangerRequestsPerSecond: 5,

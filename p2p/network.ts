@@ -14,7 +14,7 @@ import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { assertLimits } from "./limits.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
-import { isAfterthought, isCarried, isOwnWord, isTelling, linkRoleOf, readFrame } from "./links/link_roles.ts";
+import { isAfterthought, isCarried, isOwnWord, linkRoleOf, readFrame, speaksBatchProtocol } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions, PeerAddresses } from "./options.ts";
@@ -200,7 +200,7 @@ class LibP2pNetwork implements Network {
     for (const { link, linkRole } of this.#peers.all) {
       if (linkRole === undefined || !isCarried(linkRole, message.type)) continue;
       if (isAfterthought(linkRole, message)) link?.queueAlong(message.type, frame);
-      else if (link?.isToldTo === true || !isTelling(message.type)) link?.queueFrame(message.type, frame);
+      else if (link?.isReportedTo === true || !speaksBatchProtocol(message.type)) link?.queueFrame(message.type, frame);
     }
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
     if (message.type === "proposal") this.#turnEnd.now(); // V9.
@@ -209,7 +209,7 @@ class LibP2pNetwork implements Network {
   send(validator: ValidatorIndex, message: Message): void {
     const peer = this.#peers.ofValidator(validator);
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
-    if (isTelling(message.type) && peer.link?.isToldTo !== true) return;
+    if (speaksBatchProtocol(message.type) && peer.link?.isReportedTo !== true) return;
     peer.link?.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
   }
 
@@ -269,9 +269,9 @@ class LibP2pNetwork implements Network {
 
   /** Somebody proved the key of a validator that is linked: that one hears of it. Returns where it comes from. */
   #onTwoNodes(validator: ValidatorIndex, address: string): string | undefined {
-    if (validator === this.#options.self) this.#options.handlers.onKeyRival({ type: "rival", by: validator, address });
+    if (validator === this.#options.self) this.#options.handlers.onDuplicateNode({ type: "rival", by: validator, address });
     const holder = this.#peers.ofValidator(validator);
-    holder?.link?.queueRival(address);
+    holder?.link?.queueDuplicateNotice(address);
     return holder?.connection.remoteAddr.toString();
   }
 

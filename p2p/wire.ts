@@ -74,7 +74,7 @@ export const CONTROL_STATUS = 128;
 export const CONTROL_PING = 129;
 export const CONTROL_PONG = 130;
 /** Somebody else proved the receiver's key: the address that he came from. */
-export const CONTROL_RIVAL = 131;
+export const CONTROL_DUPLICATE = 131;
 const TOKEN_BYTES = 4;
 export const ADDRESS_BYTES_MAX = 128;
 
@@ -129,7 +129,7 @@ const FRAME_BOUNDS: ReadonlyMap<number, number> = new Map([
   [CONTROL_STATUS, 1 + linkStatusCodec.bytesMax],
   [CONTROL_PING, 1 + TOKEN_BYTES],
   [CONTROL_PONG, 1 + TOKEN_BYTES],
-  [CONTROL_RIVAL, 1 + ADDRESS_BYTES_MAX],
+  [CONTROL_DUPLICATE, 1 + ADDRESS_BYTES_MAX],
 ]);
 
 /** The bound of a frame type in bytes; undefined for a type that does not exist. */

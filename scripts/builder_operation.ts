@@ -69,7 +69,7 @@ export async function runBuilderOperation(
   if (!signed.ok) throw new CommandFailure("usage", `the ${name} cannot be encoded (${signed.reason}); check --bond`);
   const { hash } = signed.transaction;
   const result = await submitAndFollow(rpc, signed.transaction, given.follow);
-  if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${sentenceOf(result)}`);
+  if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${messageFor(result)}`);
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   const failure = failureOf(result.status);
   const output = { command: name, builder: account.id, hash, height, code, codeName, operationCodes, operationCodeNames };
@@ -81,7 +81,7 @@ export function openingAdvice(feeAsset: number): string {
   return `anybody whose account has money opens it: one transaction with the operations openAccount (this account, asset ${feeAsset}) and transfer (the bond and some for fees), in this order; a transfer to an account that is not open fails`;
 }
 
-interface Place {
+interface SenderState {
   /** The first unused one of the account. */
   readonly nonce: number;
   /** Last executed height of the node that answered. */
@@ -90,7 +90,7 @@ interface Place {
   readonly builder: AccountStatus["builder"];
 }
 
-async function place({ rpc, genesis, account, baseUrl }: BuilderOperation): Promise<Place> {
+async function place({ rpc, genesis, account, baseUrl }: BuilderOperation): Promise<SenderState> {
   const { feeAsset } = genesis.parameters;
   const [status, record] = [await rpc.status(), await rpc.account({ account: account.id, asset: feeAsset })];
   if (!status.ok) throw failed(baseUrl, status.failure);
@@ -123,7 +123,7 @@ function requireLevel({ executedHeight, isCatchingUp, isValidator, peers }: Node
 }
 
 /** What the state says already; a node that tells nothing about builders leaves it to the chain. */
-function requireSense({ command, genesis }: BuilderOperation, { available, builder, height }: Place): void {
+function requireSense({ command, genesis }: BuilderOperation, { available, builder, height }: SenderState): void {
   const unsent = "; nothing was sent";
   if (command.name === "register") {
     const { builderBondMin } = genesis.parameters;
@@ -157,7 +157,7 @@ function requireSense({ command, genesis }: BuilderOperation, { available, build
 const withdrawText = (unbondingHeight: Height): string => `withdraw works from height ${withdrawableAt(unbondingHeight)} on`;
 
 /** To an account that is not open no fee can go, so the builder would never gain anything by a bid. */
-async function requireRecipient({ command, genesis, account, rpc, baseUrl }: BuilderOperation, { height }: Place): Promise<void> {
+async function requireRecipient({ command, genesis, account, rpc, baseUrl }: BuilderOperation, { height }: SenderState): Promise<void> {
   if (command.name !== "register" || command.recipient === undefined || command.recipient === account.id) return;
   const { feeAsset } = genesis.parameters;
   const record = await rpc.account({ account: command.recipient, asset: feeAsset });
@@ -198,7 +198,7 @@ function failed(baseUrl: string, failure: RpcFailure): CommandFailure {
   return new CommandFailure("environment", `${baseUrl} does not answer as a node does (${failure.type}); check --rpc, or try another node`);
 }
 
-function sentenceOf(result: Exclude<FollowResult, { readonly type: "executed" }>): string {
+function messageFor(result: Exclude<FollowResult, { readonly type: "executed" }>): string {
   switch (result.type) {
     case "dropped":
       return `was dropped (${result.refusal.code}): ${result.refusal.advice}`;

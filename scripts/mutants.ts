@@ -4,7 +4,7 @@ import process from "node:process";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { createOutput } from "../node/command/output.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { createHunter, type HuntResult } from "../simulator/mutants/hunting.ts";
+import { createHunter, type MutationResult } from "../simulator/mutants/mutation_run.ts";
 import { MUTANTS_USAGE, type MutantOptions, parseMutantOptions } from "../simulator/mutants/options.ts";
 import { describeMutant, describeResult, describeSummary, eventOf, summaryOf } from "../simulator/mutants/report.ts";
 import { MUTANTS } from "../simulator/mutants/table.ts";
@@ -25,7 +25,7 @@ async function run({ mutants, seconds, jobs, json }: MutantOptions): Promise<num
   const hunter = createHunter();
   process.on("exit", () => hunter.endAll());
   for (const signal of END_SIGNALS) process.on(signal, () => process.exit(INTERRUPTED_EXIT_CODE));
-  const results = await runBounded<HuntResult>(
+  const results = await runBounded<MutationResult>(
     mutants.map((mutant) => async () => {
       const result = await hunter.hunt(mutant, seconds);
       output.say(describeResult(result));

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { runCommand } from "../node/command/run.ts";
-import { PLAYBILL } from "../simulator/epochs/playbill.ts";
+import { PLAYBILL } from "../simulator/epochs/catalog.ts";
 import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
@@ -32,7 +32,7 @@ function main(args: readonly string[]): number | Promise<number> {
   const { options } = parsed;
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
-  if (options.story !== undefined) return playStories(options.story, say);
+  if (options.story !== undefined) return playEpochScenarios(options.story, say);
   const startedMs = performance.now();
   const sweep = createSweep(options);
   let last: SweepCase | undefined;
@@ -47,7 +47,7 @@ function main(args: readonly string[]): number | Promise<number> {
     emitRun(options, next, result);
     const failure = sweep.failures.at(-1);
     if (failure?.case === next) {
-      tellFailure(options, failure, say);
+      reportFailure(options, failure, say);
       if (!options.keepGoing) break;
     }
     if (performance.now() - saidMs > PROGRESS_EVERY_MS) {
@@ -61,12 +61,12 @@ function main(args: readonly string[]): number | Promise<number> {
 
 type Say = (text: string) => boolean;
 
-async function playStories(wanted: string, say: Say): Promise<number> {
-  const stories = PLAYBILL.filter(({ name }) => wanted === "all" || name === wanted);
-  if (stories.length === 0)
+async function playEpochScenarios(wanted: string, say: Say): Promise<number> {
+  const scenarios = PLAYBILL.filter(({ name }) => wanted === "all" || name === wanted);
+  if (scenarios.length === 0)
     throw new CommandFailure("usage", `--story takes all or one of ${PLAYBILL.map(({ name }) => name).join(", ")}, not "${wanted}"`);
   let exitCode: number = EXIT_CODES.ok;
-  for (const story of stories) {
+  for (const story of scenarios) {
     const { violation, height, simulatedMs } = await story.run();
     say(`${story.name}: ${story.about}`);
     say(violation === undefined ? `  passed, height ${height} after ${simulatedMs} ms` : `  ${violation.invariant}: ${violation.detail}`);
@@ -99,7 +99,7 @@ function emitRun(options: SimulateOptions, { name, seed }: SweepCase, result: Re
   process.stdout.write(`${JSON.stringify({ type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight })}\n`);
 }
 
-function tellFailure(options: SimulateOptions, failure: SweepFailure, say: Say): void {
+function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say): void {
   const { violation, result, case: failed } = failure;
   say(`\n${failed.name} failed: ${violation.kind}, invariant ${violation.invariant}, at ${(violation.atUs / 1_000).toFixed(3)} ms`);
   say(`  ${violation.detail}`);

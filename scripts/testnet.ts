@@ -1,9 +1,9 @@
 /** `npm run testnet`: a local cluster, see testnet/README.md. After a change of the sources it makes the prebuild anew, which takes less time than four
  *  validators lose without one. */
 
-import { prebuildPlace, runProgram } from "../node/command/prebuild.ts";
+import { prebuildDirectory, runProgram } from "../node/command/prebuild.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
-const place = prebuildPlace();
+const place = prebuildDirectory();
 await providePrebuild(place);
 await runProgram("scripts/programs/testnet.ts", () => import("./programs/testnet.ts"), place);

@@ -32,12 +32,12 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
   // The copy gets a list of its own, which would vouch for what an incomplete backup has lost.
   if (!acceptsDamage) checkContents(files, from, identity);
   const existing = await stat(to).catch(unlessMissing);
-  if (existing?.isDirectory() === false) throw wrongPlace(`${to} is no directory`, "name a new directory");
+  if (existing?.isDirectory() === false) throw wrongPosition(`${to} is no directory`, "name a new directory");
   if (`${resolve(to)}${sep}`.startsWith(`${resolve(from)}${sep}`))
-    throw wrongPlace(`${to} lies inside ${from}, and would be lost with it`, "name a directory elsewhere, best on another disk");
+    throw wrongPosition(`${to} lies inside ${from}, and would be lost with it`, "name a directory elsewhere, best on another disk");
   if (existing !== undefined && (await namesIn(to)).length > 0) {
     const remains = `A copy that was interrupted has no file "${IDENTITY_FILE}", and is of no use`;
-    throw wrongPlace(`${to} is not empty, and nothing is ever copied over a store`, `move it away, or name a new directory. ${remains}`);
+    throw wrongPosition(`${to} is not empty, and nothing is ever copied over a store`, `move it away, or name a new directory. ${remains}`);
   }
   await mkdir(to, { recursive: true, mode: 0o700 });
   try {
@@ -61,7 +61,7 @@ export async function restoreStore(copy: string, directory: string, { acceptsDam
   await store.close();
 }
 
-const wrongPlace = (what: string, advice: string): StoreError =>
+const wrongPosition = (what: string, advice: string): StoreError =>
   new StoreError({ code: "invalidCall", message: `${what}. It is the operator's move: ${advice}.` });
 
 async function copyAll(from: string, to: string): Promise<void> {

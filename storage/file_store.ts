@@ -17,7 +17,7 @@ import { openIndex } from "./indexes/index_filling.ts";
 import type { StoreIndex } from "./indexes/store_index.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
 import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
-import { withPlaces } from "./logs/block_locations.ts";
+import { withLocations } from "./logs/block_locations.ts";
 import { expiredEvidence } from "./logs/evidence_log.ts";
 import type { LogPositions } from "./logs/journal_codec.ts";
 import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./logs/live_state.ts";
@@ -180,7 +180,7 @@ class FileStore implements Store {
     const parts = { ...this.#parts, index: this.#index };
     const [snapshotHeight] = this.#snapshots.heights;
     if (this.#pruning !== undefined || snapshotHeight === undefined || historyBytes(parts) <= bytesMax) return undefined;
-    const last = Height.of(Math.max(0, snapshotHeight - this.#limits.joiningBlocks + 1));
+    const last = Height.of(Math.max(0, snapshotHeight - this.#limits.stateSyncBlocks + 1));
     const beginning = nextBeginning(parts, last);
     if (beginning === undefined) return undefined;
     this.#notePruned(() => ({ beginning }));
@@ -228,7 +228,7 @@ class FileStore implements Store {
 
   operation(height: Height): OperationEntry | undefined {
     this.#requireReadable();
-    const location = this.#operationPlace(height);
+    const location = this.#operationLocation(height);
     return location === undefined ? undefined : this.#parts.operations.read(height, location);
   }
 
@@ -236,7 +236,7 @@ class FileStore implements Store {
     this.#requireReadable();
     for (const found of this.#index.findTransaction(hash, among)) {
       const { height, index } = found;
-      const location = this.#operationPlace(height);
+      const location = this.#operationLocation(height);
       if (location !== undefined && this.#parts.operations.receiptHash(height, { location, index }) === hash) return found;
     }
     return undefined;
@@ -278,7 +278,7 @@ class FileStore implements Store {
     const saved = blocks.save(checked.blocks);
     if (saved.isSynced) this.#synced = { ...this.#synced, blocks: blocks.end };
     evidence.save(newEvidence);
-    const { storedBlocks, storedFinality } = withPlaces(checked, { locations: saved.locations, pending: journal.live.pending });
+    const { storedBlocks, storedFinality } = withLocations(checked, { locations: saved.locations, pending: journal.live.pending });
     const hasEvidence = evidence.end.length !== evidenceEnd.length || evidence.end.segment !== evidenceEnd.segment;
     const { records, shares, stop } = checked;
     const isJournaled =
@@ -373,7 +373,7 @@ class FileStore implements Store {
     return this.#parts.finality.read(height);
   }
 
-  #operationPlace(height: Height): FrameLocation | undefined {
+  #operationLocation(height: Height): FrameLocation | undefined {
     const { operations, journal } = this.#parts;
     return height > operations.lastHeight || height < journal.live.oldestHeight ? undefined : this.#index.operationAt(height);
   }

@@ -1,6 +1,6 @@
 /** Sizes that bound the store's files and memory. Tests pass small ones to reach every rotation. */
 
-import { COMMON_HEIGHTS_APART, JOINING_BLOCKS } from "../types/limits.ts";
+import { COMMON_HEIGHTS_APART, STATE_SYNC_BLOCKS } from "../types/limits.ts";
 import { storedSharesCodec } from "../types/sealing/opening_message.ts";
 import type { HistoryRangesOptions } from "./indexes/history_ranges.ts";
 
@@ -52,7 +52,7 @@ export interface StoreLimits {
   readonly commonSnapshotsKept: number;
   readonly commonHeightsApart: number;
   /** E33: blocks up to the oldest snapshot that are never pruned: whoever begins with it needs them. */
-  readonly joiningBlocks: number;
+  readonly stateSyncBlocks: number;
   /** Pieces of evidence kept against one validator; more are dropped. */
   readonly evidencePerValidatorMax: number;
 }
@@ -78,7 +78,7 @@ export const STORE_LIMITS: StoreLimits = {
   snapshotsKept: 2,
   commonSnapshotsKept: 4,
   commonHeightsApart: COMMON_HEIGHTS_APART,
-  joiningBlocks: JOINING_BLOCKS,
+  stateSyncBlocks: STATE_SYNC_BLOCKS,
   evidencePerValidatorMax: 64,
 };
 

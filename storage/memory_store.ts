@@ -15,7 +15,7 @@ import type { SigningStop } from "../types/votes/signing_stop.ts";
 import { checkDurable, checkReplaced, checkSnapshot, type DurableContext } from "./durable_check.ts";
 import { divergedError, invalidCall, StoreError } from "./errors.ts";
 import { checkIdentity } from "./files/identity_file.ts";
-import { receiptPlaces } from "./indexes/receipt_positions.ts";
+import { receiptPositions } from "./indexes/receipt_positions.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
 import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
 import { EvidenceSet, expiredEvidence } from "./logs/evidence_log.ts";
@@ -368,7 +368,7 @@ function forgetOld(disk: Disk): void {
 function logOperation(disk: Disk, entry: OperationEntry): void {
   disk.operations.set(entry.height, entry);
   disk.operationHeight = entry.height;
-  for (const { hash, index } of receiptPlaces(entry)) {
+  for (const { hash, index } of receiptPositions(entry)) {
     if (!disk.transactions.has(hash)) disk.transactions.set(hash, { height: entry.height, index });
   }
 }

@@ -9,8 +9,8 @@ import { CommandFailure } from "../node/command/failure.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { ProcessAct } from "./control/commands.ts";
+import { claimDirectory, placeOf } from "./control/directories.ts";
 import { keepTestnet } from "./control/keeper.ts";
-import { placeOf, takePlace } from "./control/places.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { readAccounts } from "./kept_network.ts";
 import { NO_MARKETS } from "./markets/options.ts";
@@ -73,7 +73,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
   }
   const name = `embedded-${process.pid}-${++started}`;
   const place = placeOf(name);
-  takePlace(place);
+  claimDirectory(place);
   let ending: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     ending ??= kept.end();

@@ -48,9 +48,9 @@ async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<Repla
 
 async function withWatch(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
   if (FACTS < 0) return parts;
-  const [{ withFacts }, { tellReached }] = await Promise.all([import("./facts/recorder.ts"), import("./control/wire.ts")]);
+  const [{ withFacts }, { reportReached }] = await Promise.all([import("./facts/recorder.ts"), import("./control/wire.ts")]);
   const [path = "", token = ""] = [process.argv[CONTROL + 1], process.env[TOKEN_VARIABLE]];
-  return withFacts(parts, JSON.parse(process.argv[FACTS + 1] ?? ""), (fault) => tellReached({ path, token }, fault));
+  return withFacts(parts, JSON.parse(process.argv[FACTS + 1] ?? ""), (fault) => reportReached({ path, token }, fault));
 }
 
 /** What stands in place of production parts. */
@@ -63,7 +63,7 @@ async function partsOf(args: readonly string[]): Promise<Partial<ReplaceablePart
   }
   const configFile = args[args.indexOf("--config") + 1] ?? "";
   const feed = await followFaultsAt(socket, token);
-  return createFaultyParts({ feed, directory: dirname(configFile), conspire: (onTold) => conspireAt(socket, token, onTold) });
+  return createFaultyParts({ feed, directory: dirname(configFile), conspire: (onReported) => conspireAt(socket, token, onReported) });
 }
 
 /** A validator that serves shuts down in order on this signal; one that does not serve yet just ends. */

@@ -311,9 +311,9 @@ async function followSchedule(context: RunContext, parts: Parts, cluster: Cluste
   }
   if (!options.killOne) return pause(context, options.durationMs);
   const third = options.durationMs / 3;
-  const drill = { cluster, monitor, nowMs: context.nowMs, sleep: (ms: number) => pause(context, ms) };
+  const chaosRun = { cluster, monitor, nowMs: context.nowMs, sleep: (ms: number) => pause(context, ms) };
   await pause(context, third);
-  const report = await killOne(drill);
+  const report = await killOne(chaosRun);
   parts.killOne = report;
   parts.load?.resubmit(report.validator);
   parts.sealed?.load.resubmit(report.validator);
@@ -322,7 +322,7 @@ async function followSchedule(context: RunContext, parts: Parts, cluster: Cluste
   await pause(context, third);
   const restartAtMs = context.nowMs();
   output.say(`restarting validator ${report.validator}`);
-  await restartKilled(drill, report);
+  await restartKilled(chaosRun, report);
   const { catchUp, ...rest } = report;
   output.say(`validator ${report.validator} caught up ${report.caughtUpMs} ms after its restart`);
   output.event({ type: "caughtUp", ...rest, catchUp });

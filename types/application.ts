@@ -7,7 +7,7 @@ import type { Brand } from "./brand.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { Report } from "./members/member_report.ts";
 import type { MemberRequest, SignedSeatAnswer } from "./members/member_request.ts";
-import type { Conviction } from "./members/member_table.ts";
+import type { SlashRecord } from "./members/member_table.ts";
 import type { Member } from "./members/members.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
 import type { SealedEnvelope } from "./sealing/envelope.ts";
@@ -104,20 +104,20 @@ export interface ExecutableBlock {
    *  passed `parse` and their signature checks. */
   readonly bundle?: readonly (readonly ParsedTransaction[])[] | undefined;
   /** On a chain whose validator set can change. */
-  readonly epoch?: EpochNews | undefined;
+  readonly epoch?: EpochUpdate | undefined;
 }
 
 /** What the application is told of epochs with a block. */
-export interface EpochNews {
+export interface EpochUpdate {
   /** Over where the change of epochs stands after the block, 32 bytes: part of the state. */
   readonly digest: Uint8Array;
   /** The members that have seats from here on; absent: the same as before. */
   readonly seated?: readonly AccountId[] | undefined;
-  readonly seats: SeatNews;
+  readonly seats: ValidatorSetUpdate;
 }
 
 /** Who answers for a block and for those after it (E21, E23). */
-export interface SeatNews extends Pick<BlockHeader, "view" | "parentView" | "proposer"> {
+export interface ValidatorSetUpdate extends Pick<BlockHeader, "view" | "parentView" | "proposer"> {
   /** Of the block's epoch. */
   readonly before: ValidatorSetContext;
   /** Another one after a closing block. */
@@ -133,8 +133,8 @@ export interface MembersTable {
   /** Ascending by id. */
   readonly all: readonly Member[];
   /** E22: oldest first. */
-  readonly convictions: readonly Conviction[];
-  /** What `EpochNews` said last; undefined before it said anything. */
+  readonly convictions: readonly SlashRecord[];
+  /** What `EpochUpdate` said last; undefined before it said anything. */
   readonly epochDigest: Uint8Array | undefined;
   encode(): Uint8Array;
   /** After `restore` of the state that the table belongs to; false unless that state names it. */

@@ -28,7 +28,7 @@ export const UNOPENED_BLOCKS_MAX = 16;
 /** Common heights are so far apart (E26). */
 export const COMMON_HEIGHTS_APART = 4_096;
 /** So many blocks up to a state are needed to go on from it: what their sealed lanes ordered, what they listed, and who led. */
-export const JOINING_BLOCKS = SEALED_EXPIRY_HEIGHTS_MAX + LISTED_BLOCKS_MAX;
+export const STATE_SYNC_BLOCKS = SEALED_EXPIRY_HEIGHTS_MAX + LISTED_BLOCKS_MAX;
 /** Operations in one transaction. */
 export const TRANSACTION_OPERATIONS_MAX = 1_024;
 

@@ -24,7 +24,7 @@ export type Deals = Pick<
   | "dealtShareOf"
   | "isDealtShare"
   | "discloseShare"
-  | "judgeDisclosure"
+  | "validateDisclosure"
   | "combineDeals"
   | "combineReceived"
   | "isDealOfShare"
@@ -96,7 +96,7 @@ export function createDeals<Point, Scalar>(group: Group<Point, Scalar>, lagrange
       return { sharedPoint: shared.bytes, proof: proveDleq(group, statement, { secret, nonce }) };
     },
 
-    judgeDisclosure({ deal, recipient, recipientKey, disclosure, context }) {
+    validateDisclosure({ deal, recipient, recipientKey, disclosure, context }) {
       const key = parseEncoded(group, recipientKey);
       const ephemeral = parseEncoded(group, deal.ephemeral);
       const shared = parseEncoded(group, disclosure.sharedPoint);

@@ -118,7 +118,7 @@ interface BuilderRecord {
 }
 
 /** Where a kept bid stands. */
-interface Place {
+interface BidPosition {
   readonly record: BuilderRecord;
   readonly offered: OfferedBid;
 }
@@ -277,8 +277,8 @@ class BoundedAuction implements Auction {
     this.#bytes -= bytesInMemory(kept.offered);
   }
 
-  #places(): Place[] {
-    const places: Place[] = [];
+  #places(): BidPosition[] {
+    const places: BidPosition[] = [];
     for (const builders of this.#heights.values()) {
       for (const record of builders.values()) {
         for (const { kept } of record.slots.values()) if (kept !== undefined) places.push({ record, offered: kept.offered });

@@ -21,7 +21,7 @@ import {
   nonceKeyOf,
   readBundle,
 } from "./bundle.ts";
-import { type Measured, planRetreat } from "./bundle_retreat.ts";
+import { type Measured, planEviction } from "./bundle_eviction.ts";
 
 export interface BundlePoolLimits {
   readonly countMax: number;
@@ -35,7 +35,7 @@ export interface BundlePoolLimits {
   /** Ends that are remembered, the latest. */
   readonly finishedMax: number;
   /** Public transactions that want a nonce of a bundle, the latest seen. */
-  readonly rivalsMax: number;
+  readonly conflictsMax: number;
 }
 
 export const BUNDLE_POOL_LIMITS: BundlePoolLimits = {
@@ -45,7 +45,7 @@ export const BUNDLE_POOL_LIMITS: BundlePoolLimits = {
   transactionsMax: 16,
   horizonHeights: 256,
   finishedMax: 4_096,
-  rivalsMax: 4_096,
+  conflictsMax: 4_096,
 };
 
 export type AddBundleResult =
@@ -77,7 +77,7 @@ export interface BundlePool {
   /** These are public and wait. */
   notePublic(transactions: readonly ParsedTransaction[]): void;
   /** This public one was ordered and charged: what wanted its nonce is over. */
-  finishRivals(hash: TransactionHash): void;
+  finishConflicts(hash: TransactionHash): void;
   /** Unfinished bundles that hold one of these transactions, in the order in which they came. */
   holding(hash: TransactionHash): readonly Bundle[];
   get(id: BundleId): Bundle | undefined;
@@ -124,7 +124,7 @@ class BoundedBundlePool implements BundlePool {
   constructor(limits: BundlePoolLimits) {
     this.#limits = limits;
     this.#finished = createBoundedMap(limits.finishedMax);
-    this.#rivals = createBoundedMap(limits.rivalsMax);
+    this.#rivals = createBoundedMap(limits.conflictsMax);
   }
 
   get count(): number {
@@ -141,7 +141,7 @@ class BoundedBundlePool implements BundlePool {
     const { bundle } = read;
     const refusal = this.#refusalOf(bundle);
     if (refusal !== undefined) return { ok: false, refusal };
-    const evicted = planRetreat([...this.#entries.values()], bundle, this.#limits);
+    const evicted = planEviction([...this.#entries.values()], bundle, this.#limits);
     if (evicted === undefined) return { ok: false, refusal: BUNDLE_REFUSALS.poolFull };
     for (const id of evicted) this.finish(id, { type: "evicted" });
     this.#insert(bundle);
@@ -215,7 +215,7 @@ class BoundedBundlePool implements BundlePool {
     }
     const rivals = new Set(entry.bundle.transactions.flatMap((each) => [...(this.#byNonce.get(nonceKeyOf(each)) ?? [])]));
     rivals.delete(id);
-    for (const rival of rivals) this.finish(rival, { type: "conflict", with: { type: "bundle", id } });
+    for (const conflicting of rivals) this.finish(conflicting, { type: "conflict", with: { type: "bundle", id } });
     this.#close(entry, { type: "included", ...at });
   }
 
@@ -233,7 +233,7 @@ class BoundedBundlePool implements BundlePool {
     }
   }
 
-  finishRivals(hash: TransactionHash): void {
+  finishConflicts(hash: TransactionHash): void {
     const key = this.#rivals.get(hash);
     if (key === undefined) return;
     this.#rivals.delete(hash);

@@ -100,8 +100,8 @@ class Choice implements GroupChoice {
   /** Takes the group, or says why not. */
   #reasonAgainst(group: Group): NotIncludedReason | undefined {
     const { bundle, messageBytes, nonceKeys } = group;
-    const rival = this.#rivalOf(group);
-    if (rival !== undefined) return { type: "conflict", with: rival };
+    const conflicting = this.#conflictOf(group);
+    if (conflicting !== undefined) return { type: "conflict", with: conflicting };
     const isRoomy =
       this.#groups.length < BUNDLE_GROUPS_MAX &&
       this.#transactionCount + nonceKeys.length <= BUNDLE_TRANSACTIONS_MAX &&
@@ -123,7 +123,7 @@ class Choice implements GroupChoice {
   }
 
   /** K4. */
-  #rivalOf({ nonceKeys }: Group): Rival | undefined {
+  #conflictOf({ nonceKeys }: Group): Rival | undefined {
     for (const key of nonceKeys) {
       const id = this.#holders.get(key);
       if (id !== undefined) return { type: "bundle", id };

@@ -51,5 +51,5 @@ function isSameGroup(transactions: Bundle["transactions"], hashes: readonly Tran
 function finishApart(pool: BundlePool, { header: { height } }: FinalOutcome, { hash, code, operationCodes }: TransactionReceipt): void {
   if (code !== 0 && operationCodes.length === 0) return;
   for (const { id } of pool.holding(hash)) pool.finish(id, { type: "orderedApart", height, transaction: hash });
-  pool.finishRivals(hash);
+  pool.finishConflicts(hash);
 }

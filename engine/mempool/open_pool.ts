@@ -110,7 +110,7 @@ interface PoolSender {
 }
 
 /** Room for a newcomer: what gives way, and what its sender promises for it. */
-interface Place {
+interface Vacancy {
   readonly evictions: readonly PoolEntry[];
   readonly promised: bigint;
 }
@@ -282,7 +282,7 @@ class BoundedPool implements OpenPool {
   }
 
   /** M5, M6: why there is no place for it, or which one. Changes nothing. */
-  #placeFor(transaction: ParsedTransaction): Place | Refusal {
+  #placeFor(transaction: ParsedTransaction): Vacancy | Refusal {
     const conflict = this.#conflictOf(transaction);
     if (conflict !== undefined) return conflict;
     const { sender } = transaction;

@@ -130,7 +130,7 @@ class SealedPoolOverOpen implements SealedPool {
   }
 
   refusalOf(transaction: ParsedTransaction, admission: SealedAdmission): Refusal | undefined {
-    const refusal = this.#flawOf(envelopeOf(transaction), admission) ?? this.#pool.refusalOf(transaction);
+    const refusal = this.#findError(envelopeOf(transaction), admission) ?? this.#pool.refusalOf(transaction);
     if (refusal !== undefined) return refusal;
     const checked = admission.checkPayable(transaction, this.promisedBy(transaction.sender));
     return checked.ok ? undefined : checked.refusal;
@@ -181,7 +181,7 @@ class SealedPoolOverOpen implements SealedPool {
   }
 
   /** S1. */
-  #flawOf(envelope: SealedEnvelope, { height, keyId }: SealedAdmission): Refusal | undefined {
+  #findError(envelope: SealedEnvelope, { height, keyId }: SealedAdmission): Refusal | undefined {
     if (envelope.chainId !== this.#chainId) return SEALED_REFUSALS.wrongChain;
     if (envelope.suite !== this.#suite) return SEALED_REFUSALS.unknownSuite;
     if (keyId === (ZERO_HASH as string)) return SEALED_REFUSALS.noSealingKey;

@@ -11,11 +11,11 @@ import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
-import { admitAnswer } from "./epochs/answer_flow.ts";
 import { isAnyTooEarly, MEMBERS_NOT_YET } from "./epochs/before_members.ts";
+import { admitAnswer } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { flawOfKeygen, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
+import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
@@ -99,7 +99,7 @@ function admissionOf(context: Context): SealedAdmission | undefined {
 
 export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {
   if (transaction.keygen !== undefined)
-    return mayCountLater(context, transaction.keygen) ? undefined : flawOfKeygen(context, transaction.keygen);
+    return mayCountLater(context, transaction.keygen) ? undefined : findKeygenError(context, transaction.keygen);
   if (transaction.sealed === undefined) return undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;

@@ -17,7 +17,7 @@ import type { FinalPosition } from "./blocks/execution.ts";
 import type { ParseTransaction } from "./blocks/parse.ts";
 import type { Republisher } from "./blocks/republish.ts";
 import type { Builders } from "./builders/builders.ts";
-import type { Place } from "./epoch_context.ts";
+import type { EpochContext } from "./epoch_context.ts";
 import type { Epochs } from "./epochs/epochs.ts";
 import type { ReplicaTimer } from "./interface.ts";
 import type { Outbox } from "./outbox.ts";
@@ -54,7 +54,7 @@ export type PendingRequest = { readonly request: SyncRequest; readonly blockHash
 
 export interface Context {
   /** Of the present epoch. `config`, `authors`, `consensus` and what judges certificates are its: see `moveTo`. */
-  readonly place: Place;
+  readonly place: EpochContext;
   /** Undefined on a chain with one validator set for good. */
   readonly epochs: Epochs | undefined;
   readonly config: ReplicaConfig;
@@ -85,7 +85,7 @@ export interface Context {
 }
 
 /** E8: the next epoch begins. */
-export function moveTo(context: Writable<Context>, place: Place): void {
+export function moveTo(context: Writable<Context>, place: EpochContext): void {
   context.place = place;
   context.config = place.config;
   context.isObserver = place.self === undefined;

@@ -9,7 +9,6 @@ import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { createOpenPool } from "../mempool/open_pool.ts";
-import { createAtHand } from "./blocks/at_hand.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
@@ -21,10 +20,11 @@ import { createPendingWork } from "./blocks/pending_work.ts";
 import { laneBlockOf, parseBody, proposalOf, type RecoveredReplica } from "./blocks/recovery.ts";
 import { createRepublisher } from "./blocks/republish.ts";
 import { createSyncPeers } from "./blocks/sync_peers.ts";
+import { createTransactionCache } from "./blocks/transaction_cache.ts";
 import { createBuilders } from "./builders/builders.ts";
 import { openPoolFees } from "./builders/promises.ts";
 import type { Context, ReplicaConfig } from "./context.ts";
-import { createPlace, type Place, type Seating } from "./epoch_context.ts";
+import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, seatingOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
 import { createOutbox } from "./outbox.ts";
@@ -53,11 +53,11 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const { application, recovered, domain, validators } = options;
   /** R17: an operator vouches for one start. What stopped us since then stays, until the chain names this store (E24). */
   const nextPlace: Epochs["placeOf"] = (seating, before) =>
-    createPlace({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
+    createEpochContext({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
   const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
-  const seating: Seating =
+  const seating: EpochMembership =
     options.epochs === undefined ? { domain, validators, self: options.self, start: undefined } : seatingOf(options.epochs, domain.chainId);
-  const place = createPlace(options, seating, recovered.consensus);
+  const place = createEpochContext(options, seating, recovered.consensus);
   const { config } = place;
   const { finalHead } = recovered.consensus;
   const pool = createOpenPool(
@@ -119,7 +119,7 @@ function createBlocks(
   const { finalHead, recentFinalHeaders } = recovered.consensus;
   return {
     bodies,
-    atHand: createAtHand(),
+    transactionCache: createTransactionCache(),
     awaitingEarlier: new Set(),
     finalQueue: [],
     execution: createExecution({
@@ -154,7 +154,7 @@ function createBlocks(
 }
 
 /** E8: what the core of the next epoch starts from. It has signed nothing yet as far as this store knows; what others know it hears (R16). */
-function recoveredAt({ blocks, application }: Context, { consensus }: Place, seating: Seating): RecoveredConsensus {
+function recoveredAt({ blocks, application }: Context, { consensus }: EpochContext, seating: EpochMembership): RecoveredConsensus {
   const { finalHeader, execution } = blocks;
   assert(finalHeader !== undefined && finalHeader.height === application.height, "the closing block was executed last");
   const finalHead = { ...finalHeader, blockHash: execution.final.blockHash };

@@ -14,7 +14,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import { type AuthorLimits, type AuthorShares, createAuthorShares } from "../mempool/author_shares.ts";
 import type { ReplicaConfig } from "./context.ts";
 
-export interface Seating {
+export interface EpochMembership {
   readonly domain: SigningDomain;
   readonly validators: ValidatorSetContext;
   /** Undefined: it follows the chain and never signs. */
@@ -23,7 +23,7 @@ export interface Seating {
   readonly start: EpochStart | undefined;
 }
 
-export interface Place extends Seating {
+export interface EpochContext extends EpochMembership {
   readonly config: ReplicaConfig;
   readonly consensus: Consensus;
   readonly authors: AuthorShares;
@@ -32,16 +32,16 @@ export interface Place extends Seating {
   readonly isJustified: (block: Block) => boolean;
 }
 
-export function createPlace(
+export function createEpochContext(
   parts: {
     readonly bls: BlsSuite;
     readonly verifyEd25519: VerifyEd25519;
     readonly config: ReplicaConfig;
     readonly resumesSigning?: boolean;
   },
-  seating: Seating,
+  seating: EpochMembership,
   recovered: RecoveredConsensus,
-): Place {
+): EpochContext {
   const { bls, verifyEd25519 } = parts;
   const config = seating.self === undefined ? observerConfig(parts.config) : parts.config;
   const context = { ...seating, bls, verifyEd25519 };

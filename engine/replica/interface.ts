@@ -182,7 +182,7 @@ export type ReplicaEffect =
   /** E10: to all validators of the epoch that ended and of the one that begins. */
   | { readonly type: "spreadBoundary"; readonly proof: BoundaryProof }
   /** E10: over the direct link to validator `to`: how this epoch ended. The driver has the proof in its store. */
-  | { readonly type: "tellBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
+  | { readonly type: "notifyBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
   /** These blocks have a CC: their order is final, and what is open in them. Each once, before `finalized`, which follows at once unless
    *  a body or an opening is awaited. */
   | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[] }

@@ -10,20 +10,20 @@ import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
-import { acceptBid, isBundleWaiting, materialFor, tellBuildable } from "./builders/bid_flow.ts";
+import { acceptBid, isBundleWaiting, materialFor, notifyBuildable } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import type { Context } from "./context.ts";
 import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
-import { tendAnswers } from "./epochs/answer_flow.ts";
-import { effectToLink, inputFromLink } from "./epochs/border.ts";
-import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, tellEpoch } from "./epochs/epoch_flow.ts";
+import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
+import { effectToLink, inputFromLink } from "./epochs/index_mapping.ts";
+import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
-import { acceptOpeningMessage, onOpeningTimer, tendOpenings } from "./sealing/opening_flow.ts";
+import { acceptOpeningMessage, advanceOpenings, onOpeningTimer } from "./sealing/opening_flow.ts";
 import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
 
@@ -37,7 +37,7 @@ class Machine implements Replica {
   /** What waits for consensus within a step. */
   readonly #inputs: ConsensusInput[] = [];
   readonly #context: Context;
-  #isWorkTold = false;
+  #isWorkReported = false;
   #isStarted = false;
 
   constructor(options: ReplicaOptions) {
@@ -52,9 +52,9 @@ class Machine implements Replica {
     this.#isStarted ||= input.type === "start";
     takeIn(context, input);
     this.#drain();
-    this.#tendSealing();
-    this.#tellWork();
-    context.blocks.atHand.endStep();
+    this.#advanceSealing();
+    this.#notifyWork();
+    context.blocks.transactionCache.endStep();
     return goOut(context);
   }
 
@@ -101,33 +101,33 @@ class Machine implements Replica {
     if (context.epochs === undefined || ended === undefined) return;
     // E8: what waits was for the core that has ended.
     inputs.length = 0;
-    this.#isWorkTold = false;
+    this.#isWorkReported = false;
     beginNextEpoch(context, context.epochs, ended);
     this.#drain();
   }
 
   /** What sealed transactions ask for at the end of a step: a block may be executable, a build may go on, a list may be due. */
-  #tendSealing(): void {
+  #advanceSealing(): void {
     const context = this.#context;
     const { sealing } = context;
     if (sealing === undefined) return;
-    while (sealing.isOpeningNews) {
-      sealing.isOpeningNews = false;
+    while (sealing.isNewOpening) {
+      sealing.isNewOpening = false;
       drainFinalQueue(context);
       this.#drain();
     }
-    if (sealing.isEntryNews) {
-      sealing.isEntryNews = false;
+    if (sealing.isNewEntry) {
+      sealing.isNewEntry = false;
       sendListOnEntry(context, context.consensus.view);
     }
     refreshList(context);
     const { domain, self } = context.place;
     resumeBuild(context, self === undefined ? undefined : { domain, self });
     this.#drain();
-    tendOpenings(context);
+    advanceOpenings(context);
   }
 
-  #tellWork(): void {
+  #notifyWork(): void {
     const context = this.#context;
     const { execution, tipView, work } = context.blocks;
     // A young chain has its first block to order: with it users see that the network lives, and consensus need not idle until then.
@@ -136,8 +136,8 @@ class Machine implements Replica {
     // E3: only blocks bring the sealed lane back.
     const isPaused = isLanePaused(context.sealing, execution.final.height);
     const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
-    if (isAvailable === this.#isWorkTold) return;
-    this.#isWorkTold = isAvailable;
+    if (isAvailable === this.#isWorkReported) return;
+    this.#isWorkReported = isAvailable;
     context.feed({ type: "work", isAvailable });
     this.#drain();
   }
@@ -160,7 +160,7 @@ function goOut(context: Context): Step {
 function accept(context: Context, input: ReplicaInput): void {
   switch (input.type) {
     case "start":
-      if (context.epochs !== undefined) tellEpoch(context);
+      if (context.epochs !== undefined) notifyEpoch(context);
       submitDueMessage(context);
       return context.feed(input);
     case "sealing":
@@ -200,7 +200,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "validatorLinks":
       if (context.epochs === undefined) return;
       context.epochs.linked = new Set(input.keys);
-      return context.epochs.machine.next === undefined ? undefined : tendAnswers(context);
+      return context.epochs.machine.next === undefined ? undefined : advanceReadinessProofs(context);
     case "timer":
       return acceptTimer(context, input);
     default:
@@ -310,7 +310,7 @@ function onCertified(context: Context, effect: Extract<ConsensusEffect, { type: 
 
 function onEnteredView(context: Context, effect: Extract<ConsensusEffect, { type: "enteredView" }>): void {
   context.outbox.effects.push(effect);
-  if (context.sealing !== undefined) context.sealing.isEntryNews = true;
+  if (context.sealing !== undefined) context.sealing.isNewEntry = true;
   if (effect.by !== "TC") return;
   // The view was lost: its proposal, if any, no longer counts as carrying our transactions.
   const tip = context.blocks.certifiedTip ?? {
@@ -323,5 +323,5 @@ function onEnteredView(context: Context, effect: Extract<ConsensusEffect, { type
   recountWork(context);
   const { final } = context.blocks.execution;
   const parentHeight = tip.blockHash === final.blockHash ? final.height : context.blocks.bodies.get(tip.blockHash)?.proposal.header.height;
-  if (parentHeight !== undefined) tellBuildable(context, { parentHash: tip.blockHash, parentHeight, view: effect.view });
+  if (parentHeight !== undefined) notifyBuildable(context, { parentHash: tip.blockHash, parentHeight, view: effect.view });
 }

@@ -16,10 +16,10 @@ import { areIdsDistinct, type InclusionList, listEntriesMax } from "../../types/
 export const LIST_VIEWS_AHEAD = 4;
 
 /** What no list may be, whoever looks at it. */
-export type ListFlaw = "wrongEpoch" | "unknownValidator" | "tooManyEntries" | "duplicateEntry";
+export type ListError = "wrongEpoch" | "unknownValidator" | "tooManyEntries" | "duplicateEntry";
 /** `staleView`, `futureView`, `superseded`: not now; a correct validator's list may meet these. */
-export type ListRefusal = ListFlaw | "staleView" | "futureView" | "superseded";
-export type ListsRefusal = ListFlaw | "wrongView" | "wrongCount" | "notAscending" | "invalidSignature";
+export type ListRefusal = ListError | "staleView" | "futureView" | "superseded";
+export type ListsRefusal = ListError | "wrongView" | "wrongCount" | "notAscending" | "invalidSignature";
 
 export interface ChooseRequest {
   readonly view: View;
@@ -67,7 +67,7 @@ export function createInclusionKeeper(options: {
     if (list.view > View.plus(current, LIST_VIEWS_AHEAD)) return "futureView";
     const before = kept.get(list.view)?.get(list.validator)?.newest;
     if (before !== undefined && list.sequence <= before.sequence) return "superseded";
-    return flawOf(list, { epoch, validatorCount });
+    return findError(list, { epoch, validatorCount });
   }
 
   const newestFor = (view: View): InclusionList[] => [...(kept.get(view)?.values() ?? [])].map(({ newest }) => newest);
@@ -140,7 +140,7 @@ function olderOf(before: KeptLists | undefined, isHeld: ((entry: ListEntry) => b
   return older === undefined || newest.entries.every(isHeld) ? newest : older;
 }
 
-export interface JudgeListsInput {
+export interface ValidateListsInput {
   readonly lists: readonly InclusionList[];
   /** The proposal's. */
   readonly view: View;
@@ -153,7 +153,7 @@ export interface JudgeListsInput {
 }
 
 /** The voter's side: why the lists of a proposal are none, or undefined. Whether their entries are true shows when bodies are held. */
-export function judgeLists(input: JudgeListsInput): ListsRefusal | undefined {
+export function validateLists(input: ValidateListsInput): ListsRefusal | undefined {
   const { lists, view, quorumCount } = input;
   if (lists.length !== quorumCount) return "wrongCount";
   let validatorBefore = -1;
@@ -161,16 +161,16 @@ export function judgeLists(input: JudgeListsInput): ListsRefusal | undefined {
     if (list.validator <= validatorBefore) return "notAscending";
     validatorBefore = list.validator;
     if (list.view !== view) return "wrongView";
-    const flaw = flawOf(list, input);
-    if (flaw !== undefined) return flaw;
+    const error = findError(list, input);
+    if (error !== undefined) return error;
   }
   return lists.every(input.verify) ? undefined : "invalidSignature";
 }
 
-function flawOf(
+function findError(
   list: InclusionList,
   { epoch, validatorCount }: { readonly epoch: Epoch; readonly validatorCount: number },
-): ListFlaw | undefined {
+): ListError | undefined {
   if (list.epoch !== epoch) return "wrongEpoch";
   if (list.validator >= validatorCount) return "unknownValidator";
   if (list.entries.length > listEntriesMax(validatorCount)) return "tooManyEntries";

@@ -64,7 +64,7 @@ export class StorageExecutor {
     if (accounts.find(key) !== 0) return CODES.accountExists;
     const sender = asset === this.#feeAsset ? nonces.find(key) : 0;
     const deposit = asset === this.#feeAsset && sender === 0 ? ACCOUNT_AND_NONCES : ACCOUNT_ONLY;
-    const unpaid = this.#judgeDeposit(deposit);
+    const unpaid = this.#validateDeposit(deposit);
     if (unpaid !== CODES.ok) return unpaid;
     const isNewSender = deposit === ACCOUNT_AND_NONCES;
     if (this.#state.isAccountTableFull || (isNewSender && this.#state.isSenderTableFull)) return CODES.accountTableFull;
@@ -82,7 +82,7 @@ export class StorageExecutor {
     const state = this.#state;
     const asset = words[at + OPERATION.asset] as number;
     if (state.assets.has(asset)) return CODES.assetExists;
-    const unpaid = this.#judgeDeposit(ASSET_AND_ACCOUNT);
+    const unpaid = this.#validateDeposit(ASSET_AND_ACCOUNT);
     if (unpaid !== CODES.ok) return unpaid;
     if (state.isAssetTableFull) return CODES.assetTableFull;
     if (state.isAccountTableFull) return CODES.accountTableFull;
@@ -140,7 +140,7 @@ export class StorageExecutor {
   }
 
   /** Can the sender lay it down? */
-  #judgeDeposit(deposit: number): number {
+  #validateDeposit(deposit: number): number {
     if (isAmountZero(this.#deposits, deposit)) return CODES.ok;
     const { accounts } = this.#state;
     const payer = this.#payer();

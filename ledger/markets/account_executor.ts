@@ -15,7 +15,7 @@ import { OPERATION_CODES } from "../transactions/result_codes.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { writeGrains } from "./integers.ts";
-import type { BlockPlace } from "./market_block.ts";
+import type { MarketBlockContext } from "./market_block.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
 import { GRAINS_MAX } from "./market_limits.ts";
@@ -57,7 +57,7 @@ export class AccountExecutor {
     writeAmount(this.#cost, 0, options.state.costsOf(options.parameters).subaccount);
   }
 
-  beginBlock({ timeMs }: BlockPlace): void {
+  beginBlock({ timeMs }: MarketBlockContext): void {
     this.#nowMs = timeMs;
   }
 
@@ -65,7 +65,7 @@ export class AccountExecutor {
     const { subaccounts, limits } = this.#state;
     if (this.#party.findOwn(this.#numberOf(at)) !== 0) return CODES.subaccountExists;
     const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#costAccount()];
-    const code = this.#judgeMove({ payer, payee, amount: this.#cost });
+    const code = this.#validateMove({ payer, payee, amount: this.#cost });
     if (code !== ok) return code;
     if (subaccounts.count >= limits.subaccountsMax) return CODES.noRoom;
     this.#move(payer, payee, this.#cost);
@@ -85,7 +85,7 @@ export class AccountExecutor {
     subaccounts.end(slot);
     if (!this.#isDeposit) return ok;
     const [payer, payee] = [this.#costAccount(), this.#accountOf(this.#feeAsset)];
-    if (this.#judgeMove({ payer, payee, amount: this.#cost }) === ok) this.#move(payer, payee, this.#cost);
+    if (this.#validateMove({ payer, payee, amount: this.#cost }) === ok) this.#move(payer, payee, this.#cost);
     return ok;
   }
 
@@ -102,7 +102,7 @@ export class AccountExecutor {
     const isInRange = writeGrains(this.#amount, 0, { grains, digits: assets.get(asset, MARKET_ASSET.grainDigits) });
     const [payer, payee] = [this.#accountOf(number), this.#vaultOf(number)];
     if (payer !== 0 && !isInRange) return this.#ledger.accounts.isIssuer(payer) ? CODES.balanceOverflow : CODES.fundsTooLow;
-    const code = this.#judgeMove({ payer, payee, amount: this.#amount });
+    const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code !== ok) return code;
     const held = assets.getInteger(asset, MARKET_ASSET.held) + grains;
     if (held >= GRAINS_MAX) return CODES.marketsHoldTooMuch;
@@ -129,7 +129,7 @@ export class AccountExecutor {
     const isInRange = writeGrains(this.#amount, 0, { grains, digits: assets.get(asset, MARKET_ASSET.grainDigits) });
     assert(isInRange, "X4: what is withdrawn was deposited");
     const payer = this.#vaultOf(number);
-    const code = this.#judgeMove({ payer, payee, amount: this.#amount });
+    const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code !== ok) return code;
     this.#move(payer, payee, this.#amount);
     assets.setInteger(asset, MARKET_ASSET.held, assets.getInteger(asset, MARKET_ASSET.held) - grains);
@@ -223,7 +223,7 @@ export class AccountExecutor {
     return this.#ledger.accounts.find(accountKey(this.#isDeposit ? STORAGE_DEPOSIT_ACCOUNT : FEE_ACCOUNT, this.#feeAsset));
   }
 
-  #judgeMove({ payer, payee, amount }: { readonly payer: number; readonly payee: number; readonly amount: Uint32Array }): number {
+  #validateMove({ payer, payee, amount }: { readonly payer: number; readonly payee: number; readonly amount: Uint32Array }): number {
     const { accounts } = this.#ledger;
     if (payer === 0) return CODES.accountNotOpen;
     if (!accounts.hasFunds(payer, amount, 0)) return CODES.fundsTooLow;

@@ -7,7 +7,7 @@ import type { MarketParameters } from "../../types/markets/markets.ts";
 import { PPM } from "./integers.ts";
 import { GRAINS_MAX } from "./market_limits.ts";
 
-export type MarketsFlaw = "marketsFee" | "marketsOrderMin" | "marketsBand" | "marketsFeeLevels";
+export type MarketsError = "marketsFee" | "marketsOrderMin" | "marketsBand" | "marketsFeeLevels";
 
 /** As for deposits: no number of subaccounts outgrows an account's 128 bits. */
 const SUBACCOUNT_FEE_MAX = 2n ** 64n - 1n;
@@ -18,7 +18,7 @@ export function hashMarketParameters(parameters: MarketParameters): string {
 }
 
 /** Why markets cannot have these parameters, whoever the venue is; undefined: they can. */
-export function findMarketsFlaw({ subaccountFee, orderUnitsMin, bandPpm, feeLevels }: MarketParameters): MarketsFlaw | undefined {
+export function findMarketsError({ subaccountFee, orderUnitsMin, bandPpm, feeLevels }: MarketParameters): MarketsError | undefined {
   if (subaccountFee === 0n || subaccountFee > SUBACCOUNT_FEE_MAX) return "marketsFee";
   // X17: otherwise a quote without money would rest with size 0, and use up the trades of a block.
   if (orderUnitsMin === 0) return "marketsOrderMin";

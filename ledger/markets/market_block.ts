@@ -22,7 +22,7 @@ import { MarketTrading, type MarketWork } from "./trading.ts";
 /** Where a word of a record stands in what a table keeps of it, counted from the record's place there. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 
-export interface BlockPlace {
+export interface MarketBlockContext {
   readonly height: number;
   readonly timeMs: number;
 }
@@ -43,7 +43,7 @@ export class MarketBlock {
   readonly #silent = new ExpiryQueue();
   /** By market. */
   readonly #work: Work[] = [];
-  #place: BlockPlace = { height: 0, timeMs: 0 };
+  #place: MarketBlockContext = { height: 0, timeMs: 0 };
 
   constructor(state: MarketsState, hasher: PairHasher) {
     this.book = state.book;
@@ -55,7 +55,7 @@ export class MarketBlock {
   }
 
   /** Before the first transaction: cancels what room is not enough for (X11), and what is due (X18, X26). */
-  begin(place: BlockPlace): void {
+  begin(place: MarketBlockContext): void {
     this.#place = place;
     const { orders, subaccounts, limits } = this.#state;
     let left = limits.expiriesMax - this.#makeRoom();

@@ -6,7 +6,7 @@ import type { LedgerState } from "../ledger_state.ts";
 import { OPERATION_CODES } from "../transactions/result_codes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { AccountExecutor } from "./account_executor.ts";
-import type { BlockPlace } from "./market_block.ts";
+import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
@@ -82,7 +82,7 @@ export class MarketExecutor {
   }
 
   /** Call before anything of a block or a simulation runs. */
-  beginBlock(place: BlockPlace): void {
+  beginBlock(place: MarketBlockContext): void {
     this.#accounts.beginBlock(place);
     this.#orders.beginBlock(place);
   }

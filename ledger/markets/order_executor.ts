@@ -9,7 +9,7 @@ import type { UndoLog } from "../tables/undo_log.ts";
 import { OPERATION_CODES } from "../transactions/result_codes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
-import type { BlockPlace } from "./market_block.ts";
+import type { MarketBlockContext } from "./market_block.ts";
 import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { FIELD, MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { GRAINS_MAX, PRICE_MAX } from "./market_limits.ts";
@@ -42,7 +42,7 @@ export class OrderExecutor {
   readonly #party: MarketParty;
   readonly #terms: Terms = { market: 0, subaccount: 0, state: 0, lot: 0, tickValue: 0, valueMin: 0, sellPriceMax: 0, base: 0, quote: 0 };
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
-  #place: BlockPlace = { height: 0, timeMs: 0 };
+  #place: MarketBlockContext = { height: 0, timeMs: 0 };
   /** X11: orders that `cancelAll` may still look through in this block where it may be taken back, and how many it has by subaccount where it may leave some. */
   #undoableCancels = 0;
   readonly #looks = new Map<number, number>();
@@ -61,7 +61,7 @@ export class OrderExecutor {
   }
 
   /** Call before anything of a block or a simulation runs. */
-  beginBlock(place: BlockPlace): void {
+  beginBlock(place: MarketBlockContext): void {
     this.#place = place;
     this.#undoableCancels = this.#state.limits.undoableCancelsMax;
     this.#looks.clear();
@@ -86,7 +86,7 @@ export class OrderExecutor {
     if (price === 0 || price >= PRICE_MAX) return CODES.priceOutOfRange;
     if (size === 0) return CODES.sizeZero;
     if (tillMs !== 0 && tillMs <= this.#place.timeMs) return CODES.endPassed;
-    const denied = this.#judgeMarket(at, AGENT_RIGHTS.trade);
+    const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
     const terms = this.#terms;
     const isMaker = mode === ORDER_OPTIONS.postOnly;
@@ -94,11 +94,11 @@ export class OrderExecutor {
     if (terms.state === MARKET_STATES.noTakers && !isMaker) return CODES.takersRefused;
     const { orders, holdings } = this.#state;
     if (orders.find(terms.subaccount, id) !== 0) return CODES.orderExists;
-    const unfit = this.#isTooSmall(options, price, size) ? CODES.orderTooSmall : this.#judgeSize(options, price, size);
+    const unfit = this.#isTooSmall(options, price, size) ? CODES.orderTooSmall : this.#validateSize(options, price, size);
     if (unfit !== ok) return unfit;
     const paying = (options & ORDER_OPTIONS.sell) !== 0 ? terms.base : terms.quote;
     if (paying === 0 || holdings.free(paying) < orders.need(terms.market, options, price, size)) return CODES.freeTooLow;
-    const full = this.#judgeRoom(1);
+    const full = this.#validateCapacity(1);
     if (full !== ok) return full;
     const slot = this.#add({ id, flags: options, price, size, tillMs, status: isMaker ? STATUS.entering : STATUS.taking });
     if (!isMaker) this.#state.arrivals.add(slot, this.#reader.isSealed);
@@ -110,7 +110,7 @@ export class OrderExecutor {
     const words = this.#words;
     const id = readInteger(words, at + FIELD.last);
     if (id >= ORDER_ID_MAX) return CODES.integerTooLarge;
-    const denied = this.#judgeMarket(at, AGENT_RIGHTS.cancel);
+    const denied = this.#validateMarket(at, AGENT_RIGHTS.cancel);
     if (denied !== ok) return denied;
     const { orders } = this.#state;
     const slot = orders.find(this.#party.subaccount, id);
@@ -126,7 +126,8 @@ export class OrderExecutor {
     const sides = words[at + FIELD.options] as number;
     const market = words[at + FIELD.subject] as number;
     if (sides === 0 || sides > CANCEL_SIDES.both) return CODES.optionUnknown;
-    const denied = market === ALL_MARKETS ? this.#judgeParty(at, AGENT_RIGHTS.cancel, market) : this.#judgeMarket(at, AGENT_RIGHTS.cancel);
+    const denied =
+      market === ALL_MARKETS ? this.#validateParty(at, AGENT_RIGHTS.cancel, market) : this.#validateMarket(at, AGENT_RIGHTS.cancel);
     if (denied !== ok) return denied;
     const { orders } = this.#state;
     const { subaccount } = this.#party;
@@ -160,7 +161,7 @@ export class OrderExecutor {
   cancelAfter(at: number): number {
     const height = readInteger(this.#words, at + FIELD.last);
     if (height !== 0 && height < this.#place.height) return CODES.endPassed;
-    const denied = this.#judgeParty(at, AGENT_RIGHTS.trade, ALL_MARKETS);
+    const denied = this.#validateParty(at, AGENT_RIGHTS.trade, ALL_MARKETS);
     if (denied !== ok) return denied;
     this.#state.subaccounts.setInteger(this.#party.subaccount, SUBACCOUNT.cancelAfter, height);
     return ok;
@@ -181,19 +182,19 @@ export class OrderExecutor {
     if (askSize !== 0 && (ask === 0 || ask >= PRICE_MAX)) return CODES.priceOutOfRange;
     if (bidSize !== 0 && askSize !== 0 && bid >= ask) return CODES.quoteCrossed;
     if (tillMs !== 0 && tillMs <= this.#place.timeMs) return CODES.endPassed;
-    const denied = this.#judgeMarket(at, AGENT_RIGHTS.trade);
+    const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
     const { orders, subaccounts } = this.#state;
     const { market, subaccount, state } = this.#terms;
     if (state === MARKET_STATES.cancelsOnly && bidSize + askSize !== 0) return CODES.marketClosed;
     const number = readInteger(words, at + FIELD.last);
     if (number < subaccounts.getInteger(subaccount, SUBACCOUNT.quoteNumber)) return CODES.quoteTooOld;
-    const unfit = this.#judgeSizes({ bid, bidSize, ask, askSize });
+    const unfit = this.#validateSizes({ bid, bidSize, ask, askSize });
     if (unfit !== ok) return unfit;
     const bidId = quoteOrderId({ market, layer, side: "buy" });
     const bidSlot = orders.find(subaccount, bidId);
     const askSlot = orders.find(subaccount, bidId + 1);
-    const full = this.#judgeRoom((bidSlot === 0 && bidSize !== 0 ? 1 : 0) + (askSlot === 0 && askSize !== 0 ? 1 : 0));
+    const full = this.#validateCapacity((bidSlot === 0 && bidSize !== 0 ? 1 : 0) + (askSlot === 0 && askSize !== 0 ? 1 : 0));
     if (full !== ok) return full;
     subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
     this.#setSide(bidSlot, { id: bidId, flags: ORDER_FLAG_QUOTE, price: bid, size: bidSize, tillMs });
@@ -256,16 +257,16 @@ export class OrderExecutor {
     return orders.add({ subaccount, market, base, quote, id, flags, price, size, tillMs, status });
   }
 
-  #judgeParty(at: number, right: number, market: number): number {
+  #validateParty(at: number, right: number, market: number): number {
     return this.#party.judge((this.#words[at] as number) >>> 16, { right, market, nowMs: this.#place.timeMs });
   }
 
   /** Market, subaccount and rights; leaves the terms behind. */
-  #judgeMarket(at: number, right: number): number {
+  #validateMarket(at: number, right: number): number {
     const { markets, assets, holdings, parameters, book } = this.#state;
     const market = this.#words[at + FIELD.subject] as number;
     if (market === 0 || market > markets.count) return CODES.marketNotFound;
-    const denied = this.#judgeParty(at, right, market);
+    const denied = this.#validateParty(at, right, market);
     if (denied !== ok) return denied;
     const terms = this.#terms;
     const { subaccount } = this.#party;
@@ -285,9 +286,9 @@ export class OrderExecutor {
     return ok;
   }
 
-  #judgeSizes(quote: { readonly bid: number; readonly bidSize: number; readonly ask: number; readonly askSize: number }): number {
-    const bid = quote.bidSize === 0 ? ok : this.#judgeSize(0, quote.bid, quote.bidSize);
-    const ask = quote.askSize === 0 ? ok : this.#judgeSize(ORDER_OPTIONS.sell, quote.ask, quote.askSize);
+  #validateSizes(quote: { readonly bid: number; readonly bidSize: number; readonly ask: number; readonly askSize: number }): number {
+    const bid = quote.bidSize === 0 ? ok : this.#validateSize(0, quote.bid, quote.bidSize);
+    const ask = quote.askSize === 0 ? ok : this.#validateSize(ORDER_OPTIONS.sell, quote.ask, quote.askSize);
     return bid === ok || ask === ok ? bid + ask : Math.min(bid, ask);
   }
 
@@ -299,14 +300,14 @@ export class OrderExecutor {
   }
 
   /** X2, X11, by the order's own price. What does not fit a double exactly is far beyond both bounds. */
-  #judgeSize(flags: number, price: number, size: number): number {
+  #validateSize(flags: number, price: number, size: number): number {
     const { market, tickValue, valueMin } = this.#terms;
     if (price * size * tickValue < valueMin) return CODES.orderTooSmall;
     return this.#state.orders.need(market, flags, price, size) >= GRAINS_MAX ? CODES.orderTooLarge : ok;
   }
 
   /** X11: for so many more orders, and the holdings that they may need. */
-  #judgeRoom(more: number): number {
+  #validateCapacity(more: number): number {
     const { orders, holdings, limits } = this.#state;
     if (more === 0) return ok;
     if (orders.lists.countOf(this.#party.subaccount) + more > limits.subaccountOrdersMax) return CODES.tooManyOrders;

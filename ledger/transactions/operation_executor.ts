@@ -141,9 +141,9 @@ export class OperationExecutor {
   #transfer(at: number): number {
     if (this.#reader.hasIndex(at) || this.#reader.hasReference(at)) return CODES.reservedField;
     const payee = this.#findPayee(at);
-    const code = this.#judgeParties(at, payee);
+    const code = this.#validateParties(at, payee);
     if (code !== CODES.ok) return code;
-    const fundsCode = this.#judgeFunds(at, payee);
+    const fundsCode = this.#validateFunds(at, payee);
     if (fundsCode !== CODES.ok) return fundsCode;
     const isExact = this.#state.accounts.move(this.#payer, payee, this.#words, at + OPERATION.amount);
     assert(isExact, "L7: a transfer in range does not carry");
@@ -153,11 +153,11 @@ export class OperationExecutor {
   #pend(at: number, operation: number): number {
     if (this.#reader.hasIndex(at)) return CODES.reservedField;
     const payee = this.#findPayee(at);
-    const code = this.#judgeParties(at, payee);
+    const code = this.#validateParties(at, payee);
     if (code !== CODES.ok) return code;
     const timeToLiveMs = readInteger(this.#words, at + OPERATION.reference);
     if (timeToLiveMs > Number.MAX_SAFE_INTEGER - this.#nowMs) return CODES.timeToLiveTooLong;
-    const fundsCode = this.#judgeFunds(at, payee);
+    const fundsCode = this.#validateFunds(at, payee);
     if (fundsCode !== CODES.ok) return fundsCode;
     const { accounts, pendings } = this.#state;
     if (pendings.isFull) return CODES.pendingTableFull;
@@ -181,7 +181,7 @@ export class OperationExecutor {
     const slot = this.#findPending(at);
     if (slot === 0) return CODES.pendingNotFound;
     if (!this.#reader.isSender(words, at + OPERATION.account) && !this.#isPayeeOf(slot)) return CODES.notPayerOrPayee;
-    const resolved = this.#judgeResolved(slot);
+    const resolved = this.#validateResolved(slot);
     if (resolved !== CODES.ok) return resolved;
     const record = pendings.table.words(slot);
     const pending = recordOffset(slot) + PENDING.amount;
@@ -202,13 +202,13 @@ export class OperationExecutor {
     const slot = this.#findPending(at);
     if (slot === 0) return CODES.pendingNotFound;
     if (!this.#isPayeeOf(slot)) return this.#reader.isSender(words, at + OPERATION.account) ? CODES.onlyPayeeVoids : CODES.notPayerOrPayee;
-    const resolved = this.#judgeResolved(slot);
+    const resolved = this.#validateResolved(slot);
     if (resolved !== CODES.ok) return resolved;
     releasePending(this.#state, slot, PENDING_STATES.voided);
     return CODES.ok;
   }
 
-  #judgeResolved(slot: number): number {
+  #validateResolved(slot: number): number {
     const { pendings } = this.#state;
     const state = pendings.field(slot, PENDING.state);
     if (state === PENDING_STATES.posted) return CODES.pendingPosted;
@@ -219,7 +219,7 @@ export class OperationExecutor {
   }
 
   /** Conditions on amount and parties of a transfer or pend, by number. Leaves the payer's slot in `#payer`. */
-  #judgeParties(at: number, payee: number): number {
+  #validateParties(at: number, payee: number): number {
     const words = this.#words;
     if (isAmountZero(words, at + OPERATION.amount)) return CODES.amountZero;
     const asset = words[at + OPERATION.asset] as number;
@@ -233,7 +233,7 @@ export class OperationExecutor {
     return this.#payer === 0 ? CODES.payerNotFound : CODES.payeeNotFound;
   }
 
-  #judgeFunds(at: number, payee: number): number {
+  #validateFunds(at: number, payee: number): number {
     const { accounts } = this.#state;
     const amount = at + OPERATION.amount;
     if (!accounts.hasFunds(this.#payer, this.#words, amount)) return CODES.insufficientFunds;

@@ -40,7 +40,7 @@ export function parseSealedTransaction(given: Uint8Array): ParseResult {
   const decoded = sealedEnvelopeCodec.decode(bytes);
   if (!decoded.ok) return REFUSALS.malformed;
   const envelope = decoded.value;
-  const refusal = flawOf(envelope);
+  const refusal = findError(envelope);
   if (refusal !== undefined) return refusal;
   const { sender, nonce, expiryHeight, gasLimit, keyId, sealed, signature } = envelope;
   return {
@@ -65,7 +65,7 @@ export function contentCountOf(message: Uint8Array): number | undefined {
 
 const SIZES: ReadonlySet<number> = new Set(Array.from({ length: SEALED_SIZE_CLASS_MAX + 1 }, (_, sizeClass) => messageBytesOf(sizeClass)));
 
-function flawOf({ gasLimit, sealed, sealedHash }: SealedEnvelope): ParseResult | undefined {
+function findError({ gasLimit, sealed, sealedHash }: SealedEnvelope): ParseResult | undefined {
   if (gasLimit < 1 || gasLimit > TRANSACTION_OPERATIONS_MAX) return REFUSALS.gasLimit;
   return toHex(sha256(sealed)) === sealedHash ? undefined : REFUSALS.sealedHash;
 }

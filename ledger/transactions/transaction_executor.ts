@@ -31,7 +31,7 @@ const MEMBER_BONDS_ID = idWords(MEMBER_BOND_ACCOUNT);
 const MARKETS_ID = idWords(MARKETS_ACCOUNT);
 
 /** Height and time that transactions run at, and the rules of the block. */
-export interface ExecutionPlace {
+export interface BlockContext {
   readonly height: number;
   readonly timeMs: number;
   readonly rules: ProtocolRules;
@@ -58,7 +58,7 @@ export class TransactionExecutor {
   readonly #burnt = new Uint32Array(AMOUNT_WORDS);
   readonly #feeSlot: number;
   #payer = 0;
-  #place: ExecutionPlace = { height: 0, timeMs: 0, rules: 1 };
+  #place: BlockContext = { height: 0, timeMs: 0, rules: 1 };
   /** L19: whose account takes the fees of bundle and tail, and its slot when the block began; 0: #feeSlot takes them. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
   #recipient = 0;
@@ -88,23 +88,23 @@ export class TransactionExecutor {
     { height, reservedFees }: { readonly height: number; readonly reservedFees: bigint },
   ): TransactionCodeName {
     const { report } = transaction;
-    if (report !== undefined) return this.#members?.conduct.isNews(report, this.#state.meta.timeMs) === true ? "ok" : "reportVoid";
+    if (report !== undefined) return this.#members?.conduct.isNew(report, this.#state.meta.timeMs) === true ? "ok" : "reportVoid";
     this.#reader.load(transaction);
-    const envelope = this.#judgeEnvelope(height);
+    const envelope = this.#validateEnvelope(height);
     if (envelope !== "ok") return envelope;
     if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
-    return this.#judgeFee(this.#feeSlot);
+    return this.#validateFee(this.#feeSlot);
   }
 
   /** Call before the first transaction of each block. `built` undefined: its proposer built it. */
-  beginBlock(place: ExecutionPlace, built: BuiltBlock | undefined): void {
+  beginBlock(place: BlockContext, built: BuiltBlock | undefined): void {
     this.#begin(place);
     if (built === undefined) this.#hasRecipient = false;
     else this.#setRecipient(this.#builders.settle(built));
   }
 
   /** Call before the first transaction of each simulation: `payee` takes the fees if its account is open. */
-  beginSimulation(place: ExecutionPlace, payee: AccountId): void {
+  beginSimulation(place: BlockContext, payee: AccountId): void {
     this.#begin(place);
     this.#setRecipient(accountKey(payee, this.#parameters.feeAsset));
   }
@@ -118,7 +118,7 @@ export class TransactionExecutor {
     return this.#builders.settleShare();
   }
 
-  #begin(place: ExecutionPlace): void {
+  #begin(place: BlockContext): void {
     this.#place = place;
     this.#closingsBefore = this.#state.accounts.closings;
     this.#builders.beginBlock(place, { hasMembers: this.#members !== undefined });
@@ -146,11 +146,11 @@ export class TransactionExecutor {
   /** Uses the nonce and takes the fee. Anything but "ok" is the receipt: nothing of the transaction runs. */
   charge(transaction: ParsedTransaction): TransactionCodeName {
     this.#reader.load(transaction);
-    const envelope = this.#judgeEnvelope(this.#place.height);
+    const envelope = this.#validateEnvelope(this.#place.height);
     if (envelope !== "ok") return envelope;
     this.#useNonce();
     const payee = this.#payee();
-    const fee = this.#judgeFee(payee);
+    const fee = this.#validateFee(payee);
     if (fee !== "ok") return fee;
     if (payee !== this.#feeSlot) this.#burn();
     const isExact = this.#state.accounts.move(this.#payer, payee, this.#fee, 0);
@@ -186,7 +186,7 @@ export class TransactionExecutor {
   }
 
   /** Everything that leaves the state untouched when it fails (L4), in order of the codes. Leaves the payer's slot behind. */
-  #judgeEnvelope(height: number): TransactionCodeName {
+  #validateEnvelope(height: number): TransactionCodeName {
     const reader = this.#reader;
     for (let word = 0; word < ID_WORDS; word++) {
       if (reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return "wrongChain";
@@ -247,7 +247,7 @@ export class TransactionExecutor {
     return recipient !== 0 && accounts.canCredit(recipient, this.#fee, 0) ? recipient : this.#feeSlot;
   }
 
-  #judgeFee(payee: number): TransactionCodeName {
+  #validateFee(payee: number): TransactionCodeName {
     const { accounts } = this.#state;
     if (!accounts.hasFunds(this.#payer, this.#fee, 0)) return "insufficientForFee";
     return accounts.canDebit(this.#payer, this.#fee, 0) && accounts.canCredit(payee, this.#fee, 0) ? "ok" : "feeOverflow";

@@ -148,7 +148,7 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
 
 /** Has the account's link with us a purpose? Its bond is there, whether or not it may build the next block: one that sits in the penalty box, or has
  *  unbonded, keeps its link until the bond is gone. */
-export function createBuilderJudge(application: Pick<Application, "builderOf">, genesis: Genesis): (account: AccountId) => boolean {
+export function createBuilderCheck(application: Pick<Application, "builderOf">, genesis: Genesis): (account: AccountId) => boolean {
   const { builderBondMin } = genesis.parameters;
   return (account) => (application.builderOf?.(account)?.bond ?? -1n) >= builderBondMin;
 }

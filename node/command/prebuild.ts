@@ -33,7 +33,7 @@ const NAME_DIGITS = 32;
 
 /** Where the prebuild of the sources as they are now belongs, made or not. Undefined: the sources are to run, as on Deno, in the package, where npm
  *  installed nothing, and with SEALSTONE_SOURCES set. */
-export function prebuildPlace(): string | undefined {
+export function prebuildDirectory(): string | undefined {
   const isCheckout = moduleFile(".ts") === ".ts";
   if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
   if (current === undefined) {
@@ -80,7 +80,11 @@ export function findPrebuilt(program: string, place: string | undefined): string
 }
 
 /** Runs a program from the prebuild, or else by `fromSources`. */
-export async function runProgram(program: PrebuiltProgram, fromSources: () => Promise<unknown>, place = prebuildPlace()): Promise<void> {
+export async function runProgram(
+  program: PrebuiltProgram,
+  fromSources: () => Promise<unknown>,
+  place = prebuildDirectory(),
+): Promise<void> {
   const file = findPrebuilt(program, place);
   await (file === undefined ? fromSources() : import(pathToFileURL(file).href));
 }

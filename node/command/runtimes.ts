@@ -7,7 +7,7 @@ import { delimiter, join } from "node:path";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
 import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
-import { findPrebuilt, PREBUILT_PROGRAMS, prebuildPlace } from "./prebuild.ts";
+import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 
 export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
 
@@ -66,7 +66,7 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
   if (name === "node") {
     const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
-    const file = (isPrebuilt ? findPrebuilt(script, prebuildPlace()) : undefined) ?? path;
+    const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
     return { command: runtime.executable, args: [V8_FLAGS, file, ...args], env: { NODE_COMPILE_CACHE: COMPILE_CACHE } };
   }
   const options = ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`];

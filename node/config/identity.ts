@@ -49,7 +49,7 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   const bls = loaded.suite;
   requirePossession(genesis.validators, bls);
   const chain = withMembers(genesis, config.members);
-  const self = config.observer ? undefined : findSeat({ keys, genesis: chain, bls, keyFile: config.keyFile });
+  const self = config.observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile: config.keyFile });
   const sealing = await sealingOf(chain, { self, keys, keyFile: config.keyFile });
   const builder = config.builder === undefined ? undefined : builderAccountOf(genesis, keys);
   const isValidator = self !== undefined || (chain.members !== undefined && !config.observer);
@@ -58,7 +58,7 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
 }
 
 /** Undefined: the keys have no seat at genesis, and the chain may give them one later (E13). */
-export function findSeat(options: {
+export function findValidatorIndex(options: {
   readonly keys: ValidatorKeys;
   readonly genesis: Genesis;
   readonly bls: BlsSuite;

@@ -1,7 +1,7 @@
 /** Adds the dashboard to the RPC of a node, which the page then asks at the same address. */
 
 import type { Context, Hono } from "hono";
-import { answerPage, type Site } from "./answers.ts";
+import { answerPage, type Site } from "./responses.ts";
 
 const OWN_NODE: Site = { nodes: ["."], testnet: null };
 

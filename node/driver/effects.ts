@@ -10,12 +10,12 @@ import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { Message } from "../../types/message.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
 import { messageOf } from "../command/failure.ts";
-import type { Door } from "../ingress/door.ts";
+import type { AdmissionControl } from "../ingress/admission_control.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { SyncClient } from "../network/sync_client.ts";
 import type { Logger } from "../operator/logger.ts";
-import { stopSentence } from "../rpc/diagnostics/stop_message.ts";
+import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
 import type { SealedProgress } from "../rpc/readers/sealed_progress.ts";
 import type { DriverEffect } from "./driver.ts";
 import type { LatestMessages } from "./latest_messages.ts";
@@ -30,7 +30,7 @@ export interface EffectsOptions {
   readonly latest: Pick<LatestMessages, "note">;
   readonly ingress: Pick<TransactionIngress, "fromRequest" | "onAdmitted">;
   readonly tracker: Pick<TransactionTracker, "noteDropped" | "noteOrdered" | "noteFinal">;
-  readonly door: Pick<Door, "noteDropped" | "noteFinal">;
+  readonly admissionControl: Pick<AdmissionControl, "noteDropped" | "noteFinal">;
   readonly sealed: Pick<SealedProgress, "noteListed" | "noteOrdered" | "noteOpened" | "noteFinal">;
   readonly syncClient: Pick<SyncClient, "perform">;
   readonly store: Pick<Store, "saveSnapshot" | "boundary">;
@@ -65,8 +65,8 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
     const nowMs = performance.now();
     options.sealed.noteFinal(blocks);
     // What a bundle has executed has left the pool, and is none of the work that the header counts.
-    for (const { hash } of blocks.flatMap(receiptsOfBundle)) options.door.noteDropped(hash);
-    options.door.noteFinal(blocks);
+    for (const { hash } of blocks.flatMap(receiptsOfBundle)) options.admissionControl.noteDropped(hash);
+    options.admissionControl.noteFinal(blocks);
     for (const block of blocks) tracker.noteFinal(executedIn(block), nowMs);
     options.onFinalized(blocks);
   }
@@ -98,7 +98,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "signingStop":
         if (effect.change.type === "resumed") log.info("signs again: the chain is final beyond all that this key can have signed");
-        else log.error(stopSentence({ stop: effect.change.stop, resumesAbove: undefined, isResuming: false }));
+        else log.error(stopMessage({ stop: effect.change.stop, resumesAbove: undefined, isResuming: false }));
         return undefined;
       case "epochBegan":
         signer?.enterEpoch(effect);
@@ -107,7 +107,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
       case "spreadBoundary":
         broadcast({ type: "boundary", proof: effect.proof });
         return undefined;
-      case "tellBoundary": {
+      case "notifyBoundary": {
         const proof = options.store.boundary(effect.epoch);
         if (proof !== undefined) network.send(effect.to, { type: "boundary", proof });
         return undefined;
@@ -138,7 +138,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "dropped":
         tracker.noteDropped(effect.hash, effect.refusal);
-        options.door.noteDropped(effect.hash);
+        options.admissionControl.noteDropped(effect.hash);
         return undefined;
       case "finalized":
         noteFinal(effect.blocks);

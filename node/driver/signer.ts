@@ -22,18 +22,18 @@ export interface Signer {
   signVote(ballot: Ballot): SignedVote;
   signProposal(proposal: ProposalToSign): Proposal;
   /** E8: from here on everything is signed for this epoch. Of those before nothing is signed any more. */
-  enterEpoch(seating: SignerSeat): void;
+  enterEpoch(seating: SignerIdentity): void;
   /** Nothing is signed any more. */
   stop(): void;
 }
 
-export interface SignerSeat {
+export interface SignerIdentity {
   readonly domain: SigningDomain;
   /** Undefined: none. */
   readonly self: ValidatorIndex | undefined;
 }
 
-export interface SignerOptions extends SignerSeat {
+export interface SignerOptions extends SignerIdentity {
   readonly blsSecretKey: Uint8Array;
   readonly ed25519Seed: Uint8Array;
   readonly bls: BlsSuite;
@@ -55,7 +55,7 @@ export function createSigner(options: SignerOptions): Signer {
   let isStopped = false;
 
   /** The seat that signs for this epoch. */
-  function seatIn(epoch: Epoch): ValidatorIndex {
+  function indexIn(epoch: Epoch): ValidatorIndex {
     if (epoch !== domain.epoch)
       throw new CommandFailure("safety", `nothing is signed for epoch ${epoch} any more: this is epoch ${domain.epoch}`);
     if (self === undefined) throw new CommandFailure("safety", `this validator has no seat in epoch ${epoch}`);
@@ -101,14 +101,14 @@ export function createSigner(options: SignerOptions): Signer {
   return {
     signVote(ballot) {
       const { kind, view, blockHash } = ballot;
-      const validator = seatIn(ballot.epoch);
+      const validator = indexIn(ballot.epoch);
       const sign = () => bls.sign(options.blsSecretKey, ballotSigningBytes(domain, ballot));
       return { ballot, validator, signature: signOnce({ kind, view, blockHash, sign }) };
     },
     signProposal(proposal) {
       const { header, blockHash, transactionHashes, lists, bid, parentCertificate, timeoutCertificates } = proposal;
       const { view } = header;
-      seatIn(header.epoch);
+      indexIn(header.epoch);
       const sign = () => options.signEd25519(options.ed25519Seed, proposalSigningBytes(domain, view, blockHash));
       const signature = signOnce({ kind: "proposal", view, blockHash, sign });
       return { header, parentCertificate, timeoutCertificates, transactionHashes, lists, bid, signature };

@@ -62,7 +62,7 @@ const SLOW_MS_MAX = 30_000;
 /** Writes that others may need as well. */
 const WRITES_KEPT = 32;
 
-interface Place extends Follower {
+interface Subscription extends Follower {
   next: Height;
   writtenMs: number;
 }
@@ -77,14 +77,14 @@ export function createFollowers(options: {
   readonly heights: () => { readonly executedHeight: Height; readonly oldestHeight: Height };
 }): Followers {
   const { source, heights } = options;
-  const places = new Set<Place>();
+  const places = new Set<Subscription>();
   const writes = createBoundedMap<string, Write>(WRITES_KEPT);
   /** Those that this round has still to serve. */
-  let round: Iterator<Place> | undefined;
+  let round: Iterator<Subscription> | undefined;
   let lastRound = { height: -1, startMs: 0 };
   let isScheduled = false;
 
-  function writeFor({ next, wish, format }: Place, executedHeight: Height): Write {
+  function writeFor({ next, wish, format }: Subscription, executedHeight: Height): Write {
     const isShared = wish.account === undefined && wish.market === undefined && wish.after?.height !== next;
     const key = isShared ? `${format.name} ${next} ${executedHeight} ${wish.types}` : undefined;
     const known = key === undefined ? undefined : writes.get(key);
@@ -112,7 +112,7 @@ export function createFollowers(options: {
   }
 
   /** True: something was written. */
-  function serve(place: Place, nowMs: number): boolean {
+  function serve(place: Subscription, nowMs: number): boolean {
     const { connection } = place;
     const { executedHeight, oldestHeight } = heights();
     const silentMs = nowMs - place.writtenMs;
@@ -133,7 +133,7 @@ export function createFollowers(options: {
     return true;
   }
 
-  function leave(place: Place, how: "left" | "ended"): void {
+  function leave(place: Subscription, how: "left" | "ended"): void {
     if (places.delete(place) && how === "ended") place.connection.end();
   }
 
@@ -178,7 +178,7 @@ export function createFollowers(options: {
       return places.size;
     },
     add(follower) {
-      const place: Place = { ...follower, next: follower.from, writtenMs: performance.now() };
+      const place: Subscription = { ...follower, next: follower.from, writtenMs: performance.now() };
       places.add(place);
       const wake = (): void => {
         if (place.next > heights().executedHeight) return;

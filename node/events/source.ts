@@ -8,8 +8,8 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
-import { eventJson, ownersOf, type ToldEvent } from "../markets/event_json.ts";
-import type { EventPlace } from "../markets/market_history.ts";
+import { eventJson, ownersOf, type StreamedEvent } from "../markets/event_json.ts";
+import type { EventPosition } from "../markets/market_history.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 
@@ -33,7 +33,7 @@ export interface Wish {
   /** Of the markets only what happened in this one; undefined: in all. */
   readonly market: number | undefined;
   /** Of its height only what stands behind this event of the markets. */
-  readonly after: EventPlace | undefined;
+  readonly after: EventPosition | undefined;
 }
 
 export interface EventSource {
@@ -52,7 +52,7 @@ interface HeightEvents {
 }
 
 interface MarketChainEvent extends ChainEvent {
-  readonly told: ToldEvent;
+  readonly told: StreamedEvent;
 }
 
 /** Heights whose events are kept, for all who follow the newest blocks. */
@@ -114,7 +114,7 @@ function eventsOf(core: NodeCore, stored: ExecutedBlock): HeightEvents {
   const proof = { header: toHex(blockHeaderCodec.encode(block.header)), certificate: toHex(certificateCodec.encode(finality.certificate)) };
   let byAccount: Map<AccountId, ChainEvent[]> | undefined;
   const ofMarkets = new Map<EventType, readonly MarketChainEvent[]>();
-  const marketEvent = (told: ToldEvent): MarketChainEvent => ({
+  const marketEvent = (told: StreamedEvent): MarketChainEvent => ({
     ...event(told.event.type, eventJson(told)),
     ...{ id: `${height}.${told.index}`, told },
   });

@@ -3,7 +3,7 @@
 import type { TransactionHash } from "../../types/ids.ts";
 
 /** Of one transaction. */
-export interface Entrant {
+export interface Submission {
   /** The sender; where the application has none, the connection. */
   readonly client: string;
   readonly work: number;
@@ -13,7 +13,7 @@ export interface Entrant {
 }
 
 export interface ClientQueue {
-  add(hash: TransactionHash, entrant: Entrant): void;
+  add(hash: TransactionHash, submission: Submission): void;
   /** Returns its work; 0: it is none of our clients'. */
   remove(hash: TransactionHash): number;
   workOf(client: string): number;
@@ -25,12 +25,12 @@ export interface ClientQueue {
 
 export function createClientQueue(countMax: number): ClientQueue {
   /** Oldest first. */
-  const waiting = new Map<TransactionHash, Entrant>();
+  const waiting = new Map<TransactionHash, Submission>();
   const byClient = new Map<string, number>();
   let work = 0;
   let offered = 0;
 
-  function count({ client, work: own, offer }: Entrant, sign: 1 | -1): void {
+  function count({ client, work: own, offer }: Submission, sign: 1 | -1): void {
     work += sign * own;
     offered += sign * own * offer;
     const left = (byClient.get(client) ?? 0) + sign * own;
@@ -49,12 +49,12 @@ export function createClientQueue(countMax: number): ClientQueue {
   }
 
   return {
-    add(hash, entrant) {
+    add(hash, submission) {
       remove(hash);
       const [oldest] = waiting.size < countMax ? [] : waiting.keys();
       if (oldest !== undefined) remove(oldest);
-      waiting.set(hash, entrant);
-      count(entrant, 1);
+      waiting.set(hash, submission);
+      count(submission, 1);
     },
     remove,
     workOf: (client) => byClient.get(client) ?? 0,

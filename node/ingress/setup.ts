@@ -9,18 +9,18 @@ import type { Height } from "../../types/ids.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { NodeIdentity } from "../config/identity.ts";
-import { DOOR_LIMITS, INGRESS_LIMITS, SEALED_DOOR_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
+import { ADMISSION_LIMITS, INGRESS_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { createAwaitedBatches } from "../network/awaited_batches.ts";
-import { presentSeats } from "../network/seats.ts";
 import type { SyncClient } from "../network/sync_client.ts";
+import { currentValidators } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
+import { type AdmissionControl, type AdmissionControlOptions, createAdmissionControl, workOf } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
-import type { Entrant } from "./client_queue.ts";
-import { createDoor, type Door, type DoorOptions, workOf } from "./door.ts";
-import { joinDoors } from "./lane_doors.ts";
+import type { Submission } from "./client_queue.ts";
+import { joinAdmissionControls } from "./lane_admission.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
@@ -41,22 +41,22 @@ function defaultSignatureWorkers(): number {
   return Math.min(4, Math.max(1, Math.floor(availableParallelism() / 2)));
 }
 
-export function createNodeDoor(machine: Machine, network: Network): Door {
+export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
-  const doorOf = (own: Pick<DoorOptions, "lane" | "limits" | "waiting">): Door =>
-    createDoor({
+  const admissionControlOf = (own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting">): AdmissionControl =>
+    createAdmissionControl({
       ...own,
       get validatorCount() {
         return (machine.epochs?.machine.validators ?? machine.validators).set.validators.length;
       },
       deltaMs: () => replica.deltaMs,
-      whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...presentSeats(machine, network.peers) }),
+      whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...currentValidators(machine, network.peers) }),
       nowMs: () => performance.now(),
       random: Math.random,
     });
-  return joinDoors({
-    open: doorOf({ lane: "open", limits: DOOR_LIMITS, waiting: () => replica.waiting }),
-    sealed: doorOf({ lane: "sealed", limits: SEALED_DOOR_LIMITS, waiting: () => replica.waitingSealed }),
+  return joinAdmissionControls({
+    open: admissionControlOf({ lane: "open", limits: ADMISSION_LIMITS, waiting: () => replica.waiting }),
+    sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
 }
 
@@ -65,10 +65,10 @@ export function createNodeIngress(parts: {
   readonly workers: SignatureWorkers;
   readonly network: Network;
   readonly tracker: TransactionTracker;
-  readonly door: Door;
+  readonly admissionControl: AdmissionControl;
   readonly submit: (input: ReplicaInput) => void;
 }): TransactionIngress {
-  const { machine, workers, network, tracker, door, submit } = parts;
+  const { machine, workers, network, tracker, admissionControl, submit } = parts;
   const { replica, store, keygen, application } = machine;
   return createTransactionIngress({
     parse: (bytes) => replica.parse(bytes),
@@ -78,8 +78,8 @@ export function createNodeIngress(parts: {
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
-    door,
-    entrantOf: (transaction, connection) => entrantOf(application.application, transaction, connection),
+    admissionControl,
+    submissionOf: (transaction, connection) => submissionOf(application.application, transaction, connection),
     isPending: (hash) => replica.isPending(hash),
     isFinal: (transaction) =>
       mayBeFinal(application.application, transaction) && store.locate(transaction.hash, { isLate: true }) !== undefined,
@@ -131,7 +131,7 @@ function mayBeFinal(application: Application, transaction: ParsedTransaction): b
 }
 
 /** What is offered beyond the fee counts as far as the sender has it. */
-function entrantOf(application: Application, transaction: ParsedTransaction, connection: string): Entrant | undefined {
+function submissionOf(application: Application, transaction: ParsedTransaction, connection: string): Submission | undefined {
   const { sender, bytes, sealed, keygen, seatAnswer } = transaction;
   if (keygen !== undefined || seatAnswer !== undefined) return undefined;
   const size = { count: 1, bytes: bytes.length };

@@ -21,12 +21,12 @@ import {
 
 let suite: Pick<SealingSuite, "check" | "shareOf"> | undefined;
 
-async function judge(check: WorkerCheck): Promise<CheckVerdict> {
-  if (isSealCheck(check)) return judgeSeal(check);
+async function validate(check: WorkerCheck): Promise<CheckVerdict> {
+  if (isSealCheck(check)) return validateSeal(check);
   return verifyEd25519(check.publicKey, check.message, check.signature) ? VALID : INVALID;
 }
 
-async function judgeSeal(check: SealedPartCheck): Promise<CheckVerdict> {
+async function validateSeal(check: SealedPartCheck): Promise<CheckVerdict> {
   suite ??= await (await import("../machine/sealing_suite.ts")).loadSealingSuite();
   if (!suite.check(check)) return INVALID;
   // C1: after the check only.
@@ -45,7 +45,7 @@ async function run(): Promise<void> {
     // Each wake announces exactly one more filled slot.
     while (done !== filled) {
       const slot = done & (RING_SLOTS - 1);
-      for (const [index, check] of ring.read(slot).entries()) ring.setVerdict(slot, index, await judge(check));
+      for (const [index, check] of ring.read(slot).entries()) ring.setVerdict(slot, index, await validate(check));
       // The counter wraps at 32 bits, as the shared one does.
       done = (done + 1) | 0;
       parentPort.postMessage(slot);

@@ -18,8 +18,8 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { SubmitResult } from "../rpc/core.ts";
-import type { Entrant } from "./client_queue.ts";
-import type { Door, Visit } from "./door.ts";
+import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
+import type { Submission } from "./client_queue.ts";
 import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
@@ -39,9 +39,9 @@ export interface TransactionIngressOptions {
   /** The highest final height that a peer has told; undefined before any has. */
   readonly peerHeight: () => Height | undefined;
   readonly workers: Pick<SignatureWorkers, "verify">;
-  readonly door: Pick<Door, "visit" | "leave">;
+  readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
   /** Undefined: it does not pass the door. */
-  readonly entrantOf: (transaction: ParsedTransaction, connection: string) => Entrant | undefined;
+  readonly submissionOf: (transaction: ParsedTransaction, connection: string) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
   readonly isFinal: (transaction: ParsedTransaction) => boolean;
   readonly submit: (input: ReplicaInput) => void;
@@ -86,7 +86,7 @@ interface Admission {
   readonly settles: Settle[];
 }
 
-type ClientRequest = { readonly arrivedAtMs: number; readonly visit: Visit; readonly connection: string };
+type ClientRequest = { readonly arrivedAtMs: number; readonly admissionRequest: AdmissionRequest; readonly connection: string };
 
 type Candidate = Extract<ParseResult, { readonly ok: true }>;
 
@@ -164,7 +164,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
     function checkAll(
       select: (candidate: Candidate) => WorkerCheck | undefined,
-      judge: (verdict: CheckVerdict, position: number) => void,
+      validate: (verdict: CheckVerdict, position: number) => void,
       then: () => void,
     ): boolean {
       const positions: number[] = [];
@@ -177,7 +177,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         checks.push(check);
       }
       return workers.verify(checks, (verdicts) => {
-        for (const [index, position] of positions.entries()) judge(verdicts[index] ?? INVALID, position);
+        for (const [index, position] of positions.entries()) validate(verdicts[index] ?? INVALID, position);
         then();
       });
     }
@@ -188,7 +188,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const isSealable = seal === undefined || keys[position] !== undefined;
         if (!isSealable && checked[position]?.refusal === undefined) refuse(position, SEALED_REFUSALS.noSealingKey);
       }
-      const judge = ({ isValid, share }: CheckVerdict, position: number): void => {
+      const validate = ({ isValid, share }: CheckVerdict, position: number): void => {
         const { transaction, seal } = candidates[position] as Candidate;
         if (!isValid) return refuse(position, SEALED_REFUSALS.badSeal);
         if (seal === undefined || share === undefined) return;
@@ -196,7 +196,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const ownShare = { keyId: seal.keyId, epoch: keys[position]?.epoch, share };
         checked[position] = { transaction: { ...transaction, ownShare }, refusal: undefined };
       };
-      return checkAll(sealCheckOf, judge, conclude);
+      return checkAll(sealCheckOf, validate, conclude);
     }
 
     function conclude(): void {
@@ -226,7 +226,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   }
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
-    const request = { arrivedAtMs: performance.now(), visit: options.door.visit(), connection };
+    const request = { arrivedAtMs: performance.now(), admissionRequest: options.admissionControl.admissionRequest(), connection };
     const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
@@ -235,7 +235,10 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     return (await Promise.all(results)).flat();
   }
 
-  function admitSlice(encoded: readonly Uint8Array[], { arrivedAtMs, visit, connection }: ClientRequest): Promise<readonly SubmitResult[]> {
+  function admitSlice(
+    encoded: readonly Uint8Array[],
+    { arrivedAtMs, admissionRequest, connection }: ClientRequest,
+  ): Promise<readonly SubmitResult[]> {
     const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
     const candidates: Candidate[] = [];
     const settled: Settle[] = [];
@@ -249,12 +252,12 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       if (refusal !== undefined) return { hash, refusal };
       if (isStopped) return { hash, refusal: STOPPING };
       if (admissionCount >= limits.admissionsMax) return { hash, refusal: BUSY };
-      const entrant = options.entrantOf(parsed.transaction, connection);
-      const closed = entrant && visit.enter(entrant);
+      const submission = options.submissionOf(parsed.transaction, connection);
+      const closed = submission && admissionRequest.enter(submission);
       if (closed !== undefined) return { hash, refusal: closed };
       candidates.push(parsed);
       settled.push((refusal) => {
-        if (entrant !== undefined) options.door.leave(entrant, refusal === undefined ? hash : undefined);
+        if (submission !== undefined) options.admissionControl.leave(submission, refusal === undefined ? hash : undefined);
         if (refusal !== undefined) results[index] = { hash, refusal };
         if (++settledCount === settled.length) resolve(results);
       });
@@ -290,14 +293,14 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   }
 
   /** `judge`: undefined takes it, "known" passes it over, a refusal drops it. Resolves as `fromGossip` says. */
-  async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], judge: Judge): Promise<boolean> {
+  async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: Judge): Promise<boolean> {
     const verdicts: Promise<PeerVerdict>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       const candidates: Candidate[] = [];
       let verdict: PeerVerdict = "useless";
       for (const bytes of encoded.slice(start, start + SLICE)) {
         const parsed = parse(bytes);
-        const judged = parsed.ok ? judge(parsed.transaction) : parsed.refusal;
+        const judged = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
         if (parsed.ok && judged === undefined) candidates.push(parsed);
         else if (judged === "known") verdict = together(verdict, "useful");
         else if (judged !== undefined && (!parsed.ok || isPeersFault(judged, parsed.transaction))) {

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
-import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
+import { findGenesisError, type GenesisError } from "../../ledger/genesis_state.ts";
 import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import {
   createLedger,
@@ -134,7 +134,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
 }
 
 /** What to change, for whoever writes the genesis. */
-const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
+const GENESIS_ERRORS: Readonly<Record<GenesisError, string>> = {
   wrongApplication: 'set "application" to "ledger"',
   duplicateAsset: "list each asset once",
   tooManyDecimals: "give the asset fewer decimals",
@@ -157,7 +157,7 @@ const GENESIS_FLAWS: Readonly<Record<GenesisFlaw, string>> = {
 
 /** Throws CommandFailure "usage" for a genesis that the application which it names refuses. */
 export function requireStartable(genesis: Genesis): void {
-  requireSeatable(genesis);
+  requireValidMembers(genesis);
   if (genesis.origin !== undefined && genesis.balances.length > 0) {
     throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
   }
@@ -168,12 +168,12 @@ export function requireStartable(genesis: Genesis): void {
       'genesis: builders need the application "ledger"; set parameters.builderBondMin to "0" for another one',
     );
   }
-  const flaw = findGenesisFlaw(genesis);
-  if (flaw !== undefined) throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${GENESIS_FLAWS[flaw]}`);
+  const flaw = findGenesisError(genesis);
+  if (flaw !== undefined) throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${GENESIS_ERRORS[flaw]}`);
 }
 
 /** E13: what a validator set that can change does not go with. */
-function requireSeatable({ members, application, validators }: Genesis): void {
+function requireValidMembers({ members, application, validators }: Genesis): void {
   if (members === undefined) return;
   const refuse = (why: string): never => {
     throw new CommandFailure("usage", `genesis: the validator set can change ("members"), and ${why}`);
@@ -208,7 +208,7 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
   const ledger = startLedger(chain.stateFile, { genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
   const certified = createCertifiedAccounts(() => ledger.freezeAccounts());
   const showCertified = createCertifiedText();
-  const { application, listen } = heard(ledger);
+  const { application, listen } = observed(ledger);
   return {
     application,
     listen,
@@ -255,9 +255,9 @@ function startLedger(stateFile: string, options: LedgerOptions): Ledger {
 }
 
 /** The same ledger, which tells what it does. */
-function heard(ledger: Ledger): { readonly application: Application; listen(listener: ExecutionListener): void } {
+function observed(ledger: Ledger): { readonly application: Application; listen(listener: ExecutionListener): void } {
   const listeners: ExecutionListener[] = [];
-  const told: Pick<Application, "execute" | "snapshot"> = {
+  const reported: Pick<Application, "execute" | "snapshot"> = {
     execute(block) {
       for (const listener of listeners) listener.beforeBlock(block.height, ledger.historyEdge);
       const result = ledger.execute(block);
@@ -269,7 +269,7 @@ function heard(ledger: Ledger): { readonly application: Application; listen(list
       return ledger.snapshot();
     },
   };
-  return { application: Object.assign(Object.create(ledger) as Ledger, told), listen: (listener) => void listeners.push(listener) };
+  return { application: Object.assign(Object.create(ledger) as Ledger, reported), listen: (listener) => void listeners.push(listener) };
 }
 
 function withWaiting(nonces: LedgerAccount["nonces"], waiting: readonly number[]): LedgerAccount["nonces"] {

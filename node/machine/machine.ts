@@ -23,13 +23,13 @@ import type { DriverOptions } from "../driver/driver.ts";
 import { createSigner, type Signer } from "../driver/signer.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
-import type { Cleanup } from "../ending.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import { type NodeMarkets, startMarkets } from "../markets/setup.ts";
 import type { Logger } from "../operator/logger.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
-import { seatSentence } from "../rpc/diagnostics/inactive_message.ts";
-import { stopSentence } from "../rpc/diagnostics/stop_message.ts";
+import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
+import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
+import type { Cleanup } from "../shutdown.ts";
 import { chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
@@ -125,8 +125,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   store.releaseRecovered();
   // Not before: what a start executes again would look like a burst.
   application.listen(meters.execution);
-  const refusal = epochs && seatSentence({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
-  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopSentence(replica.status));
+  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
+  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
     ...{ identity, domain, validators, application, store, replica, signer, epochs, markets, pacing, meters },

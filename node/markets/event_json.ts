@@ -13,7 +13,7 @@ import {
 import { quoteOfOrderId, type SubaccountId } from "../../types/markets/markets.ts";
 import type { PlacedEvent } from "./event_scan.ts";
 
-export interface ToldEvent {
+export interface StreamedEvent {
   readonly event: MarketEvent;
   /** Of the subaccounts that the event names by their slots. */
   readonly names: ReadonlyMap<number, SubaccountId>;
@@ -23,11 +23,11 @@ export interface ToldEvent {
 }
 
 /** All of a block, in order; or `count` from one on. */
-export function toldEvents(
+export function streamedEvents(
   block: MarketBlock,
   nameOf: (slot: number) => SubaccountId | undefined,
   { first, count }: { readonly first: number; readonly count: number } = { first: 0, count: block.events.length / MARKET_EVENT_BYTES },
-): readonly ToldEvent[] {
+): readonly StreamedEvent[] {
   const events = decodeMarketEvents(block.events.subarray(first * MARKET_EVENT_BYTES, (first + count) * MARKET_EVENT_BYTES)) ?? [];
   return withNames(
     events.map((event, index) => ({ event, index: first + index })),
@@ -39,9 +39,9 @@ export function toldEvents(
 /** Asks for each name once. */
 export function withNames(
   placed: readonly PlacedEvent[],
-  { height, timeMs }: ToldEvent["block"],
+  { height, timeMs }: StreamedEvent["block"],
   nameOf: (slot: number) => SubaccountId | undefined,
-): readonly ToldEvent[] {
+): readonly StreamedEvent[] {
   const block = { height, timeMs };
   const names = new Map<number, SubaccountId>();
   for (const slot of new Set(placed.flatMap(({ event }) => slotsOf(event)))) {
@@ -63,11 +63,11 @@ export function* fillsFromEnd({ events }: Pick<MarketBlock, "events">, market: n
 const slotsOf = (event: MarketEvent): readonly number[] =>
   event.type === "market" ? [] : event.type === "fill" ? [event.buyer.subaccount, event.seller.subaccount] : [event.subaccount];
 
-export const ownersOf = ({ event, names }: ToldEvent): readonly AccountId[] =>
+export const ownersOf = ({ event, names }: StreamedEvent): readonly AccountId[] =>
   slotsOf(event).flatMap((slot) => names.get(slot)?.owner ?? []);
 
 /** All but its type. */
-export function eventJson({ event, names, index, block }: ToldEvent): Readonly<Record<string, unknown>> {
+export function eventJson({ event, names, index, block }: StreamedEvent): Readonly<Record<string, unknown>> {
   const place = { height: block.height, index, timeMs: block.timeMs };
   const orderJson = ({ subaccount, id }: Pick<FillParty, "subaccount" | "id">) => {
     const name = names.get(subaccount);

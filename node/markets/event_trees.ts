@@ -51,13 +51,13 @@ export function siblingsOfEntry(
   return siblings.every((node) => node !== undefined) ? siblings : undefined;
 }
 
-interface Place {
+interface TreePosition {
   readonly level: number;
   readonly position: number;
   readonly count: number;
 }
 
-function nodeAt(entries: Entries, { level, position, count }: Place): Node | undefined {
+function nodeAt(entries: Entries, { level, position, count }: TreePosition): Node | undefined {
   const first = position * 2 ** level;
   if (first >= count) return emptyAt(level);
   const kept = entries.nodeAt(level, position);

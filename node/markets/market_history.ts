@@ -6,7 +6,7 @@ import type { TransactionReceipt } from "../../types/application.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../types/markets/market_event.ts";
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../types/markets/market_proof.ts";
-import { fillsFromEnd, type ToldEvent, toldEvents, withNames } from "./event_json.ts";
+import { fillsFromEnd, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType } from "./event_scan.ts";
 import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
@@ -14,7 +14,7 @@ import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
 
 /** Height and place among its events. */
-export interface EventPlace {
+export interface EventPosition {
   readonly height: Height;
   readonly index: number;
 }
@@ -24,24 +24,24 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   readonly first: Height;
   /** Up to here orders and trades are found. */
   readonly indexedHeight: Height;
-  eventsAt(height: Height, type: MarketEvent["type"]): readonly ToldEvent[] | undefined;
-  eventAt(place: EventPlace): ToldEvent | undefined;
+  eventsAt(height: Height, type: MarketEvent["type"]): readonly StreamedEvent[] | undefined;
+  eventAt(place: EventPosition): StreamedEvent | undefined;
   /** The newest trades of a market, the oldest first: at most `count`, from heights between these. Where very much happened, fewer heights are looked at. */
   latestFills(wanted: {
     readonly market: number;
     readonly fromHeight: Height;
     readonly toHeight: Height;
     readonly count: number;
-  }): readonly ToldEvent[];
+  }): readonly StreamedEvent[];
   /** The newest first. */
-  trades(owner: AccountId, wanted: { readonly before: EventPlace | undefined; readonly count: number }): readonly ToldEvent[];
+  trades(owner: AccountId, wanted: { readonly before: EventPosition | undefined; readonly count: number }): readonly StreamedEvent[];
   /** Undefined: there was no such order, as far as this node knows. */
   order(name: OrderName): OrderOutcome | undefined;
   /** For the state after a height, whose list of heights has `historyCount` entries. Undefined: there is no such event, or this node knows too little. */
-  prove(place: EventPlace, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
+  prove(place: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
   /** Alike. `receipts`: all of that height, in the order of execution. */
   proveReceipt(
-    place: EventPlace & { readonly receipts: readonly TransactionReceipt[] },
+    place: EventPosition & { readonly receipts: readonly TransactionReceipt[] },
     historyCount: number,
   ): Omit<ReceiptProof, "stateSiblings"> | undefined;
 }
@@ -68,18 +68,18 @@ export function createMarketHistory(parts: {
     return lastRead;
   }
 
-  function eventsAt(height: Height, type: MarketEvent["type"]): readonly ToldEvent[] | undefined {
+  function eventsAt(height: Height, type: MarketEvent["type"]): readonly StreamedEvent[] | undefined {
     const block = blockAt(height);
     return block && withNames(eventsOfType(block.events, type), block, namesAt(height));
   }
 
-  function toldAt({ height, index: at }: EventPlace): readonly ToldEvent[] {
+  function reportedAt({ height, index: at }: EventPosition): readonly StreamedEvent[] {
     const block = blockAt(height);
-    return block === undefined ? [] : toldEvents(block, namesAt(height), { first: at, count: 1 });
+    return block === undefined ? [] : streamedEvents(block, namesAt(height), { first: at, count: 1 });
   }
 
-  function latestFills({ market, fromHeight, toHeight, count }: Parameters<MarketHistory["latestFills"]>[0]): readonly ToldEvent[] {
-    const found: ToldEvent[] = [];
+  function latestFills({ market, fromHeight, toHeight, count }: Parameters<MarketHistory["latestFills"]>[0]): readonly StreamedEvent[] {
+    const found: StreamedEvent[] = [];
     let bytes = 0;
     for (let height = toHeight; height >= fromHeight && found.length < count && bytes < LOOKED_THROUGH_BYTES; height--) {
       const block = blockAt(Height.of(height));
@@ -87,16 +87,16 @@ export function createMarketHistory(parts: {
       bytes += block.events.length;
       for (const first of fillsFromEnd(block, market)) {
         if (found.length === count) break;
-        found.push(...toldEvents(block, namesAt(block.height), { first, count: 1 }));
+        found.push(...streamedEvents(block, namesAt(block.height), { first, count: 1 }));
       }
     }
     return found.reverse();
   }
 
-  function* eventsOf(name: OrderName): Generator<ToldEvent> {
-    for (let before: EventPlace | undefined; ; ) {
+  function* eventsOf(name: OrderName): Generator<StreamedEvent> {
+    for (let before: EventPosition | undefined; ; ) {
       const places = index.eventsOf(name, { before, count: PAGE });
-      for (const place of places) yield* toldAt(place);
+      for (const place of places) yield* reportedAt(place);
       before = places.at(-1);
       if (places.length < PAGE) return;
     }
@@ -110,9 +110,9 @@ export function createMarketHistory(parts: {
       return index.height;
     },
     eventsAt,
-    eventAt: (place) => toldAt(place)[0],
+    eventAt: (place) => reportedAt(place)[0],
     latestFills,
-    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(toldAt),
+    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(reportedAt),
     order: (name) => outcomeOf(name, eventsOf(name)),
     candles: (query) => events.candles(query),
     ...proversOf(events, recorder),

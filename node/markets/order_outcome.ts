@@ -3,7 +3,7 @@
 import type { Height } from "../../types/ids.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
 import type { Side } from "../../types/markets/markets.ts";
-import type { ToldEvent } from "./event_json.ts";
+import type { StreamedEvent } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
 
 export interface OrderOutcome {
@@ -34,10 +34,10 @@ interface Step extends Pick<OrderOutcome, "why" | "market" | "side" | "height" |
 }
 
 /** `events`: those of its name, the newest first. An earlier order may have had the same. */
-export function outcomeOf(name: OrderName, events: Iterable<ToldEvent>): OrderOutcome | undefined {
+export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): OrderOutcome | undefined {
   const steps: Step[] = [];
-  for (const told of events) {
-    const step = stepOf(name, told);
+  for (const reported of events) {
+    const step = stepOf(name, reported);
     if (step === undefined || (step.isEnd && steps.length > 0)) break;
     steps.push(step);
   }
@@ -54,7 +54,7 @@ export function outcomeOf(name: OrderName, events: Iterable<ToldEvent>): OrderOu
   };
 }
 
-function stepOf({ owner, number, id }: OrderName, { event, names, block, index }: ToldEvent): Step | undefined {
+function stepOf({ owner, number, id }: OrderName, { event, names, block, index }: StreamedEvent): Step | undefined {
   const { height, timeMs } = block;
   if (event.type === "market") return undefined;
   const common = { market: event.market, height, index, timeMs };

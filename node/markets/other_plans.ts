@@ -2,11 +2,11 @@
 
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { MarketsPlan, ToldMarketsPlan } from "../../types/markets/markets_plan.ts";
+import type { MarketsPlan, ReportedMarketsPlan } from "../../types/markets/markets_plan.ts";
 
 export interface OtherPlan {
   readonly validator: ValidatorIndex;
-  readonly markets: ToldMarketsPlan;
+  readonly markets: ReportedMarketsPlan;
 }
 
 /** Of those that are connected and have answered, by seat. */
@@ -17,11 +17,11 @@ export function otherPlansOf(node: {
 }): readonly OtherPlan[] {
   const { marketsPlan: own, peers, replica } = node;
 
-  function isOther(told: ToldMarketsPlan): boolean {
+  function isOther(reported: ReportedMarketsPlan): boolean {
     // Behind the switch, whoever still follows the chain agrees.
-    if (told === "olderRelease") return own !== undefined && replica.executedHeight < own.fromHeight;
-    if (told === "none") return own !== undefined;
-    return told.fromHeight !== own?.fromHeight || told.parametersHash !== own.parametersHash;
+    if (reported === "olderRelease") return own !== undefined && replica.executedHeight < own.fromHeight;
+    if (reported === "none") return own !== undefined;
+    return reported.fromHeight !== own?.fromHeight || reported.parametersHash !== own.parametersHash;
   }
 
   return peers

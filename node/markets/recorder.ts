@@ -45,9 +45,9 @@ export function createMarketRecorder(options: {
   const names = new Map<number, SubaccountId>();
   let waitingBytes = 0;
 
-  function newNames(told: Uint8Array, reader: MarketsReader): readonly SlotName[] {
+  function newNames(reported: Uint8Array, reader: MarketsReader): readonly SlotName[] {
     const found: SlotName[] = [];
-    for (const slot of slotsIn(told)) {
+    for (const slot of slotsIn(reported)) {
       const name = reader.subaccountAt(slot);
       const known = names.get(slot);
       if (name === undefined || (known?.owner === name.owner && known.number === name.number)) continue;
@@ -110,13 +110,13 @@ export function createMarketRecorder(options: {
       const known = [...waiting.keys()].at(-1) ?? events.height;
       if (height > known + 1 || known === 0) edges.set(height, historyEdge());
     },
-    note({ height, timeMs }, { events: told }, reader) {
+    note({ height, timeMs }, { events: reported }, reader) {
       // What is replayed after a start is known already.
-      if (told === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
+      if (reported === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
         edges.delete(height);
         return;
       }
-      const { bytes, eventsRoot, receiptsRoot } = told;
+      const { bytes, eventsRoot, receiptsRoot } = reported;
       const names = newNames(bytes, reader);
       const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);

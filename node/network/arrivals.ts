@@ -24,7 +24,7 @@ export function createArrivals(): Arrivals {
   let receiver: ArrivalHandlers | undefined;
   let messagesWaiting = 0;
 
-  function tell(act: (to: ArrivalHandlers) => void): void {
+  function notify(act: (to: ArrivalHandlers) => void): void {
     if (receiver === undefined) waiting.push(act);
     else act(receiver);
   }
@@ -36,18 +36,18 @@ export function createArrivals(): Arrivals {
     handlers: {
       onMessage(from, message) {
         if (receiver === undefined && messagesWaiting++ >= MESSAGES_WAITING_MAX) return;
-        tell((to) => to.onMessage(from, message));
+        notify((to) => to.onMessage(from, message));
       },
       onGossipedTransactions: (from, transactions) => ask((to) => to.onGossipedTransactions(from, transactions)),
       onRequest: (from, request) => ask((to) => to.onRequest(from, request)),
-      onPeerStatus: (peer, status) => tell((to) => to.onPeerStatus(peer, status)),
-      onPeerGone: (peer) => tell((to) => to.onPeerGone(peer)),
-      onValidatorLink: (validator, isUp) => tell((to) => to.onValidatorLink(validator, isUp)),
-      onOldRelease: (from) => tell((to) => to.onOldRelease(from)),
-      onKeyRival: (rival) => tell((to) => to.onKeyRival(rival)),
+      onPeerStatus: (peer, status) => notify((to) => to.onPeerStatus(peer, status)),
+      onPeerGone: (peer) => notify((to) => to.onPeerGone(peer)),
+      onValidatorLink: (validator, isUp) => notify((to) => to.onValidatorLink(validator, isUp)),
+      onOldRelease: (from) => notify((to) => to.onOldRelease(from)),
+      onDuplicateNode: (rival) => notify((to) => to.onDuplicateNode(rival)),
       wantsGossip: () => receiver?.wantsGossip() ?? true,
       busyShare: () => receiver?.busyShare() ?? 0,
-      onEvent: (event) => tell((to) => to.onEvent(event)),
+      onEvent: (event) => notify((to) => to.onEvent(event)),
     },
     deliverTo(handlers) {
       assert(receiver === undefined, "the network has one receiver");

@@ -26,8 +26,8 @@ export function createAwaitedBatches(options: {
 }): AwaitedBatches {
   const { waitMsMax, nowMs } = options;
   const checking = new Set<Promise<boolean>>();
-  let judgedAtMs = Number.NEGATIVE_INFINITY;
-  const areArriving = (): boolean => checking.size > 0 || nowMs() - judgedAtMs < waitMsMax;
+  let checkedAtMs = Number.NEGATIVE_INFINITY;
+  const areArriving = (): boolean => checking.size > 0 || nowMs() - checkedAtMs < waitMsMax;
 
   async function stillMissing(wanted: readonly TransactionHash[]): Promise<readonly TransactionHash[]> {
     const endMs = nowMs() + waitMsMax;
@@ -48,7 +48,7 @@ export function createAwaitedBatches(options: {
       checking.add(judged);
       void judged.then(() => {
         checking.delete(judged);
-        judgedAtMs = nowMs();
+        checkedAtMs = nowMs();
       });
       return judged;
     },

@@ -2,7 +2,7 @@
  *  the ingress, requests to the sync server. Never throws and never blocks. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
-import type { KeyRival } from "../../p2p/interface.ts";
+import type { DuplicateNode } from "../../p2p/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -26,7 +26,7 @@ export function createNetworkHandlers(parts: {
   readonly onLinkUp: (validator: ValidatorIndex) => void;
   /** A validator's link came up or went down. */
   readonly onLinksChanged: () => void;
-  readonly onKeyRival: (rival: KeyRival) => void;
+  readonly onDuplicateNode: (rival: DuplicateNode) => void;
   readonly onBid: (bid: Bid) => void;
   readonly wantsGossip: () => boolean;
   readonly busyShare: () => number;
@@ -91,7 +91,7 @@ export function createNetworkHandlers(parts: {
       parts.onLinksChanged();
     },
     onOldRelease: (from) => submit({ type: "signatures", from, held: undefined }),
-    onKeyRival: parts.onKeyRival,
+    onDuplicateNode: parts.onDuplicateNode,
     wantsGossip: parts.wantsGossip,
     busyShare: parts.busyShare,
     onEvent: (event) => activity.onNetworkEvent(event),

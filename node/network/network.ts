@@ -2,13 +2,13 @@
 
 import { randomBytes } from "node:crypto";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { seatOf } from "../../engine/replica/epochs/choose_set.ts";
+import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { PeerAddresses } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
-import { createBuilderJudge } from "../builder/setup.ts";
+import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
@@ -18,7 +18,7 @@ import type { ArrivalHandlers } from "./arrivals.ts";
 import { crowdedLimits } from "./crowding.ts";
 import { ownStatusOf } from "./own_status.ts";
 import { openRenewable, type RenewableNetwork } from "./renewable_network.ts";
-import { nameOfLink } from "./seats.ts";
+import { nameOfLink } from "./validator_links.ts";
 
 interface NetworkParts {
   readonly config: NodeConfig;
@@ -64,13 +64,13 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
   // A member tells its address while it is a full node, whose peer id does not last. The handshake proves who answers.
-  const told = new Map(application.application.members?.all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]));
+  const reported = new Map(application.application.members?.all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]));
   const found = new Map<ValidatorIndex, readonly string[]>();
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);
-    const { member } = seatOf(validator);
+    const { member } = validatorIndexOf(validator);
     const place = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
-    const addresses = [told.get(member) ?? "", ...(configured.get(place) ?? [])].filter((address) => address !== "");
+    const addresses = [reported.get(member) ?? "", ...(configured.get(place) ?? [])].filter((address) => address !== "");
     if (number !== undefined && (addresses.length > 0 || ownNumberOf(epochs) !== undefined)) found.set(number, [...new Set(addresses)]);
   }
   return [...found].map(([validator, addresses]) => ({ validator, addresses }));
@@ -113,7 +113,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       marketsPlan: application.marketsPlan,
       handlers: {
         ...arrivals,
-        isBuilder: createBuilderJudge(application.application, genesis),
+        isBuilder: createBuilderCheck(application.application, genesis),
         currentStatus: () => ownStatusOf(machine),
       },
       limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax },

@@ -16,7 +16,7 @@ export interface SnapshotServerOptions {
 }
 
 /** An answer in slices: yields where the event loop may have its turn, and returns the answer. */
-export type SlicedAnswer = Generator<undefined, SyncResponse, undefined>;
+export type SlicedResponse = Generator<undefined, SyncResponse, undefined>;
 
 type Asked = Extract<SyncRequest, { readonly type: "snapshot" | "parts" | "keygen" }>;
 
@@ -33,7 +33,7 @@ export async function servePages({ snapshots }: Pick<Store, "snapshots">, names:
 const isPage = (part: Uint8Array): boolean => part.length <= PIECE_BYTES;
 
 /** An answer yields after each page: the disk may have to be asked for it. */
-export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedAnswer {
+export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedResponse {
   const headerAt = (height: number): BlockHeader | undefined => store.blockAt(Height.of(height))?.header;
 
   /** The first header that names as much. Executed heights never fall along the chain. */

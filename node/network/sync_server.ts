@@ -17,7 +17,7 @@ import { openingBytesOf } from "../../types/sealing/opening_message.ts";
 import type { Opening } from "../../types/sealing/sealing.ts";
 import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/votes/vote.ts";
-import { createSnapshotServer, type SlicedAnswer, servePages } from "./snapshot_server.ts";
+import { createSnapshotServer, type SlicedResponse, servePages } from "./snapshot_server.ts";
 import { runInSlices } from "./time_slices.ts";
 
 export interface SyncServerOptions {
@@ -57,13 +57,13 @@ export function createSyncServer(options: SyncServerOptions): (request: SyncRequ
 }
 
 /** The server without promises, for drivers with virtual time. */
-export function createSlicedSyncServer(options: SyncServerOptions): (request: SyncRequest) => SlicedAnswer {
+export function createSlicedSyncServer(options: SyncServerOptions): (request: SyncRequest) => SlicedResponse {
   const { store, replica, answerBytesMax } = options;
 
   const headers = createBoundedMap<Height, BlockHeader>(HEADERS_CACHED_MAX);
   const answerOfSnapshots = createSnapshotServer(options);
 
-  function* finalBlocks(fromHeight: Height, count: number): SlicedAnswer {
+  function* finalBlocks(fromHeight: Height, count: number): SlicedResponse {
     const { blocks, openings, certificates } = yield* readRange(fromHeight, count);
     const lastHeight = Height.of(fromHeight + blocks.length - 1);
     const certificate = blocks.length === 0 ? undefined : certificateToEndWith(certificates, lastHeight);
@@ -103,7 +103,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
   }
 
   /** A page that ends with `last`, or with the block of a certificate that proves `fromHeight`. */
-  function* headersTo({ fromHeight, last }: Extract<SyncRequest, { type: "headers" }>): SlicedAnswer {
+  function* headersTo({ fromHeight, last }: Extract<SyncRequest, { type: "headers" }>): SlicedResponse {
     const certificate = last === undefined ? proofOf(fromHeight) : undefined;
     const found: BlockHeader[] = [];
     for (let hash = last ?? certificate?.ballot.blockHash; hash !== undefined && found.length < PAGE_HEADERS_MAX; ) {
@@ -154,7 +154,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
 
   /** As many of the named blocks as fit, each with its openings; those of the last may go on in the next answer. At least one of them comes with its
    *  block: none would say that it is not open here. */
-  function* blocksOf({ fromHeight, hashes, openingsFrom }: Extract<SyncRequest, { type: "blocks" }>): SlicedAnswer {
+  function* blocksOf({ fromHeight, hashes, openingsFrom }: Extract<SyncRequest, { type: "blocks" }>): SlicedResponse {
     const blocks: Block[] = [];
     const openings: Opening[][] = [];
     let bytes = 0;

@@ -2,7 +2,7 @@
 
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
-import type { Conviction } from "../../types/members/member_table.ts";
+import type { SlashRecord } from "../../types/members/member_table.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "./logger.ts";
 
@@ -34,7 +34,7 @@ export interface ActivityLogOptions {
   /** How the sealing key and the seats stand, in sentences. */
   readonly standing: () => readonly string[];
   /** E22: those that the state holds. */
-  readonly convictions: () => readonly Conviction[];
+  readonly convictions: () => readonly SlashRecord[];
 }
 
 /** A refusal of one kind is shown once in so long: who is refused tries again, and strangers must not fill the log. */
@@ -51,7 +51,7 @@ function withAdvice(detail: string): string {
   return advice === undefined ? detail : `${detail}: ${advice}`;
 }
 
-function convictionSentence({ member, ed25519PublicKey, epoch, view, fine }: Conviction): string {
+function slashMessage({ member, ed25519PublicKey, epoch, view, fine }: SlashRecord): string {
   const who = `member ${member.slice(0, 8)} (key ${ed25519PublicKey.slice(0, 8)})`;
   const what = `contradicting signatures in view ${view} of epoch ${epoch}, and ${fine === 0n ? "pays no fine" : `is fined ${fine}`}`;
   return `${who} is convicted of ${what}. Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys`;
@@ -88,7 +88,7 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
   function sayHowThingsStand(): void {
     const before = said;
     said = standing();
-    for (const sentence of said) if (!before.includes(sentence)) log.info(sentence);
+    for (const message of said) if (!before.includes(message)) log.info(message);
   }
 
   function isRefusalDue(detail: string): boolean {
@@ -105,9 +105,9 @@ export function createActivityLog({ log, intervalMs, elapsedMs, state, standing,
     onFinalized(finalized) {
       blocks += finalized.length;
       // A start tells no block that it executes again, so each is said once.
-      for (const conviction of convictions()) {
-        const { height } = conviction;
-        if (finalized.some(({ header }) => header.height === height)) log.warn({ height }, convictionSentence(conviction));
+      for (const slashRecord of convictions()) {
+        const { height } = slashRecord;
+        if (finalized.some(({ header }) => header.height === height)) log.warn({ height }, slashMessage(slashRecord));
       }
       sayHowThingsStand();
       for (const { header } of finalized) transactions += header.transactionCount;

@@ -1,13 +1,13 @@
 /** What the log reads from the parts of a running node. */
 
-import { isOwnSeat } from "../../engine/replica/epochs/epochs.ts";
+import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { Machine } from "../machine/machine.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
-import { presentSeats } from "../network/seats.ts";
-import { seatSentence, strangeKeySentence } from "../rpc/diagnostics/inactive_message.ts";
+import { currentValidators } from "../network/validator_links.ts";
+import { inactiveMessage, strangeKeyMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../rpc/diagnostics/why_not_linked.ts";
 import { describeKeygen } from "../rpc/readers/sealing_response.ts";
@@ -23,14 +23,14 @@ export function activityState(parts: {
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
   const members = epochs && { ...epochs, members: application.application.members?.all ?? [] };
-  const refusal = members && seatSentence(members, status);
+  const refusal = members && inactiveMessage(members, status);
   return {
     height: status.executedHeight,
     view: status.view,
     peers: peers.length,
     isCatchingUp: status.isCatchingUp,
     hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
-    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...presentSeats(parts.machine, peers) }),
+    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...currentValidators(parts.machine, peers) }),
     whyNotLinked: whyNotLinked({
       linkedKeys: linkedKeysOf(parts.machine, peers),
       genesis: identity.genesis,
@@ -47,13 +47,13 @@ export function standingOf({ keygen, epochs, application }: Pick<Machine, "keyge
   const sentences = [keygen && describeKeygen(keygen.status)];
   if (epochs !== undefined) {
     const { state, next } = epochs.machine;
-    const seatsOf = ({ epoch, validators }: ValidatorSet): string => {
-      const seat = validators.findIndex((validator) => isOwnSeat(epochs.own, validator));
-      return `epoch ${epoch} has ${validators.length} seats, and this node ${seat < 0 ? "has none" : `is v${seat}`}`;
+    const activeValidatorsOf = ({ epoch, validators }: ValidatorSet): string => {
+      const validatorIndex = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
+      return `epoch ${epoch} has ${validators.length} seats, and this node ${validatorIndex < 0 ? "has none" : `is v${validatorIndex}`}`;
     };
     const members = application.application.members?.all ?? [];
-    sentences.push(seatsOf(state.set), next && `the validators are about to change: ${seatsOf(next.set)}`);
-    sentences.push(strangeKeySentence({ members, own: epochs.own }));
+    sentences.push(activeValidatorsOf(state.set), next && `the validators are about to change: ${activeValidatorsOf(next.set)}`);
+    sentences.push(strangeKeyMessage({ members, own: epochs.own }));
   }
-  return sentences.filter((sentence) => sentence !== undefined);
+  return sentences.filter((message) => message !== undefined);
 }

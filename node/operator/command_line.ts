@@ -21,7 +21,7 @@ import {
   writeGenesis,
 } from "../config/genesis_file.ts";
 import { readTemplate } from "../config/genesis_template.ts";
-import { findSeat, requirePossession, sealingOf } from "../config/identity.ts";
+import { findValidatorIndex, requirePossession, sealingOf } from "../config/identity.ts";
 import { readJsonFile } from "../config/json_file.ts";
 import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
@@ -145,7 +145,7 @@ async function check(configFile: string, passphraseFile: string | undefined): Pr
   await createApplication(chainOf(genesis, config), { info: () => undefined, warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, keyFile, dataDirectory, listen, rpc } = config;
-  const validator = observer ? null : (findSeat({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);
+  const validator = observer ? null : (findValidatorIndex({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);
   const sealing = await sealingOf(genesis, { self: validator ?? undefined, keys, keyFile });
   printResult({
     ok: true,

@@ -7,13 +7,13 @@ import { EXIT_CODES, exitCodeOf, messageOf, reportFailure } from "../command/fai
 import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readPassphrase } from "../config/passphrase.ts";
-import type { NodeExit } from "../ending.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { type RunningNode, startNode } from "../node.ts";
+import type { NodeExit } from "../shutdown.ts";
+import { requireFreeSpace, waitForFreeSpace } from "./free_space.ts";
 import { createLogger, type Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
-import { requireRoom, waitForRoom } from "./room.ts";
 
 export interface ValidatorProcessOptions {
   readonly configFile: string;
@@ -63,7 +63,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   // What the operator vouched for was true of the store that was there then.
   const start = (port: number, vouchedFor = { acceptMissingCounter: false, resumeSigning: false }): Promise<RunningNode> =>
     startNode({ ...config, rpc: { ...config.rpc, port } }, { passphrase, log, ...vouchedFor, ...parts });
-  await requireRoom(config.dataDirectory);
+  await requireFreeSpace(config.dataDirectory);
   for (let node = await start(config.rpc.port, vouched); ; ) {
     process.stdout.write(`${readyLine(node)}\n`);
     const end = await Promise.race([asked, node.ended, crashed]);
@@ -79,7 +79,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
       node = await start(port);
       continue;
     }
-    const again = await startWhenRoom(end, { config, log, port, start: () => start(port), until: Promise.race([asked, crashed]) });
+    const again = await startWithFreeSpace(end, { config, log, port, start: () => start(port), until: Promise.race([asked, crashed]) });
     if (again === undefined) {
       log.fatal({ exitCode: end.exitCode, reason: end.reason }, "ended");
       return end.exitCode;
@@ -89,7 +89,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
 }
 
 /** A node that a full disk ended, as soon as there is room. Undefined: something else ended it, or we are asked to end before. */
-async function startWhenRoom(
+async function startWithFreeSpace(
   end: NodeExit,
   given: {
     readonly config: NodeConfig;
@@ -100,11 +100,11 @@ async function startWhenRoom(
   },
 ): Promise<RunningNode | undefined> {
   const { config, log, port, start } = given;
-  const ending = new AbortController();
-  void given.until.then(() => ending.abort());
-  for (let path = end.waitsForRoomOf; path !== undefined && !ending.signal.aborted; ) {
-    await waitForRoom({ path, dataDirectory: config.dataDirectory, rpc: { ...config.rpc, port }, log, signal: ending.signal });
-    if (ending.signal.aborted) return undefined;
+  const shutdown = new AbortController();
+  void given.until.then(() => shutdown.abort());
+  for (let path = end.waitsForSpaceOf; path !== undefined && !shutdown.signal.aborted; ) {
+    await waitForFreeSpace({ path, dataDirectory: config.dataDirectory, rpc: { ...config.rpc, port }, log, signal: shutdown.signal });
+    if (shutdown.signal.aborted) return undefined;
     log.info("there is room on the disk again: starting from the store");
     try {
       return await start();
@@ -135,7 +135,7 @@ function watchForCrash(log: Logger): Promise<NodeExit> {
   return new Promise((resolve) => {
     const onCrash = (error: unknown): void => {
       log.fatal({ err: error }, "crashed");
-      resolve({ exitCode: exitCodeOf(error), reason: messageOf(error), waitsForRoomOf: undefined, startsAgain: false });
+      resolve({ exitCode: exitCodeOf(error), reason: messageOf(error), waitsForSpaceOf: undefined, startsAgain: false });
     };
     process.once("uncaughtException", onCrash);
     process.once("unhandledRejection", onCrash);

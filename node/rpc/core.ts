@@ -3,7 +3,7 @@
 import type { BundleId, BundleStatus } from "../../engine/builder/bundle.ts";
 import type { BuilderStatus } from "../../engine/builder/interface.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
-import type { JoiningProgress } from "../../engine/replica/state_sync/interface.ts";
+import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -22,7 +22,7 @@ import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingres
 import type { CertifiedMarkets } from "../machine/application.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { MarketHistory } from "../markets/market_history.ts";
-import type { UnreachableSeat } from "../network/seats.ts";
+import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
 import type { HistogramSnapshot } from "./readers/histogram.ts";
@@ -134,9 +134,9 @@ export interface NodeCore {
   /** E36: URLs of archives, for whoever asks for less than that. */
   readonly archives?: readonly string[] | undefined;
   /** How far a snapshot of others is loaded. */
-  readonly joining: { readonly progress: JoiningProgress };
+  readonly joining: { readonly progress: StateSyncProgress };
   readonly peers: readonly PeerInfo[];
-  readonly unreachable: readonly UnreachableSeat[];
+  readonly unreachable: readonly UnreachableValidator[];
   /** Ed25519 public keys of the validators, present or next, with a working direct link. */
   readonly linkedKeys: readonly string[];
   /** From arrival here to a certain order, of open transactions and of sealed ones. */

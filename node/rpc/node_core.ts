@@ -1,7 +1,7 @@
 /** The node as the RPC sees it, put together from the parts that know. */
 
 import type { Replica } from "../../engine/replica/interface.ts";
-import type { JoiningProgress } from "../../engine/replica/state_sync/interface.ts";
+import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -11,7 +11,7 @@ import type { NodeIdentity } from "../config/identity.ts";
 import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
-import type { Door } from "../ingress/door.ts";
+import type { AdmissionControl } from "../ingress/admission_control.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
@@ -19,13 +19,13 @@ import type { NodeEpochs } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { NodeMarkets } from "../markets/setup.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
-import { presentSeats, unreachableSeats } from "../network/seats.ts";
+import { currentValidators, unreachableValidators } from "../network/validator_links.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
 import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
-import { createLanePlaces } from "./readers/lane_positions.ts";
+import { createLanePositions } from "./readers/lane_positions.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
-import { createSealingAnswer } from "./readers/sealing_response.ts";
+import { createSealingResponse } from "./readers/sealing_response.ts";
 import type { MembersCore } from "./routes/members.ts";
 import { runtimeName, softwareVersion } from "./software.ts";
 
@@ -36,7 +36,7 @@ interface NodeParts {
   readonly replica: Replica;
   readonly network: Network;
   readonly ingress: TransactionIngress;
-  readonly door: Pick<Door, "refusal">;
+  readonly admissionControl: Pick<AdmissionControl, "refusal">;
   readonly tracker: TransactionTracker;
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
@@ -50,11 +50,11 @@ interface NodeParts {
   readonly contents: ReadContents | undefined;
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
-  readonly joining: { readonly progress: JoiningProgress };
+  readonly joining: { readonly progress: StateSyncProgress };
 }
 
 export function createNodeCore(parts: NodeParts): NodeCore {
-  const lanes = createLanePlaces(parts.store);
+  const lanes = createLanePositions(parts.store);
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
 
   function transaction(hash: TransactionHash): TransactionStatus {
@@ -78,7 +78,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     ...{ chainId: identity.chainId, genesis: identity.genesis },
     submit: (transactions, connection) => ingress.fromClient(transactions, connection),
     get closed() {
-      return parts.door.refusal;
+      return parts.admissionControl.refusal;
     },
     ...{ transaction, sealedTimesOf: sealed.timesOf, marketsPlan: application.marketsPlan },
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
@@ -97,7 +97,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     ...{ contents: parts.contents, history: parts.history, builder: parts.builder },
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,
-    sealing: createSealingAnswer({ replica, store, suite: identity.genesis.parameters.sealingSuite }),
+    sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),
     get builtBlocks() {
       return application.application.builderOf === undefined ? undefined : parts.built.totals;
     },
@@ -109,10 +109,10 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return store.oldestHeight;
     },
     get peers() {
-      return presentSeats(parts, network.peers).peers;
+      return currentValidators(parts, network.peers).peers;
     },
     get unreachable() {
-      return unreachableSeats(parts.epochs, network.unreachable);
+      return unreachableValidators(parts.epochs, network.unreachable);
     },
     get linkedKeys() {
       return linkedKeysOf(parts, network.peers);
@@ -126,7 +126,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get opening() {
       return sealed.opening;
     },
-    ...{ identity: toldIdentity(identity, application), usage: usageOf(parts) },
+    ...{ identity: reportedIdentity(identity, application), usage: usageOf(parts) },
   };
 }
 
@@ -145,7 +145,7 @@ const membersCoreOf = (
   boundary: (epoch) => store.boundary(epoch),
 });
 
-function toldIdentity({ self, genesis }: NodeIdentity, { application }: NodeApplication): NodeCore["identity"] {
+function reportedIdentity({ self, genesis }: NodeIdentity, { application }: NodeApplication): NodeCore["identity"] {
   const what = { applicationName: application.name, runtime: runtimeName(), version: softwareVersion() };
   return { ...what, validator: self, epoch: genesis.epoch, startedAtMs: performance.now() };
 }

@@ -81,9 +81,9 @@ export function createTransactionBatcher(options: {
     push(transactions) {
       if (isStopped) return;
       for (const transaction of transactions) {
-        const hasNoRoom =
+        const isOutOfSpace =
           queue.length >= limits.transactionQueueCountMax || queuedBytes + transaction.length > limits.transactionQueueBytesMax;
-        if (hasNoRoom) {
+        if (isOutOfSpace) {
           dropped++;
           continue;
         }

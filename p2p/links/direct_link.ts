@@ -9,9 +9,9 @@ import {
   addressBytes,
   addressOf,
   batchBytesMax,
+  CONTROL_DUPLICATE,
   CONTROL_PING,
   CONTROL_PONG,
-  CONTROL_RIVAL,
   CONTROL_STATUS,
   controlFrame,
   type LinkStatus,
@@ -40,7 +40,7 @@ export interface DirectLinkOwner {
   onBatch(batch: Uint8Array): void;
   onStatus(status: LinkStatus): void;
   /** The peer was asked to let somebody else with our key in, who came from `address`. */
-  onRival(address: string): void;
+  onDuplicate(address: string): void;
   /** Both directions are open. */
   onUp(): void;
   /** The bytes cannot be trusted any more; the owner penalizes and closes the connection. */
@@ -54,12 +54,12 @@ export interface DirectLink {
   readonly queue: FrameQueue;
   readonly batches: BatchQueue;
   readonly roundTripMs: number | undefined;
-  readonly lastHeardMs: number;
+  readonly lastSeenMs: number;
   /** When the last ping that was answered had been sent. */
   readonly answeredMs: number;
   /** May we send what TELLING_PROTOCOL has, and will the peer? */
-  readonly isToldTo: boolean;
-  readonly isTelling: boolean;
+  readonly isReportedTo: boolean;
+  readonly speaksBatchProtocol: boolean;
   /** Frames dropped from the queue since the last call. */
   takeDropped(): number;
   /** `frame` has its length before it. */
@@ -71,7 +71,7 @@ export interface DirectLink {
   queueStatus(status: LinkStatus): void;
   queuePing(): void;
   /** Nothing where the peer does not know it. */
-  queueRival(address: string): void;
+  queueDuplicateNotice(address: string): void;
   attachOutbound(stream: Stream): void;
   attachInbound(stream: Stream): void;
   /** The peer's stream of batches. */
@@ -100,7 +100,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
   let isClosed = false;
   let isFlushDue = false;
   let stuckSinceMs: number | undefined;
-  let lastHeardMs = nowMs();
+  let lastSeenMs = nowMs();
   let roundTripMs: number | undefined;
   let answeredMs = Number.NEGATIVE_INFINITY;
   let dropped = 0;
@@ -148,9 +148,9 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       if (decoded.ok) owner.onStatus(decoded.value);
       return decoded.ok;
     }
-    if (type === CONTROL_RIVAL) {
+    if (type === CONTROL_DUPLICATE) {
       const address = addressOf(body.subarray(1));
-      if (address !== undefined) owner.onRival(address);
+      if (address !== undefined) owner.onDuplicate(address);
       return address !== undefined;
     }
     const token = tokenOf(body);
@@ -167,7 +167,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
   /** Cuts what comes on a stream into frames. */
   function listen(stream: Stream, parser: FrameParser, onFrame: (body: Uint8Array) => void): void {
     stream.addEventListener("message", (event: StreamMessageEvent) => {
-      lastHeardMs = nowMs();
+      lastSeenMs = nowMs();
       const chunks = event.data instanceof Uint8Array ? [event.data] : event.data;
       for (const chunk of chunks) {
         const failure = parser.push(chunk, (body) => {
@@ -192,16 +192,16 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     get roundTripMs() {
       return roundTripMs;
     },
-    get lastHeardMs() {
-      return lastHeardMs;
+    get lastSeenMs() {
+      return lastSeenMs;
     },
     get answeredMs() {
       return answeredMs;
     },
-    get isToldTo() {
+    get isReportedTo() {
       return outbound?.protocol === TELLING_PROTOCOL;
     },
-    get isTelling() {
+    get speaksBatchProtocol() {
       return inbound?.protocol === TELLING_PROTOCOL;
     },
     takeDropped() {
@@ -216,8 +216,8 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     },
     queueStatus: (status) => queueFrame("status", controlFrame(CONTROL_STATUS, linkStatusCodec.encode(status))),
     queuePing: () => queueFrame("ping", controlFrame(CONTROL_PING, tokenBytes(Math.trunc(nowMs())))),
-    queueRival(address) {
-      if (link.isToldTo) queueFrame("rival", controlFrame(CONTROL_RIVAL, addressBytes(address)));
+    queueDuplicateNotice(address) {
+      if (link.isReportedTo) queueFrame("rival", controlFrame(CONTROL_DUPLICATE, addressBytes(address)));
     },
     attachOutbound(stream) {
       outbound = stream;
@@ -227,7 +227,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
         // libp2p empties its own buffer in a microtask that is queued already; more must not be added before that.
         queueMicrotask(flush);
       });
-      stream.addEventListener("close", (event) => over(closedSentence("outbound", event.error)));
+      stream.addEventListener("close", (event) => over(closedMessage("outbound", event.error)));
       flush();
       announceUp();
     },
@@ -235,7 +235,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       inbound = stream;
       listen(stream, createFrameParser(), onBody);
       stream.addEventListener("remoteCloseWrite", () => over("peer ended its stream"));
-      stream.addEventListener("close", (event) => over(closedSentence("inbound", event.error)));
+      stream.addEventListener("close", (event) => over(closedMessage("inbound", event.error)));
       announceUp();
     },
     attachInboundBatches(stream) {
@@ -246,7 +246,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       if (isClosed) return;
       if (stuckSinceMs !== undefined && checkedMs - stuckSinceMs > limits.stuckMs)
         owner.onBroken({ isStreamOver: false, detail: "peer takes no frames" });
-      else if (checkedMs - lastHeardMs > limits.linkSilenceMs) owner.onBroken({ isStreamOver: false, detail: "peer is silent" });
+      else if (checkedMs - lastSeenMs > limits.linkSilenceMs) owner.onBroken({ isStreamOver: false, detail: "peer is silent" });
     },
     flush,
     close() {
@@ -261,5 +261,5 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
 }
 
 /** A stream that was closed in order has no error. */
-const closedSentence = (way: "inbound" | "outbound", error: unknown): string =>
+const closedMessage = (way: "inbound" | "outbound", error: unknown): string =>
   `${way} stream closed${error === undefined ? "" : `: ${describeError(error)}`}`;

@@ -73,7 +73,7 @@ const isForBuilders = (type: Message["type"]): boolean => FOR_BUILDERS.has(type)
 export const isOwnWord = (type: Message["type"]): boolean => type === "shares" || type === "seeds";
 
 /** What validators tell each other since TELLING_PROTOCOL; to an older release it would be malformed. */
-export const isTelling = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
+export const speaksBatchProtocol = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
 
 const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || type === "transactions";
 

@@ -35,7 +35,7 @@ export interface LinksOptions {
   readonly nowMs: () => number;
   readonly turnEnd: TurnEnd;
   readonly peers: PeerTable;
-  readonly handlers: Pick<NetworkHandlers, "isBuilder" | "onValidatorLink" | "onOldRelease" | "onKeyRival">;
+  readonly handlers: Pick<NetworkHandlers, "isBuilder" | "onValidatorLink" | "onOldRelease" | "onDuplicateNode">;
   /** Of new links with one builder's account, however many peers prove it. */
   readonly pace: AccountPace;
   readonly peerOf: (connection: Connection) => Promise<Peer | undefined>;
@@ -81,8 +81,8 @@ export function createLinks(options: LinksOptions): Links {
           drop(peer, `batch does not decode: ${decoded.reason}`);
         },
         onStatus: (status) => options.onStatus(peer, status),
-        onRival: (address) => {
-          if (peer.sender.type === "validator") handlers.onKeyRival({ type: "rival", address, by: peer.sender.validator });
+        onDuplicate: (address) => {
+          if (peer.sender.type === "validator") handlers.onDuplicateNode({ type: "rival", address, by: peer.sender.validator });
         },
         onUp: () => onUp(peer, link),
         onMalformed: (failure) => {
@@ -110,7 +110,7 @@ export function createLinks(options: LinksOptions): Links {
     options.onUp(peer);
     if (peer.linkRole === "peerBuilder") report("builderUp", `builder ${peer.identity.builder}`, peer.key);
     else if (peer.sender.type === "validator") handlers.onValidatorLink(peer.sender.validator, true);
-    if (peer.linkRole === "peerValidator" && !link.isTelling) handlers.onOldRelease(peer.sender);
+    if (peer.linkRole === "peerValidator" && !link.speaksBatchProtocol) handlers.onOldRelease(peer.sender);
   }
 
   /** To a builder a stream that ends says that it is no builder now; the connection is still of use. */
@@ -137,7 +137,7 @@ export function createLinks(options: LinksOptions): Links {
       const stream = await peer.connection.newStream(protocols, { signal: deadline.signal });
       if (peer.link !== link) return refuse(stream, "the link has ended");
       link.attachOutbound(stream);
-      if (link.isToldTo) await openBatches(peer, link, deadline.signal);
+      if (link.isReportedTo) await openBatches(peer, link, deadline.signal);
     } catch (error) {
       if (peer.link === link) drop(peer, `no consensus stream: ${describeError(error)}`);
     } finally {

@@ -114,7 +114,7 @@ function claimedBytes(hello: Hello, parts: Omit<ProofParts, "session">): Uint8Ar
 }
 
 /** Same chain, same epoch, same set, a place in it? */
-export function judgeHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
+export function validateHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
   if (remote.chainId !== context.chainId) return "wrongChain";
   const { set, hash } = context.validators;
   if (remote.epoch !== set.epoch || remote.validatorSetHash !== hash) return "wrongValidatorSet";
@@ -184,11 +184,11 @@ const ours = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refu
 const theirs = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: false });
 
 /** Judges hello and proof of the peer, then whether it may have the connection. */
-function judgeAll(
+function validateAll(
   context: HandshakeContext,
   sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
 ): HandshakeRefusal | ProvenIdentity {
-  const refusal = judgeHello(context, sides.remote);
+  const refusal = validateHello(context, sides.remote);
   if (refusal !== undefined) return refusal;
   if (bytesEqual(sides.own.challenge, sides.remote.challenge)) return "wrongProof";
   if (!isProofValid(context, sides)) return "wrongProof";
@@ -213,7 +213,7 @@ export async function shakeHandsAsDialer(stream: Stream, context: HandshakeConte
   if (reply === undefined) return ours("malformed");
   if (reply.verdict !== "accepted") return theirs(reply.verdict);
   if (reply.hello === undefined) return ours("malformed");
-  const judged = judgeAll(context, { own, remote: reply.hello, signature: reply.signature });
+  const judged = validateAll(context, { own, remote: reply.hello, signature: reply.signature });
   if (typeof judged === "string") {
     await send(stream, { verdict: judged, hello: undefined, signature: undefined }, signal);
     return ours(judged);
@@ -231,14 +231,14 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   const reader = createMessageReader(stream, handshakeCodec.bytesMax);
   const first = await receive(reader, signal);
   if (first?.hello === undefined || first.verdict !== "accepted" || first.signature !== undefined) return ours("malformed");
-  const early = judgeHello(context, first.hello);
+  const early = validateHello(context, first.hello);
   if (early !== undefined) return ours(early);
   const own = helloOf(context);
   await send(stream, { verdict: "accepted", hello: own, signature: proofOf(context, own, first.hello) }, signal);
   const proof = await receive(reader, signal);
   if (proof === undefined || proof.hello !== undefined) return ours("malformed");
   if (proof.verdict !== "accepted") return theirs(proof.verdict);
-  const judged = judgeAll(context, { own, remote: first.hello, signature: proof.signature });
+  const judged = validateAll(context, { own, remote: first.hello, signature: proof.signature });
   return typeof judged === "string" ? ours(judged) : { ok: true, identity: judged };
 }
 

@@ -151,7 +151,7 @@ export function createPeerTable(options: {
   }
 
   /** A registered builder has a place of its own, one for each account. */
-  function hasBuilderPlace({ identity: { builder } }: Candidate): boolean {
+  function hasBuilderSlot({ identity: { builder } }: Candidate): boolean {
     if (builder === undefined || !options.isBuilder(builder)) return false;
     const accounts = new Set<AccountId>();
     for (const { identity } of byKey.values()) {
@@ -161,9 +161,9 @@ export function createPeerTable(options: {
     return accounts.size < limits.builderLinksMax;
   }
 
-  function judgeFullNode(candidate: Candidate): HandshakeRefusal | undefined {
+  function validateFullNode(candidate: Candidate): HandshakeRefusal | undefined {
     const holder = byKey.get(candidate.key);
-    if (holder === undefined) return strangerCount() < limits.strangersMax || hasBuilderPlace(candidate) ? undefined : "full";
+    if (holder === undefined) return strangerCount() < limits.strangersMax || hasBuilderSlot(candidate) ? undefined : "full";
     if (holder.identity.validator !== undefined) return "duplicate";
     const isOther = holder.connection.status === "open" && holder.identity.session !== candidate.identity.session;
     return isOther ? "twoNodesOneKey" : undefined;
@@ -171,11 +171,11 @@ export function createPeerTable(options: {
 
   function judge(candidate: Candidate): HandshakeRefusal | undefined {
     const { validator, session } = candidate.identity;
-    if (validator === undefined) return judgeFullNode(candidate);
+    if (validator === undefined) return validateFullNode(candidate);
     if (validator === options.self) return "twoNodesOneKey";
     const holder = byValidator.get(validator);
     if (holder === undefined || holder.connection.status !== "open") return undefined;
-    return holder.identity.session === session ? judgeSameProcess(holder, candidate, validator) : judgeOtherProcess(holder);
+    return holder.identity.session === session ? validateSameProcess(holder, candidate, validator) : validateOtherProcess(holder);
   }
 
   /** Does the holder live? It is sent one ping, and those who want its place come again. */
@@ -193,13 +193,13 @@ export function createPeerTable(options: {
     return atMs - holder.challengedMs >= limits.takeoverMs ? "silent" : "open";
   }
 
-  function judgeOtherProcess(holder: Peer): HandshakeRefusal | undefined {
+  function validateOtherProcess(holder: Peer): HandshakeRefusal | undefined {
     const outcome = challenge(holder);
     if (outcome === "answered") return "twoNodesOneKey";
     return outcome === "silent" ? undefined : "duplicate";
   }
 
-  function judgeSameProcess(holder: Peer, candidate: Candidate, validator: ValidatorIndex): HandshakeRefusal | undefined {
+  function validateSameProcess(holder: Peer, candidate: Candidate, validator: ValidatorIndex): HandshakeRefusal | undefined {
     const isHolderOutbound = holder.connection.direction === "outbound";
     if (isHolderOutbound === candidate.isOutbound || options.self === undefined) return undefined;
     const isLowerOurs = options.self < validator;

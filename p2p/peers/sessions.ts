@@ -188,7 +188,7 @@ export function createSessions(options: {
     report(connection, outcome);
     if (outcome.ok) return { ok: true };
     if (outcome.refusal === "twoNodesOneKey" && !outcome.isOurs && expected !== undefined) {
-      network.handlers.onKeyRival({ type: "refused", by: expected, address: outcome.holder });
+      network.handlers.onDuplicateNode({ type: "refused", by: expected, address: outcome.holder });
     }
     await closeRefused(connection);
     return { ok: false, detail: `handshake: ${outcome.refusal}`, isHopeless: HOPELESS.has(outcome.refusal) };

@@ -27,7 +27,7 @@ export interface Inquiries {
 
 interface Question<Answer> {
   readonly protocol: string;
-  readonly answerBytes: number;
+  readonly responseBytes: number;
   /** The answer holds as long as the process at the other end runs. */
   readonly isLasting: boolean;
   /** Undefined: it makes no sense. */
@@ -50,9 +50,9 @@ export function createInquiries(options: {
   const { peers, nowMs, wallMs } = options;
   const aheadMs = (bytes: Uint8Array, tookMs: number): number =>
     Math.round(Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true)) + tookMs / 2 - wallMs());
-  const clocks = createAsker({ protocol: CLOCK_PROTOCOL, answerBytes: CLOCK_BYTES, isLasting: false, read: aheadMs }, nowMs);
+  const clocks = createAsker({ protocol: CLOCK_PROTOCOL, responseBytes: CLOCK_BYTES, isLasting: false, read: aheadMs }, nowMs);
   const plans = createAsker(
-    { protocol: MARKETS_PROTOCOL, answerBytes: MARKETS_PLAN_BYTES, isLasting: true, read: decodeMarketsPlan },
+    { protocol: MARKETS_PROTOCOL, responseBytes: MARKETS_PLAN_BYTES, isLasting: true, read: decodeMarketsPlan },
     nowMs,
   );
 
@@ -95,7 +95,7 @@ export function createInquiries(options: {
 }
 
 /** One question, and what came of it on each connection. */
-function createAsker<Answer>({ protocol, answerBytes, isLasting, read }: Question<Answer>, nowMs: () => number) {
+function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Question<Answer>, nowMs: () => number) {
   const askings = new WeakMap<Connection, Asking<Answer>>();
 
   async function ask(connection: Connection, askedMs: number): Promise<void> {
@@ -105,8 +105,8 @@ function createAsker<Answer>({ protocol, answerBytes, isLasting, read }: Questio
     let stream: Stream | undefined;
     try {
       stream = await connection.newStream(protocol, { signal: deadline.signal });
-      const bytes = await createMessageReader(stream, answerBytes).next(deadline.signal);
-      if (bytes?.length !== answerBytes) throw new Error(`the answer has ${answerBytes} bytes`);
+      const bytes = await createMessageReader(stream, responseBytes).next(deadline.signal);
+      if (bytes?.length !== responseBytes) throw new Error(`the answer has ${responseBytes} bytes`);
       asking.answer = read(bytes, nowMs() - askedMs);
     } catch (error) {
       asking.isUnsupported = error instanceof Error && error.name === "UnsupportedProtocolError";

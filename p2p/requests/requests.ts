@@ -1,7 +1,7 @@
 /** Request and response on `/sealstone/sync/1` and `/sealstone/chain/1`: one request per stream, one answer, both length-prefixed, in `it-pipe` pipelines.
  *
  *  Bounds: requests under way in all and per peer, in both directions (excess is refused at once: `busy`); a deadline on everything,
- *  which moves on while an answer makes progress, at `answerBytesPerSecondMin` at least; the size of an answer; for full nodes also requests and bytes per
+ *  which moves on while an answer makes progress, at `responseBytesPerSecondMin` at least; the size of an answer; for full nodes also requests and bytes per
  *  second. A full node keeps to that rate by itself. Who exceeds it is refused and may come again: only a flood of refused requests costs score. An answer
  *  of another type, with more than was asked for, too large or malformed costs its sender score. */
 
@@ -103,7 +103,7 @@ export function createRequests(options: {
       const answer = await exchange(peer, wanted, { signal: deadline.signal, onReceived });
       if (wanted.type === "parts") carriedBytes.set(peer, options.nowMs() - startMs <= CARRIED_MS ? answer.length : 0);
       noteMoved(answer.length);
-      return judgeResponse(peer, wanted, answer);
+      return validateResponse(peer, wanted, answer);
     } catch (error) {
       carriedBytes.delete(peer);
       throw toNetworkError(error, { signal: deadline.signal, connection: peer.connection, receivedBytes });
@@ -122,7 +122,7 @@ export function createRequests(options: {
   }
 
   /** The time that so many bytes may take. */
-  const earnedMs = (bytes: number): number => (bytes * 1_000) / limits.answerBytesPerSecondMin;
+  const earnedMs = (bytes: number): number => (bytes * 1_000) / limits.responseBytesPerSecondMin;
 
   async function exchange(
     peer: Peer,
@@ -155,7 +155,7 @@ export function createRequests(options: {
     }
   }
 
-  function judgeResponse(peer: Peer, wanted: SyncRequest, bytes: Uint8Array): SyncResponse {
+  function validateResponse(peer: Peer, wanted: SyncRequest, bytes: Uint8Array): SyncResponse {
     const decoded = decodeResponseInPlace(bytes);
     if (!decoded.ok) {
       penalize(peer, "malformedMessage");

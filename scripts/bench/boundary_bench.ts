@@ -41,9 +41,9 @@ function answered<Value>(answer: Answer<Value>): Value {
   return answer.value;
 }
 
-async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
+async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + DEADLINE_MS;
-  while (!(await isTrue())) {
+  while (!(await verifyHeldSignatures())) {
     if (performance.now() > endMs) throw new Error(`waited in vain for ${what}`);
     await sleep(200);
   }
@@ -142,7 +142,7 @@ async function boundariesOf(rpc: Rpc) {
       withoutLaneBlocks: after.height - before.height - 1,
       lostViews: after.view - before.view - (after.height - before.height),
       gapMsMax: Math.max(...between.map(({ timeMs }, place) => timeMs - (between[place - 1]?.timeMs ?? timeMs))),
-      seatsThatTookBids: [...new Set(built.map(({ proposer }) => proposer))].sort().join(),
+      validatorsThatTookBids: [...new Set(built.map(({ proposer }) => proposer))].sort().join(),
     };
   });
 }

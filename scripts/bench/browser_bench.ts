@@ -41,7 +41,7 @@ const VALIDATORS = 4;
 const SIGNERS = 3;
 
 const PAGE = `
-import { flawOfCertificate } from "./client/certified_header.ts";
+import { findCertificateError } from "./client/certified_header.ts";
 import { loadFastBls } from "./client/fast_bls.ts";
 import { validatorSetContext } from "./crypto/hashes.ts";
 import { blockHeaderCodec } from "./types/blocks/block.ts";
@@ -58,7 +58,7 @@ globalThis.measure = async ({ chainId, publicKeys, header, certificate }) => {
     const times = [];
     for (let call = 0; call < 150; call++) {
       const startMs = performance.now();
-      const flaw = flawOfCertificate(proof, named, { chainId, validators, bls });
+      const flaw = findCertificateError(proof, named, { chainId, validators, bls });
       if (flaw !== undefined) throw new Error(flaw);
       if (call >= 100) times.push(performance.now() - startMs);
     }

@@ -35,8 +35,8 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     about: `a million heights and ${SNAPSHOT_ACCOUNTS} accounts: start, a newcomer until it is in step, finality beside snapshots`,
     relativeTo: "hash64Us",
     run: async () => {
-      const { benchJoining, JOINING_PARTS } = await import("./joining_bench.ts");
-      return benchJoining({ size: { heights: 1_000_000, accounts: SNAPSHOT_ACCOUNTS }, parts: JOINING_PARTS, seconds: 120 });
+      const { benchStateSync, JOINING_PARTS } = await import("./joining_bench.ts");
+      return benchStateSync({ size: { heights: 1_000_000, accounts: SNAPSHOT_ACCOUNTS }, parts: JOINING_PARTS, seconds: 120 });
     },
   },
   {

@@ -31,7 +31,7 @@ const STARTS = 7;
 const DEADLINE_MS = 180_000;
 const WARMING_MS = 5_000;
 
-export async function benchJoining({ size, parts, seconds, keep }: JoiningPlan) {
+export async function benchStateSync({ size, parts, seconds, keep }: JoiningPlan) {
   const directory = keep ?? fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-joining-bench-"));
   try {
     await prepareNetwork(directory, size);
@@ -127,8 +127,8 @@ async function benchNewcomer({ urls, newConfigFile }: LoadedCluster) {
   }
 }
 
-async function until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; !(await isTrue()); await sleep(200)) {
+async function until(what: string, verifyHeldSignatures: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + DEADLINE_MS; !(await verifyHeldSignatures()); await sleep(200)) {
     if (performance.now() > endMs) throw new Error(`waited in vain until ${what}`);
   }
 }
@@ -143,5 +143,5 @@ if (import.meta.main) {
     accounts: integerOf(values.accounts, { name: "--accounts", min: 1_024, max: 4_000_000, fallback: 1_000_000 }),
   };
   const seconds = integerOf(values.seconds, { name: "--seconds", min: 30, max: 3_600, fallback: 120 });
-  printResult(await benchJoining({ size, seconds, keep: values.keep, parts: values.only ?? JOINING_PARTS }));
+  printResult(await benchStateSync({ size, seconds, keep: values.keep, parts: values.only ?? JOINING_PARTS }));
 }

@@ -104,7 +104,7 @@ async function start(self: number, peers: readonly PeerAddresses[], onTransactio
       busyShare: () => 0,
       onEvent: () => undefined,
       onOldRelease: () => undefined,
-      onKeyRival: () => undefined,
+      onDuplicateNode: () => undefined,
     },
     limits: NETWORK_LIMITS,
     randomBytes: (length) => new Uint8Array(randomBytes(length)),

@@ -21,7 +21,7 @@ import { assert } from "../../types/assert.ts";
 import { Height, ValidatorIndex, View } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { offeredNamesOf } from "./long_network.ts";
-import { takeLowestPriority, tellEvent, type WatchedNode, watchProcess } from "./watched_node.ts";
+import { notifyEvent, takeLowestPriority, type WatchedNode, watchProcess } from "./watched_node.ts";
 
 export interface ReaderPlan {
   /** Of a full node. */
@@ -48,7 +48,7 @@ async function connect(configFile: string, state: { readonly isLoading: boolean 
     ...{ listen: config.listen, announce: [], limits: NETWORK_LIMITS, isLocalCluster: true },
     peers: config.peers.map(({ validator = 0, addresses }) => ({ validator: ValidatorIndex.of(validator), addresses })),
     handlers: {
-      ...{ onMessage: drop, onPeerStatus: drop, onPeerGone: drop, onValidatorLink: drop, onOldRelease: drop, onKeyRival: drop },
+      ...{ onMessage: drop, onPeerStatus: drop, onPeerGone: drop, onValidatorLink: drop, onOldRelease: drop, onDuplicateNode: drop },
       ...{ onEvent: drop, onGossipedTransactions: async () => false, isBuilder: () => false, currentStatus: () => status },
       wantsGossip: () => !state.isLoading,
       busyShare: () => 0,
@@ -64,7 +64,7 @@ async function connect(configFile: string, state: { readonly isLoading: boolean 
 async function run({ configFile, serverConfigFile, listeningMs }: ReaderPlan): Promise<void> {
   const state = { isLoading: false };
   const network = await connect(configFile, state);
-  tellEvent("started");
+  notifyEvent("started");
   await sleep(listeningMs);
   const left: ChunkName[] = [...offeredNamesOf(serverConfigFile)];
   const bounds = { deadlineMs: DEADLINE_MS, signal: new AbortController().signal };
@@ -76,9 +76,9 @@ async function run({ configFile, serverConfigFile, listeningMs }: ReaderPlan): P
     }
   };
   state.isLoading = true;
-  tellEvent("loading");
+  notifyEvent("loading");
   await Promise.all(network.peers.flatMap(({ peer }) => Array.from({ length: REQUESTS_PER_PEER }, () => askInTurn(peer))));
-  tellEvent("loaded");
+  notifyEvent("loaded");
   await network.stop();
 }
 

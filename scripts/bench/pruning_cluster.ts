@@ -56,7 +56,7 @@ export async function withPruningCluster<Result>(plan: PruningPlan, work: (clust
   const interrupt = (): void => ending.abort(new CommandFailure("environment", "interrupted before the end"));
   for (const signal of END_SIGNALS) process.on(signal, interrupt);
   try {
-    requireRoom(directory.path, VALIDATORS * plan.historyGb * 1e9);
+    requireFreeSpace(directory.path, VALIDATORS * plan.historyGb * 1e9);
     return await runIn(directory.path, { plan, ending }, work);
   } finally {
     directory.remove();
@@ -89,7 +89,7 @@ async function runIn<Result>(
     do {
       await setTimeout(Math.max(0, Math.min(LOOK_INTERVAL_MS, endMs - performance.now())));
       ending.signal.throwIfAborted();
-      requireRoom(directory, 0);
+      requireFreeSpace(directory, 0);
       await Promise.all([monitor.sample(), monitor.takeBlocks()]);
       requireAgreement(monitor.agreement);
     } while (performance.now() < endMs);
@@ -144,7 +144,7 @@ function processOf(index: number, plan: PruningValidatorPlan): ProcessPlan {
   };
 }
 
-function requireRoom(directory: string, bytes: number): void {
+function requireFreeSpace(directory: string, bytes: number): void {
   const { bavail, bsize } = statfsSync(directory);
   if (bavail * bsize >= bytes + SPARED_BYTES) return;
   const [free, needed] = [bavail * bsize, bytes + SPARED_BYTES].map((each) => (each / 1e9).toFixed(1));

@@ -10,7 +10,7 @@ import { runCommandLine } from "../../node/operator/command_line.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { FileStoreOptions } from "../../storage/file_store_options.ts";
 import type { Store } from "../../storage/interface.ts";
-import { COMMON_HEIGHTS_APART, JOINING_BLOCKS } from "../../types/limits.ts";
+import { COMMON_HEIGHTS_APART, STATE_SYNC_BLOCKS } from "../../types/limits.ts";
 
 export interface PruningValidatorPlan {
   readonly configPath: string;
@@ -21,8 +21,8 @@ export interface PruningValidatorPlan {
 
 function run({ configPath, commonHeightsApart, restFile }: PruningValidatorPlan): Promise<number> {
   async function openStore(options: FileStoreOptions): Promise<Store> {
-    const joiningBlocks = Math.ceil((JOINING_BLOCKS * commonHeightsApart) / COMMON_HEIGHTS_APART);
-    const store = await openFileStore({ ...options, limits: { commonHeightsApart, joiningBlocks } });
+    const stateSyncBlocks = Math.ceil((STATE_SYNC_BLOCKS * commonHeightsApart) / COMMON_HEIGHTS_APART);
+    const store = await openFileStore({ ...options, limits: { commonHeightsApart, stateSyncBlocks } });
     if (restFile === undefined) return store;
     const prune = store.prune.bind(store);
     store.prune = async () => (existsSync(restFile) ? undefined : prune(0));

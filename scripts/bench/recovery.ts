@@ -5,9 +5,9 @@ import process from "node:process";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
 import type { LiveCommand, ProcessAct } from "../../testnet/control/commands.ts";
+import { claimDirectory, placeOf } from "../../testnet/control/directories.ts";
 import { type KeptTestnet, keepTestnet } from "../../testnet/control/keeper.ts";
 import type { LiveTestnet } from "../../testnet/control/live_testnet.ts";
-import { placeOf, takePlace } from "../../testnet/control/places.ts";
 import type { LiveStatus } from "../../testnet/control/status.ts";
 import type { ClusterBench } from "./cluster.ts";
 import type { Figure } from "./report.ts";
@@ -38,7 +38,7 @@ export const RECOVERY_BENCHES: readonly ClusterBench[] = SIZES.map((validators) 
 
 async function benchRecovery(validators: number, say: (line: string) => void): Promise<Figure[]> {
   const name = `bench-${process.pid}-${validators}`;
-  takePlace(placeOf(name));
+  claimDirectory(placeOf(name));
   const kept: KeptTestnet = await keepTestnet({
     ...{ name, validators, application: "ledger", load: LOAD, runtime: OWN_RUNTIME },
     drill: { timing: TIMING, late: [], begin: [], seed: 0 },

@@ -67,13 +67,13 @@ async function benchFollowers(): Promise<Readonly<Record<string, number>>> {
   for (let phase = 0; phase < 2 * PHASES; phase++) {
     const isFollowed = phase % 2 === 1;
     const sockets = isFollowed ? await follow(testnet.urls[0] ?? "", (length) => (bytes += length)) : [];
-    let toldMs = 0;
-    if (isFollowed) sockets.push(watchBlockTimes(testnet.urls[0] ?? "", (timeMs) => (toldMs = timeMs)));
+    let reportedMs = 0;
+    if (isFollowed) sockets.push(watchBlockTimes(testnet.urls[0] ?? "", (timeMs) => (reportedMs = timeMs)));
     const before = await finalityOf(testnet);
     await pause(PHASE_MS);
     const after = await finalityOf(testnet);
     for (const socket of sockets) socket.destroy();
-    if (isFollowed) behind.push(Date.now() - toldMs);
+    if (isFollowed) behind.push(Date.now() - reportedMs);
     const sums = counts[isFollowed ? "followed" : "alone"];
     for (const [bucket, count] of after.entries()) sums[bucket] = (sums[bucket] ?? 0) + count - (before[bucket] ?? 0);
   }
@@ -82,7 +82,7 @@ async function benchFollowers(): Promise<Readonly<Record<string, number>>> {
     finalityAloneMs: aloneMs,
     finalityFollowedMs: followedMs,
     ratio: followedMs / aloneMs,
-    megabytesTold: bytes / 1e6,
+    megabytesReported: bytes / 1e6,
     newestBlockAgeMs: Math.max(...behind),
   };
 }

@@ -36,7 +36,7 @@ export interface WatchedNode {
 export const watchNode = (plan: NodePlan, onEvent?: (event: NodeEvent) => void): WatchedNode =>
   watchProcess(import.meta.filename, plan, onEvent);
 
-/** `script` gets the plan as its argument, and speaks by `tellEvent`. */
+/** `script` gets the plan as its argument, and speaks by `notifyEvent`. */
 export function watchProcess(script: string, plan: Pick<NodePlan, "configFile">, onEvent?: (event: NodeEvent) => void): WatchedNode {
   const words = [...("Deno" in globalThis ? ["run", "-A"] : process.execArgv), script, JSON.stringify(plan)];
   const child = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
@@ -66,7 +66,7 @@ export function watchProcess(script: string, plan: Pick<NodePlan, "configFile">,
   };
 }
 
-export function tellEvent(type: NodeEvent["type"], rpcUrl = ""): void {
+export function notifyEvent(type: NodeEvent["type"], rpcUrl = ""): void {
   const { user, system } = process.cpuUsage();
   process.stdout.write(`${JSON.stringify({ type, ms: performance.now(), processorMs: (user + system) / 1_000, rpcUrl })}\n`);
 }
@@ -82,18 +82,18 @@ export function takeLowestPriority(): void {
 
 async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void> {
   let rpcUrl = "";
-  const tell = (type: NodeEvent["type"]): void => tellEvent(type, rpcUrl);
+  const notify = (type: NodeEvent["type"]): void => notifyEvent(type, rpcUrl);
   const { log } = createLogger({ level: "error", name: configFile });
   log.info = (...words: readonly unknown[]): void => {
-    if (String(words[1]).startsWith("loading a snapshot")) tell("loading");
-    if (words[1] === "starting again") tell("loaded");
+    if (String(words[1]).startsWith("loading a snapshot")) notify("loading");
+    if (words[1] === "starting again") notify("loaded");
   };
   const openStore: typeof PRODUCTION_PARTS.openStore = async (options) => {
     const store = await PRODUCTION_PARTS.openStore(options);
     const save = store.saveSnapshot.bind(store);
     store.saveSnapshot = (...given) => {
-      tell("making");
-      return save(...given).finally(() => tell("made"));
+      notify("making");
+      return save(...given).finally(() => notify("made"));
     };
     return store;
   };
@@ -110,7 +110,7 @@ async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void
   for (;;) {
     const node = await startNode(config, options);
     rpcUrl = node.rpcUrl;
-    tell("started");
+    notify("started");
     const end = await Promise.race([asked, node.ended]);
     if (end === undefined) return node.stop();
     if (!end.startsAgain) throw new Error(end.reason);

@@ -18,7 +18,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildPlace } from "../../node/command/prebuild.ts";
+import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildDirectory } from "../../node/command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 
 /** Programs that run read parts of theirs late, so earlier prebuilds stay for a while. Each has about 5 MB. */
@@ -43,9 +43,9 @@ const SOURCE_URLS: Plugin = {
 
 /** Makes the prebuild where it is wanted and missing. Never rejects: without the development packages, without the right to write, or with a mistake in
  *  a source, the sources run, and say best what is wrong with them. */
-export async function providePrebuild(place = prebuildPlace()): Promise<void> {
+export async function providePrebuild(place = prebuildDirectory()): Promise<void> {
   if (place === undefined || existsSync(place)) return;
-  await makePrebuild(place, () => prebuildPlace() === place).catch(() => undefined);
+  await makePrebuild(place, () => prebuildDirectory() === place).catch(() => undefined);
 }
 
 /** `isCurrent`: asked at the end, since a source may be saved meanwhile. */

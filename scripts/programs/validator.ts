@@ -5,8 +5,8 @@ import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { isMemberCommand } from "../sealstone/member_names.ts";
 
-const isAboutSeats = isMemberCommand(process.argv[2]);
+const isAboutMembers = isMemberCommand(process.argv[2]);
 await runCommand({
   name: "validator",
-  run: async (args) => (isAboutSeats ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args)),
+  run: async (args) => (isAboutMembers ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args)),
 });

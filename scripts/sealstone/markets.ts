@@ -64,14 +64,14 @@ export function addMarkets(program: Command, ending: Ending): void {
       .option("--subaccount <number>", "the pot of money to trade with; 0 when left out");
 
   reading("markets", "list the markets with their terms and best prices").action(async (options: Common) => {
-    tell(options, answered(await rpcOf(options).markets(), options), describeMarkets);
+    notify(options, answered(await rpcOf(options).markets(), options), describeMarkets);
   });
   reading("book", "show a market's order book")
     .argument("<market>", "its number")
     .option("--depth <prices>", "prices of each side; 10 when left out")
     .action(async (market: string, options: Common & { readonly depth?: string }) => {
       const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
-      tell(options, answered(await rpcOf(options).book({ market: marketOf(market, "the market"), depth }), options), describeBook);
+      notify(options, answered(await rpcOf(options).book({ market: marketOf(market, "the market"), depth }), options), describeBook);
     });
   reading("fills", "list the trades of an account, the newest first")
     .argument("[account]", "64 hex digits; yours when left out")
@@ -84,7 +84,7 @@ export function addMarkets(program: Command, ending: Ending): void {
     const name = (await hasSubaccount(options, own.number)) ? own : await servedBy(own.owner, options);
     if (name === undefined) throw new CommandFailure("usage", NO_SUBACCOUNT);
     const { certified: _, ...shown } = answered(await rpcOf(options).subaccount(name), options);
-    tell(options, shown, describeSubaccount);
+    notify(options, shown, describeSubaccount);
   });
 
   for (const [name, about, make] of [
@@ -186,10 +186,10 @@ async function send(options: Trading, ending: Ending, { by, order }: Sending): P
           (status) => status.height >= height,
         )
       : undefined;
-  const told = { height, code, codeName, operationCodeNames, ...(order === undefined ? {} : { id: order.id, order: outcome ?? null }) };
+  const reported = { height, code, codeName, operationCodeNames, ...(order === undefined ? {} : { id: order.id, order: outcome ?? null }) };
   const listed = operationCodeNames.includes("orderTooSmall") ? await rpc.markets() : undefined;
   const terms = listed?.ok === true ? listed.value.markets.find(({ market }) => market === order?.market) : undefined;
-  tell(options, told, () => {
+  notify(options, reported, () => {
     const became =
       order === undefined || code !== 0
         ? ""
@@ -241,11 +241,11 @@ async function fills(
   const rpc = rpcOf(options);
   const page = answered(await rpc.fills({ account: owner as AccountId, count }), options);
   const proven = options.prove === true ? await proveAll(rpc, options, page.fills) : undefined;
-  const told = {
+  const reported = {
     ...page,
     fills: page.fills.map((fill, index) => ({ ...fill, ...(proven === undefined ? {} : { proven: proven[index] }) })),
   };
-  tell(options, told, () => page.fills.map((fill, index) => describeFill(fill, owner, proven?.[index])).join("\n") || "no trades");
+  notify(options, reported, () => page.fills.map((fill, index) => describeFill(fill, owner, proven?.[index])).join("\n") || "no trades");
 }
 
 /** "proven", or why not. */
@@ -266,7 +266,7 @@ async function proveAll(rpc: Rpc, options: NodeChoice, trades: readonly Fill[]):
   return results;
 }
 
-function tell<Value>({ json }: Common, value: Value, describe: (value: Value) => string): void {
+function notify<Value>({ json }: Common, value: Value, describe: (value: Value) => string): void {
   if (json === true) printResult(value);
   else process.stdout.write(`${describe(value)}\n`);
 }

@@ -1,6 +1,6 @@
 /** What a request about seats would come to, where the chain takes it and its owner would not want that. Read from `GET /v1/members`. */
 
-import { SEATS_MIN } from "../../engine/replica/epochs/choose_set.ts";
+import { ACTIVE_VALIDATORS_MIN } from "../../engine/replica/epochs/choose_set.ts";
 import { configSchema } from "../../node/config/config.ts";
 import type { membersJson } from "../../node/rpc/routes/members.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -75,7 +75,7 @@ export function whyNoAddress(word: string): string | undefined {
 export function whyNeeded(going: AccountId, { seats, members }: Members): string | undefined {
   const standingOf = (id: AccountId) => members.find(({ member }) => member === id);
   const staying = seats.filter(({ member }) => member !== going && (standingOf(member)?.leavingMs ?? null) === null);
-  if (staying.length < SEATS_MIN || !seats.some(({ member }) => member === going)) return undefined;
+  if (staying.length < ACTIVE_VALIDATORS_MIN || !seats.some(({ member }) => member === going)) return undefined;
   const down = staying.filter(({ member }) => (standingOf(member)?.lostTurns ?? 0) > 0);
   const weightOf = (some: typeof seats): number => some.reduce((sum, { weight }) => sum + weight, 0);
   if (isQuorum(weightOf(staying) - weightOf(down), weightOf(staying))) return undefined;
@@ -90,7 +90,7 @@ export function whyRotationIsVain({ seats, own }: Members): string | undefined {
       "the seat names this store already, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
       "give it a store of its own: `sealstone store restore`, or an empty data directory; then rotate again"
     );
-  return seats.length < SEATS_MIN
-    ? `a set of ${seats.length} cannot do without any of its seats: this waits until there are ${SEATS_MIN}`
+  return seats.length < ACTIVE_VALIDATORS_MIN
+    ? `a set of ${seats.length} cannot do without any of its seats: this waits until there are ${ACTIVE_VALIDATORS_MIN}`
     : undefined;
 }

@@ -60,7 +60,7 @@ export function addPay(program: Command, ending: Ending): void {
       if (result.type !== "executed")
         throw new CommandFailure("liveness", describeUnfinished(result, { node: options.node, words: UNFINISHED }));
       printResult({ ...result.status });
-      for (const sentence of explainCodes(result.status)) process.stderr.write(`${sentence}\n`);
+      for (const message of explainCodes(result.status)) process.stderr.write(`${message}\n`);
       if (result.status.operationCodeNames.includes("payeeNotFound")) process.stderr.write("If --to is right, --open does that.\n");
       if (result.status.code !== 0) ending.exitCode = EXIT_CODES.usage;
     });

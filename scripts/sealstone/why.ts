@@ -23,14 +23,14 @@ export function addWhy(program: Command, ending: Ending): void {
     .addOption(nodeOption())
     .action(async (options: NodeChoice & { readonly height?: string }) => {
       if (options.height !== undefined) return printResult(await fetchJson(options, `views?height=${encodeURIComponent(options.height)}`));
-      const verdict = await judge(options);
+      const verdict = await validate(options);
       printResult(verdict);
       if (!verdict.isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
 }
 
 /** What a busy node waits for at this moment says nothing: only no new block does. */
-async function judge(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
+async function validate(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
   const look = async () => statusSchema.parse(await fetchJson(options, "status"));
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;

@@ -66,7 +66,7 @@ interface Import {
 
 export function checkImports(project: Project): Finding[] {
   const imports = new Map(project.sources.map((file) => [file, importsOf(file)]));
-  return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => judge(file, each))), ...findCircles(imports)];
+  return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => validate(file, each))), ...findCircles(imports)];
 }
 
 /** Each import that closes a circle. Types and dynamic imports do not count: they have no part in the order of loading. */
@@ -87,9 +87,9 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
   return [...files.values()].flatMap((file) => visit(file, [file.path]));
 }
 
-function judge(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {
+function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
-  if (!specifier.startsWith(".")) return judgePackage(file, specifier, refuse);
+  if (!specifier.startsWith(".")) return validatePackage(file, specifier, refuse);
   const target = posix.join(posix.dirname(file.path), specifier);
   const folder = folderOf(target);
   if (folder === "..") return refuse("import-direction", `${specifier} is outside of the project`);
@@ -103,7 +103,7 @@ function judge(file: SourceFile, { node, specifier, isTypeOnly }: Import): Findi
     : refuse("import-direction", `${file.folder} may import only types from ${folder}: use \`import type\` (${specifier})`);
 }
 
-function judgePackage(file: SourceFile, specifier: string, refuse: (rule: string, message: string) => Finding[]): Finding[] {
+function validatePackage(file: SourceFile, specifier: string, refuse: (rule: string, message: string) => Finding[]): Finding[] {
   if (FOLDERS_WITHOUT_OWNERSHIP.includes(file.folder)) return [];
   const isPure = PURE_FOLDERS.some((folder) => folder === file.folder);
   if (specifier.startsWith("node:")) return isPure ? refuse("purity", `${file.folder} may not import ${specifier}`) : [];

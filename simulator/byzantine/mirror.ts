@@ -32,7 +32,7 @@ const SENT_MAX = 4_096;
 export function createMirror(acts: ActLedger): Mirror {
   /** Which ballot went to whom, and whose ballots were heard. */
   const sent = createShelf<string, true>(SENT_MAX);
-  const heard = createShelf<string, true>(SENT_MAX);
+  const observed = createShelf<string, true>(SENT_MAX);
 
   function signAnew(ballot: Ballot, to: ValidatorIndex, context: ByzantineContext): WireMessage {
     if (acts.contradicts(ballot)) context.note(ballot.view, `signs ${describe(ballot)} for ${to}, against what it signed before`);
@@ -54,8 +54,8 @@ export function createMirror(acts: ActLedger): Mirror {
   /** A vote that is heard again is answered again: its sender is stuck, and our answer may be lost. */
   function answerVote(ballot: Ballot, from: ValidatorIndex, context: ByzantineContext): void {
     const name = `${ballotName(ballot)}/${from}`;
-    const isAnswered = sent.has(name) && !heard.has(name);
-    heard.put(name, true);
+    const isAnswered = sent.has(name) && !observed.has(name);
+    observed.put(name, true);
     const isWorthIt = isConspiracy(context) || acts.contradicts(ballot);
     if (!isWorthIt || isAnswered || !context.acts(ballot.view)) return;
     context.send(from, signAnew(ballot, from, context), 0);

@@ -19,7 +19,7 @@ export function createWrongSeeds(): Strategy {
     return { position, opening: { type: "seed", seed } };
   }
 
-  function tell(blockHash: BlockHash, count: number, context: ByzantineContext): void {
+  function notify(blockHash: BlockHash, count: number, context: ByzantineContext): void {
     const { stream, status } = context;
     // One position too many, sometimes.
     const positions = Array.from({ length: count + (stream.chance(0.2) ? 1 : 0) }, (_, index) => index);
@@ -40,7 +40,7 @@ export function createWrongSeeds(): Strategy {
     onReceive(message, _from, context) {
       if (message.type === "proposal" && message.proposal.header.sealedCount > 0 && context.acts(context.status.view)) {
         const { header } = message.proposal;
-        tell(hashHeader(header), header.sealedCount, context);
+        notify(hashHeader(header), header.sealedCount, context);
       }
       if (message.type === "seeds") for (const { opening } of message.openings) if (opening.type === "seed") seeds.add(opening.seed);
       return [message];

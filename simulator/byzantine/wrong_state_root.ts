@@ -65,8 +65,8 @@ function later(proposal: UnsignedProposal, byMs: number): UnsignedProposal {
 /** Claims to have executed up to its own parent; where that is true, the root is wrong instead. */
 function claimMore(proposal: UnsignedProposal, stream: Stream): UnsignedProposal {
   const executedHeight = Height.previous(proposal.header.height);
-  const isTrue = executedHeight === proposal.header.executedHeight;
-  return withHeader(proposal, isTrue ? { executedRoot: inventHash<StateRoot>(stream) } : { executedHeight });
+  const verifyHeldSignatures = executedHeight === proposal.header.executedHeight;
+  return withHeader(proposal, verifyHeldSignatures ? { executedRoot: inventHash<StateRoot>(stream) } : { executedHeight });
 }
 
 /** What the nearest block below claims that claims less than the parent; where nothing is known, nothing is executed. */

@@ -15,6 +15,7 @@ import { createCertificateSignersChecker } from "./certificate_signers.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { createCommitExcludesTimeoutChecker } from "./commit_excludes_timeout.ts";
 import { createDeltaStepsChecker } from "./delta_steps.ts";
+import { createDoubleSignCheckChecker } from "./double_sign_check.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
 import { createFeesChecker } from "./fees.ts";
@@ -22,14 +23,13 @@ import { createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createFinalClaims } from "./final_claims.ts";
 import { createForeignSignaturesChecker } from "./foreign_signatures.ts";
 import { createGrowthChecker } from "./growth.ts";
-import { createHeardFirstChecker } from "./heard_first.ts";
 import { createJustificationChecker } from "./justification.ts";
 import { createTurnsChecker } from "./leaders_turn.ts";
 import { createLeaks } from "./leaked_shares.ts";
 import { createNoCensorshipChecker } from "./no_censorship.ts";
 import { createNoCrashChecker } from "./no_crash.ts";
 import { createNoHonestAccusedChecker } from "./no_honest_accused.ts";
-import { createNoProgressWhenCutChecker } from "./no_progress_when_cut.ts";
+import { createNoProgressWithoutQuorumChecker } from "./no_progress_without_quorum.ts";
 import { createOneCertificateChecker } from "./one_certificate.ts";
 import { createOrderedAgainChecker } from "./ordered_again.ts";
 import { createPatienceChecker } from "./patience.ts";
@@ -39,8 +39,8 @@ import { createRecordedFirstChecker } from "./recorded_first.ts";
 import { createSameOpeningsChecker } from "./same_openings.ts";
 import { createSealedBlocks, faultyMax, type SealedBlocks } from "./sealed_blocks.ts";
 import { createSealedLaneChecker } from "./sealed_lane.ts";
-import { createSeatChangesChecker } from "./seat_changes.ts";
 import { createIrrevocable, createSecrecyChecker } from "./secrecy.ts";
+import { createSetChangesChecker } from "./set_changes.ts";
 import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
@@ -108,7 +108,7 @@ export function createChangingSetCheckers(given: {
   };
   const checkers = [
     createBoundariesChecker(cluster, scenario),
-    createSeatChangesChecker(cluster, scenario),
+    createSetChangesChecker(cluster, scenario),
     createByEpochChecker(createSets(cluster, scenario), ofEpoch),
     createAgreementChecker(cluster, createFinalClaims(cluster, { read: () => [] })),
     createStateRootsChecker(cluster, chain),
@@ -155,7 +155,7 @@ export function createConductCheckers({
   const checkers = [
     // The first, so that all others know who is a suspect.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
-    createHeardFirstChecker({ ...whole, honest: loyalOf(scenario) }),
+    createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
     createRecordedFirstChecker(cluster),
     createSignedOnceChecker(cluster),
     createNoHonestAccusedChecker(cluster),
@@ -171,7 +171,7 @@ export function createConductCheckers({
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
     createStateRootsChecker(cluster, chain),
-    createNoProgressWhenCutChecker(cluster),
+    createNoProgressWithoutQuorumChecker(cluster),
     ...(isWholeChain ? [createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined })] : []),
     createBoundsChecker(cluster, scenario),
   ];

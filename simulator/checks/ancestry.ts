@@ -28,7 +28,7 @@ export function createAncestryChecker(
     return undefined;
   }
 
-  function judgeFinal({ height, blockHash, header, parent, validator }: FinalBlockSeen, atUs: number): Violation | undefined {
+  function validateFinal({ height, blockHash, header, parent, validator }: FinalBlockSeen, atUs: number): Violation | undefined {
     const refuse = (what: string): Violation =>
       accuse(
         atUs,
@@ -47,7 +47,7 @@ export function createAncestryChecker(
       : refuse(`skips view ${missing} after its parent's view ${parentView}, and nobody ever showed a TC of view ${missing}`);
   }
 
-  function judgeCertified({ atUs, validator, blockHash, view }: FactOf<"certified">): Violation | undefined {
+  function validateCertified({ atUs, validator, blockHash, view }: FactOf<"certified">): Violation | undefined {
     const header = chain.header(blockHash);
     if (header === undefined || checkedBlocks.get(blockHash) !== undefined) return undefined;
     checkedBlocks.set(blockHash, true);
@@ -79,10 +79,10 @@ export function createAncestryChecker(
         else if (certified.get(view) === undefined) certified.set(view, blockHash);
       }
       for (const block of chain.read(fact)) {
-        const violation = judgeFinal(block, fact.atUs);
+        const violation = validateFinal(block, fact.atUs);
         if (violation !== undefined) return violation;
       }
-      return fact.type === "certified" && cluster.honest.has(fact.validator) ? judgeCertified(fact) : undefined;
+      return fact.type === "certified" && cluster.honest.has(fact.validator) ? validateCertified(fact) : undefined;
     },
   };
 }

@@ -38,10 +38,10 @@ export function createBidsChecker(
     if (bidHashOf(bid) !== header.bidHash) return "carries another bid than it names";
     if (header.height - header.executedHeight > LAG_MAX)
       return `was built while execution is ${header.height - header.executedHeight} heights behind`;
-    return flawOfBid(bid, block) ?? flawOfTail(bid, block) ?? flawOfBundle(bid, block);
+    return findBidError(bid, block) ?? findTailError(bid, block) ?? findBundleError(bid, block);
   }
 
-  function flawOfBid(bid: Bid, { header }: Block): string | undefined {
+  function findBidError(bid: Bid, { header }: Block): string | undefined {
     if (bid.height !== header.height || bid.parentHash !== header.parentHash)
       return `carries a bid for height ${bid.height} on ${brief(bid.parentHash)}`;
     if (bid.expiryView < header.view) return `carries a bid that was good until view ${bid.expiryView}`;
@@ -50,7 +50,7 @@ export function createBidsChecker(
     return isSigned ? undefined : `carries a bid that builder ${brief(bid.builder)} did not sign`;
   }
 
-  function flawOfTail(bid: Bid, block: Block): string | undefined {
+  function findTailError(bid: Bid, block: Block): string | undefined {
     const tail = block.transactions.slice(block.header.sealedCount);
     const { root, bytes } = bodyOf({ transactions: tail });
     if (tail.length !== bid.tailCount || root !== (bid.tailRoot as string)) return "has another tail than its bid names";
@@ -60,7 +60,7 @@ export function createBidsChecker(
     return tail.some(([kind]) => kind === SEALED_KIND) ? "has a sealed transaction in the tail of a bid" : undefined;
   }
 
-  function flawOfBundle(bid: Bid, { header }: Block): string | undefined {
+  function findBundleError(bid: Bid, { header }: Block): string | undefined {
     const hasBundle = bid.bundle.length > 0;
     if (header.bundleCount !== (hasBundle ? 1 : 0)) return `counts ${header.bundleCount} bundles`;
     if (!hasBundle) return undefined;
@@ -76,10 +76,10 @@ export function createBidsChecker(
     for (const { blockHash, block } of durable.blocks) {
       if (judged.get(blockHash) !== undefined) continue;
       judged.set(blockHash, true);
-      const flaw = judge(block);
-      if (flaw === undefined) continue;
+      const error = judge(block);
+      if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
-      return accuse(atUs, [validator], `${what} ${flaw}.`);
+      return accuse(atUs, [validator], `${what} ${error}.`);
     }
     return undefined;
   }

@@ -7,7 +7,7 @@ import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createDispatcher } from "./dispatcher.ts";
 import { createHeaderHasher } from "./final_chain.ts";
-import { type Sets, seatOf } from "./sets.ts";
+import { type Sets, validatorIndexOf } from "./sets.ts";
 
 interface Judge {
   readonly cluster: CheckedCluster;
@@ -37,12 +37,12 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
     const report = (_: Checker, violation: Violation): void => note(cluster.domain.epoch, violation);
     const judge = { cluster, checkers, hear: createDispatcher(checkers, { validators: cluster.weights.length, report }) };
     judges.push(judge);
-    for (const fact of past) tell(judge, fact);
+    for (const fact of past) notify(judge, fact);
   }
 
   /** Of what all epochs hear. */
-  function tell({ cluster, hear }: Judge, fact: Fact): void {
-    if (fact.type === "started") hear({ ...fact, isSigning: fact.isSigning && seatOf(cluster, fact.validator) >= 0 });
+  function notify({ cluster, hear }: Judge, fact: Fact): void {
+    if (fact.type === "started") hear({ ...fact, isSigning: fact.isSigning && validatorIndexOf(cluster, fact.validator) >= 0 });
     else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) hear(fact);
   }
 
@@ -115,7 +115,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "keyLive":
         if (fact.type === "started") lives.set(fact.validator, fact);
         past.push(fact);
-        for (const judge of judges) tell(judge, fact);
+        for (const judge of judges) notify(judge, fact);
         return;
       case "epochBegan":
         return onEpoch(fact);

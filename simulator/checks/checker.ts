@@ -70,10 +70,10 @@ export interface CheckedCluster {
   readonly suspects?: ReadonlySet<number>;
   readonly expect: "pass" | "stall" | "break";
   /** Of one epoch of a chain whose set changes. Validators keep their numbers, and weigh 0 without a seat. Absent: each has the seat of its number. */
-  readonly seating?: Seating;
+  readonly seating?: EpochMembership;
 }
 
-export interface Seating {
+export interface EpochMembership {
   /** The validator behind each seat. Signed messages name seats. */
   readonly seats: readonly number[];
   /** The closing block of the epoch before, whose hash is `genesisHash`; undefined in the first. */

@@ -12,7 +12,7 @@ import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
 import { SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
 import type { Irrevocable } from "./secrecy.ts";
-import { seatOf } from "./sets.ts";
+import { validatorIndexOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("secrecy", "safety");
@@ -61,7 +61,7 @@ export function createEavesdropper(
     const { key, known } = live;
     const own = [...known].map(([validator, secret]): [number, Uint8Array] => [validator, suite.shareOf(secret, sealed)]);
     const shares = [...new Map([...own, ...leaked])].map(
-      ([validator, share]): Share => ({ validator: ValidatorIndex.of(seatOf(cluster, validator)), share }),
+      ([validator, share]): Share => ({ validator: ValidatorIndex.of(validatorIndexOf(cluster, validator)), share }),
     );
     const seed = suite.combine({ shares, label, sealed });
     return seed !== undefined && suite.isSeedOf({ publicKey: key.publicKey, label, sealed, seed });

@@ -19,7 +19,7 @@ import { accuserOf, brief } from "./violations.ts";
 const accuse = accuserOf("bounds", "safety");
 
 /** So many times the fee is dear: far above all that ordinary clients offer. */
-export const DEAR_MULTIPLE = 64;
+export const HIGH_FEE_MULTIPLE = 64;
 
 export function createFeesChecker(
   cluster: CheckedCluster,
@@ -27,13 +27,13 @@ export function createFeesChecker(
 ): Checker {
   const [{ honest, weights }, { protocol, builders, sealing, members }] = [cluster, scenario];
   const sets = createSets(cluster, scenario);
-  const dear = new Set<string>();
+  const highFee = new Set<string>();
   const senders = new Map<string, string>();
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
   /** Validators whose last executed block names a key: no message of the key generation waits there. */
   const keyed = new Set<number>();
   const knowledge = createKnowledge();
-  let judgedHeight = 0;
+  let checkedHeight = 0;
 
   function noteKey({ validator, blocks }: FactOf<"finalized">): void {
     const keyId: string = blocks.at(-1)?.header.keyId ?? ZERO_HASH;
@@ -44,8 +44,8 @@ export function createFeesChecker(
 
   function onFinalized({ atUs, blocks }: FactOf<"finalized">): Violation | undefined {
     for (const { header, receipts } of blocks) {
-      if (header.height <= judgedHeight) continue;
-      judgedHeight = header.height;
+      if (header.height <= checkedHeight) continue;
+      checkedHeight = header.height;
       const unpaid = receipts.slice(header.sealedCount).filter(({ code }) => code === TRANSACTION_CODES.insufficientForFee);
       const [first] = unpaid;
       if (first === undefined || !honest.has(sets.proposerOf(header))) continue;
@@ -61,13 +61,13 @@ export function createFeesChecker(
     const payload = hash === undefined || senders.has(hash) ? undefined : readTransaction(bytes)?.payload;
     if (hash === undefined || payload === undefined) return;
     senders.set(hash, payload.sender);
-    if (payload.feeMax >= DEAR_MULTIPLE * feeOf(payload.operations.length)) dear.add(hash);
+    if (payload.feeMax >= HIGH_FEE_MULTIPLE * feeOf(payload.operations.length)) highFee.add(hash);
   }
 
   function onAnswered({ atUs, validator, hash, refusal }: FactOf<"answered">): Violation | undefined {
     if (hash === undefined || refusal?.code !== "poolFull" || !honest.has(validator)) return undefined;
-    const takenMax = dear.size + (keyed.has(validator) ? 0 : keygenMax);
-    if (!dear.has(hash) || takenMax > protocol.poolTransactionsMax) return undefined;
+    const takenMax = highFee.size + (keyed.has(validator) ? 0 : keygenMax);
+    if (!highFee.has(hash) || takenMax > protocol.poolTransactionsMax) return undefined;
     const detail = `Validator ${validator} had no room for transaction ${brief(hash)}, although no more than ${takenMax} of ${protocol.poolTransactionsMax} places can be as dear.`;
     return accuse(atUs, [validator], detail);
   }

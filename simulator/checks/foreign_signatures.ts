@@ -44,7 +44,7 @@ interface Suspect {
   finalView: number;
   isRolledBack: boolean;
   /** Somebody has told it in this life what he holds of its signatures. */
-  wasTold: boolean;
+  wasReported: boolean;
   met: Met[];
   /** Why it must not sign any more in this life. */
   mustStopFor: string | undefined;
@@ -83,15 +83,15 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
       const named = message.held.certificates.filter(({ signers }) => quorum.signersOf(signers)?.includes(to) === true);
       const votes = [...message.held.votes, ...named].filter(({ ballot }) => lacks(suspect, ballot)).map(({ ballot }) => ballot);
       const proposals = message.held.proposals.filter(({ view, blockHash }) => isForeign(suspect, view, blockHash));
-      const told = [...votes, ...proposals].map(({ view }) => ({
+      const reported = [...votes, ...proposals].map(({ view }) => ({
         view,
         isBallot: false,
         what: `what it signed in view ${view}`,
-        isFirst: !suspect.wasTold,
+        isFirst: !suspect.wasReported,
         bySave,
       }));
-      suspect.met.push(...told);
-      suspect.wasTold = true;
+      suspect.met.push(...reported);
+      suspect.wasReported = true;
     }
     if (message.type === "vote") {
       const { ballot, validator, signature } = message.vote;
@@ -135,7 +135,7 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
         return undefined;
       case "started":
         suspect.met = [];
-        suspect.wasTold = false;
+        suspect.wasReported = false;
         suspect.mustStopFor = undefined;
         return undefined;
       case "certificate":
@@ -178,7 +178,7 @@ function emptySuspect(): Suspect {
     blocks: new Set(),
     finalView: 0,
     isRolledBack: false,
-    wasTold: false,
+    wasReported: false,
     met: [],
     mustStopFor: undefined,
   };

@@ -23,14 +23,14 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
     for (const { blockHash, block } of durable.blocks) {
       if (judged.has(block) || durable.finality.some((entry) => entry.blockHash === blockHash)) continue;
       judged.add(block);
-      const flaw = flawOf(block, rootViewOf(cluster));
-      if (flaw === undefined) continue;
+      const error = findError(block, rootViewOf(cluster));
+      if (error === undefined) continue;
       if (block.parentCertificate === undefined && block.timeoutCertificates.length === 0) {
         bare.add(`${validator} ${blockHash}`);
         continue;
       }
       const { height, view } = block.header;
-      const detail = `Validator ${validator} stored block ${brief(blockHash)} of height ${height} and view ${view} ${flaw}.`;
+      const detail = `Validator ${validator} stored block ${brief(blockHash)} of height ${height} and view ${view} ${error}.`;
       return accuse(atUs, [validator], detail);
     }
     return undefined;
@@ -50,7 +50,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
   };
 }
 
-function flawOf({ header, parentCertificate, timeoutCertificates }: Block, rootView: number): string | undefined {
+function findError({ header, parentCertificate, timeoutCertificates }: Block, rootView: number): string | undefined {
   const { view, height, parentHash, parentView } = header;
   if (parentView === rootView) {
     if (parentCertificate !== undefined) return "over genesis with the certificate of a parent";

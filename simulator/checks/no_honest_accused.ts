@@ -77,7 +77,7 @@ function examine(
 ): { readonly offender: number; readonly view: number; readonly flaw: string | undefined } {
   if (evidence.type === "doubleVote") {
     const { first, second } = evidence;
-    return { offender: holderOf(cluster, first.validator), view: first.ballot.view, flaw: flawOfVotes(cluster, first, second) };
+    return { offender: holderOf(cluster, first.validator), view: first.ballot.view, flaw: findVotesError(cluster, first, second) };
   }
   const { first, second } = evidence;
   const [left, right] = [first.header, second.header];
@@ -92,7 +92,7 @@ function examine(
   return { offender: holderOf(cluster, left.proposer), view: left.view, flaw };
 }
 
-function flawOfVotes(cluster: CheckedCluster, first: SignedVote, second: SignedVote): string | undefined {
+function findVotesError(cluster: CheckedCluster, first: SignedVote, second: SignedVote): string | undefined {
   const { domain, blsPublicKeys, bls } = cluster;
   const [left, right] = [first.ballot, second.ballot];
   if (first.validator !== second.validator) return `the other signature is of validator ${second.validator}`;

@@ -4,12 +4,18 @@
 import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
-import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type Place, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
+import {
+  CERTIFICATE_FACTS,
+  CERTIFICATE_NAMES,
+  type CertificateSource,
+  type ShownCertificate,
+  type ShownCertificates,
+} from "./shown_certificates.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("oneCertificate", "safety");
 
-const ACTS: Readonly<Record<Exclude<Place, "passedOn">, string>> = {
+const ACTS: Readonly<Record<Exclude<CertificateSource, "passedOn">, string>> = {
   forwarded: "forwarded",
   record: "recorded, as what admitted it to the next view,",
   finality: "saved, as the proof of final blocks,",

@@ -60,14 +60,14 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
       const detail = `The core ${before.members.join(", ")} ended at final height ${Math.max(...heightsOf(before.members))} instead of ${before.height}.`;
       return accuse(atUs, before.members, detail);
     }
-    return before?.phase === "heal" ? judgeEnd(before, atUs) : undefined;
+    return before?.phase === "heal" ? validateEnd(before, atUs) : undefined;
   }
 
   function isQuorumHonest(): boolean {
     return quorum.isQuorum(quorum.weightOf([...honest].filter((validator) => isSigning[validator])));
   }
 
-  function judgeEnd({ height }: Goal, atUs: number): Violation | undefined {
+  function validateEnd({ height }: Goal, atUs: number): Violation | undefined {
     const late = running().filter((validator) => (heights[validator] as number) < height);
     if (late.length === 0) return undefined;
     const said = late.map((validator) => `validator ${validator} at ${heights[validator]}`).join(", ");
@@ -102,7 +102,7 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
       }
     },
     finish(atUs) {
-      return goal?.phase === "heal" ? judgeEnd(goal, atUs) : undefined;
+      return goal?.phase === "heal" ? validateEnd(goal, atUs) : undefined;
     },
   };
 }

@@ -17,15 +17,15 @@ export interface Reach {
 
 export const REACH_FACTS: readonly FactType[] = ["started", "stopped", "halted", "fault", "phase"];
 
-type Cut = Extract<FaultAction, { type: "partition" | "cut" | "message" }>;
+type SetSelection = Extract<FaultAction, { type: "partition" | "cut" | "message" }>;
 
 export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" | "honest">): Reach {
   const count = weights.length;
   const isUp = weights.map(() => false);
-  const cuts = new Map<number, Cut>();
+  const cuts = new Map<number, SetSelection>();
   let core: ReadonlySet<number> = new Set();
   /** By `to * count + from`. */
-  let heard = new Array<number>(count * count).fill(-1);
+  let observed = new Array<number>(count * count).fill(-1);
   let isWhole = true;
   /** Until when the present connections lasted is not known yet: these are the pairs that they connect. */
   let connected = closure();
@@ -57,13 +57,13 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
 
   /** The present connections end at `atUs`: what they brought is added to what was known before. */
   function settle(atUs: number): void {
-    heard = heard.map((_, pair) => (connected[pair] ? atUs : throughOthers(Math.floor(pair / count), pair % count)));
+    observed = observed.map((_, pair) => (connected[pair] ? atUs : throughOthers(Math.floor(pair / count), pair % count)));
   }
 
   function throughOthers(to: number, from: number): number {
-    let latest = heard[to * count + from] as number;
+    let latest = observed[to * count + from] as number;
     for (let via = 0; via < count; via++) {
-      if (connected[to * count + via]) latest = Math.max(latest, heard[via * count + from] as number);
+      if (connected[to * count + via]) latest = Math.max(latest, observed[via * count + from] as number);
     }
     return latest;
   }
@@ -110,7 +110,7 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
   };
 }
 
-function separates(action: Cut, from: number, to: number): boolean {
+function separates(action: SetSelection, from: number, to: number): boolean {
   switch (action.type) {
     case "partition":
       return !action.groups.some((group) => group.includes(from) && group.includes(to));
@@ -122,6 +122,6 @@ function separates(action: Cut, from: number, to: number): boolean {
 }
 
 /** A message whose delivery is fixed by name passes whatever is cut. */
-function lets(action: Cut, from: number, to: number): boolean {
+function lets(action: SetSelection, from: number, to: number): boolean {
   return action.type === "message" && action.delaysMs.length > 0 && action.message.from === from && action.message.to === to;
 }

@@ -13,7 +13,7 @@ import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { EXPIRY_HEIGHTS_MAX, laneAgain } from "./lane_again.ts";
 import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
-import { holderOf, holdersOf, seatOf } from "./sets.ts";
+import { holderOf, holdersOf, validatorIndexOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
@@ -45,10 +45,10 @@ export function createSealedLaneChecker(
       const detail = `Validator ${validator} has a key that ${key.threshold} of ${key.shareKeys.length} shares open; it has to be ${quorum} of ${count}.`;
       return accuse(atUs, [validator], detail);
     }
-    if ((isWhole || isUndisturbed) && secretShare === undefined && seatOf(cluster, validator) >= 0 && !wiped.has(validator)) {
+    if ((isWhole || isUndisturbed) && secretShare === undefined && validatorIndexOf(cluster, validator) >= 0 && !wiped.has(validator)) {
       return accuse(atUs, [validator], `Validator ${validator} has no share of the key, although no dealer may leave it without one.`);
     }
-    const shareKey = key.shareKeys[seatOf(cluster, validator)];
+    const shareKey = key.shareKeys[validatorIndexOf(cluster, validator)];
     const isOfKey =
       secretShare === undefined || (shareKey !== undefined && compareBytes(sealingSuite.publicKeyOf(secretShare), shareKey) === 0);
     if (!isOfKey) return accuse(atUs, [validator], `Validator ${validator} has another share than the one that the key names.`);
@@ -79,10 +79,10 @@ export function createSealedLaneChecker(
     if (header.keyId !== (wantedKey as string)) return `names the key ${brief(header.keyId)} instead of ${brief(wantedKey)}`;
     const isOpen = header.keyId !== (ZERO_HASH as string) && header.height - header.executedHeight <= UNOPENED_MAX;
     if (!isOpen) return block.lists.length === 0 && header.sealedCount === 0 ? undefined : "has a sealed lane that it must not have";
-    return flawOfLists(block.lists, header.view) ?? flawOfLane(block, seen);
+    return findListsError(block.lists, header.view) ?? findLaneError(block, seen);
   }
 
-  function flawOfLists(lists: readonly InclusionList[], view: number): string | undefined {
+  function findListsError(lists: readonly InclusionList[], view: number): string | undefined {
     if (lists.length !== quorum) return `carries ${lists.length} lists instead of ${quorum}`;
     let before = -1;
     for (const list of lists) {
@@ -99,7 +99,7 @@ export function createSealedLaneChecker(
     return undefined;
   }
 
-  function flawOfLane(block: Block, seen: SealedBlock): string | undefined {
+  function findLaneError(block: Block, seen: SealedBlock): string | undefined {
     const { header, lists, transactions } = block;
     const below = blocks.chainOf(header.parentHash, EXPIRY_HEIGHTS_MAX);
     const lane = laneAgain({ height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 });
@@ -121,10 +121,10 @@ export function createSealedLaneChecker(
       const seen = blocks.of(blockHash);
       if (judged.get(blockHash) !== undefined || seen === undefined) continue;
       judged.set(blockHash, true);
-      const flaw = judge(block, seen);
-      if (flaw === undefined) continue;
+      const error = judge(block, seen);
+      if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
-      return accuse(atUs, [validator], `${what} ${flaw}.`);
+      return accuse(atUs, [validator], `${what} ${error}.`);
     }
     return undefined;
   }

@@ -16,7 +16,7 @@ export const holderOf = ({ seating }: Pick<CheckedCluster, "seating">, seat: num
   seating === undefined ? seat : (seating.seats[seat] ?? -1);
 
 /** -1: it has none. */
-export const seatOf = ({ seating }: Pick<CheckedCluster, "seating">, validator: number): number =>
+export const validatorIndexOf = ({ seating }: Pick<CheckedCluster, "seating">, validator: number): number =>
   seating?.seats.indexOf(validator) ?? validator;
 
 export const holdersOf = ({ weights, seating }: Seated): readonly number[] => seating?.seats ?? [...weights.keys()];

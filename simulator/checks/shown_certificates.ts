@@ -13,13 +13,13 @@ import { createQuorum } from "./quorum.ts";
 
 /** forwarded: broadcast. record: what admitted to a view. finality: the CC of final blocks. parent: the QC in a block that was stored
  *  to vote for it. proposal: in an own proposal. passedOn: what came from peers and proves nothing about who holds it. */
-export type Place = "forwarded" | "record" | "finality" | "parent" | "proposal" | "passedOn";
+export type CertificateSource = "forwarded" | "record" | "finality" | "parent" | "proposal" | "passedOn";
 
 export interface ShownCertificate {
   readonly certificate: Certificate;
   /** What is wrong with it, as the end of a sentence; undefined when it is genuine. */
   readonly fault: string | undefined;
-  readonly place: Place;
+  readonly place: CertificateSource;
   readonly validator: number;
   readonly isHonest: boolean;
 }
@@ -37,17 +37,17 @@ interface Judged {
   readonly fault: string | undefined;
 }
 
-const JUDGED_MAX = 32_768;
+const CHECKED_MAX = 32_768;
 const NOTHING: readonly ShownCertificate[] = [];
 
 export function createShownCertificates(cluster: CheckedCluster): ShownCertificates {
   const { honest } = cluster;
-  const judge = createJudge(cluster);
+  const judge = createFactChecker(cluster);
   const genuine = new WeakSet<Certificate>();
   let lastFact: Fact | undefined;
   let shown: ShownCertificate[] | undefined;
 
-  function note(certificate: Certificate, place: Place, validator: number): void {
+  function note(certificate: Certificate, place: CertificateSource, validator: number): void {
     if (genuine.has(certificate)) return;
     const fault = judge(certificate);
     if (fault === undefined) genuine.add(certificate);
@@ -101,13 +101,13 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
 }
 
 /** Returns what is wrong with a certificate. Remembers verdicts by content, a view's certificates together. */
-function createJudge(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
+function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
   const known: Readonly<Record<VoteKind, Map<number, Judged[]>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
   const examine = createExaminer(cluster);
   let count = 0;
   return (certificate) => {
     const { kind, view } = certificate.ballot;
-    if (count >= JUDGED_MAX) {
+    if (count >= CHECKED_MAX) {
       for (const views of Object.values(known)) views.clear();
       count = 0;
     }

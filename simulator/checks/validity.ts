@@ -30,7 +30,7 @@ const BLOCKS_MAX = 16_384;
 
 const accuse = accuserOf("validity", "safety");
 
-interface JudgedBlock {
+interface CheckedBlock {
   readonly block: Block;
   readonly transactionHashes: readonly string[];
 }
@@ -47,7 +47,7 @@ export function createValidityChecker(
   const { blockTransactionsMax, newRulesFromHeight, commonHeightsApart } = options.protocol;
   const { honest } = cluster;
   /** Blocks whose body and signature were found right, by hash. */
-  const judged = new RecentMap<string, JudgedBlock>(BLOCKS_MAX);
+  const judged = new RecentMap<string, CheckedBlock>(BLOCKS_MAX);
   const stored = cluster.weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
@@ -55,24 +55,24 @@ export function createValidityChecker(
   const freeMax = cluster.seating === undefined ? 0 : ANSWERS_MAX;
   const isOneOfTwo = application === "ledger";
 
-  function judgeStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function validateStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       (stored[validator] as RecentMap<string, true>).set(blockHash, true);
       const known = judged.get(blockHash);
       if (known !== undefined && areSame(known.block, block)) continue;
       const isCaughtUp = durable.finality.some((entry) => entry.blockHash === blockHash);
-      const flaw = chain.hashOf(block.header) === blockHash ? flawOfBody(block) : "whose header has another hash";
-      const isSigned = flaw === undefined && isSignedByProposer(block, blockHash);
+      const error = chain.hashOf(block.header) === blockHash ? findBodyError(block) : "whose header has another hash";
+      const isSigned = error === undefined && isSignedByProposer(block, blockHash);
       // Catch-up rests on the CC alone: what comes without the proposer's signature is no fault of who stores it.
       const unsigned = isSigned || isCaughtUp ? undefined : `without the signature of its proposer, validator ${block.header.proposer}`;
-      const what = flaw ?? unsigned;
+      const what = error ?? unsigned;
       if (what !== undefined) return accuse(atUs, [validator], `Validator ${validator} stored block ${brief(blockHash)} ${what}.`);
       if (isSigned) judged.set(blockHash, { block, transactionHashes: bodyOf(block).hashes });
     }
     return undefined;
   }
 
-  function flawOfBody(block: Block): string | undefined {
+  function findBodyError(block: Block): string | undefined {
     const { header } = block;
     const body = bodyOf(block);
     if (body.hashes.length !== header.transactionCount)
@@ -91,7 +91,7 @@ export function createValidityChecker(
   }
 
   /** How full an open lane of its own may be is a validator's configuration; of a builder's and of others' blocks the protocol's limits are asked. */
-  function judgeProposed({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
+  function validateProposed({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
     const { height, transactionCount, sealedCount } = proposal.header;
     const openCount = transactionCount - sealedCount;
     const countMax = proposal.bid === undefined ? blockTransactionsMax + freeMax : TAIL_TRANSACTIONS;
@@ -100,13 +100,13 @@ export function createValidityChecker(
     return accuse(atUs, [validator], detail);
   }
 
-  function judgeFinal(seen: FinalBlockSeen, atUs: number): Violation | undefined {
+  function validateFinal(seen: FinalBlockSeen, atUs: number): Violation | undefined {
     const { height, blockHash, header, parent, validator } = seen;
-    const flaw =
-      flawOfHeader(header, parent, cluster) ??
-      flawOfRules(header, parent, newRulesFromHeight) ??
-      flawOfNaming(header, parent, commonHeightsApart);
-    const what = flaw ?? (isOneOfTwo ? flawOfTransactions(seen) : undefined);
+    const error =
+      findHeaderError(header, parent, cluster) ??
+      findRulesError(header, parent, newRulesFromHeight) ??
+      findNamingError(header, parent, commonHeightsApart);
+    const what = error ?? (isOneOfTwo ? findTransactionsError(seen) : undefined);
     if (what === undefined) return undefined;
     return accuse(
       atUs,
@@ -115,7 +115,7 @@ export function createValidityChecker(
     );
   }
 
-  function flawOfTransactions({ height, blockHash, header }: FinalBlockSeen): string | undefined {
+  function findTransactionsError({ height, blockHash, header }: FinalBlockSeen): string | undefined {
     const block = judged.get(blockHash);
     if (block === undefined) return undefined;
     for (const [index, hash] of block.transactionHashes.entries()) {
@@ -131,7 +131,7 @@ export function createValidityChecker(
     return undefined;
   }
 
-  function judgeHeld({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function validateHeld({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
     const own = stored[validator] as RecentMap<string, true>;
     const mayReturn = unsynced[validator] as string[];
     for (const { height, blockHash } of durable.finality) {
@@ -152,17 +152,17 @@ export function createValidityChecker(
     if (wiped !== undefined) stored[wiped]?.clear();
     if (fact.type === "stopped") unsynced[fact.validator]?.splice(0);
     if (fact.type !== "saved" || !honest.has(fact.validator)) return undefined;
-    return judgeStored(fact) ?? judgeHeld(fact);
+    return validateStored(fact) ?? validateHeld(fact);
   }
 
   return {
     invariant: "validity",
     interests: [...CHAIN_FACTS, "stopped", "fault"],
     observe(fact) {
-      const violation = fact.type === "signedProposal" ? judgeProposed(fact) : onStored(fact);
+      const violation = fact.type === "signedProposal" ? validateProposed(fact) : onStored(fact);
       if (violation !== undefined) return violation;
       for (const seen of chain.read(fact)) {
-        const found = judgeFinal(seen, fact.atUs);
+        const found = validateFinal(seen, fact.atUs);
         if (found !== undefined) return found;
       }
       return undefined;
@@ -170,7 +170,7 @@ export function createValidityChecker(
   };
 }
 
-function flawOfHeader(header: BlockHeader, parent: BlockHeader | undefined, cluster: CheckedCluster): string | undefined {
+function findHeaderError(header: BlockHeader, parent: BlockHeader | undefined, cluster: CheckedCluster): string | undefined {
   const { height, view, executedHeight, timeMs } = header;
   if (header.epoch !== cluster.domain.epoch) return `is of epoch ${header.epoch}`;
   if (header.proposer >= holdersOf(cluster).length) return "names a proposer that is no validator";
@@ -191,14 +191,18 @@ function flawOfHeader(header: BlockHeader, parent: BlockHeader | undefined, clus
 }
 
 /** E26: no common height lies between what a header names and what its parent names. */
-function flawOfNaming({ executedHeight, rules }: BlockHeader, parent: BlockHeader | undefined, apart = COMMON_APART): string | undefined {
+function findNamingError(
+  { executedHeight, rules }: BlockHeader,
+  parent: BlockHeader | undefined,
+  apart = COMMON_APART,
+): string | undefined {
   const named = parent?.executedHeight ?? 0;
   const common = named - (named % apart) + apart;
   return rules > 1 && executedHeight > common ? `names executed height ${executedHeight} and passes over ${common}` : undefined;
 }
 
 /** R15: a chain has the latest rules from its genesis on, or changes to them once, not before the height that its operators set. */
-function flawOfRules(
+function findRulesError(
   { height, rules }: BlockHeader,
   parent: BlockHeader | undefined,
   newRulesFromHeight: number | undefined,

@@ -16,11 +16,11 @@ import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import { checkpointFor } from "./checkpoints.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
-import { startAllJoining } from "./joining.ts";
 import { reportLinks } from "./link_reports.ts";
 import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
+import { startAllStateSync } from "./state_sync.ts";
 import { startStatusExchange } from "./status_exchange.ts";
 import { createTransactionChecker } from "./transaction_checker.ts";
 import { createSimulatedValidator } from "./validator.ts";
@@ -167,7 +167,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   network.onRelease((act) => scheduler.after(0, act));
   startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
-  const joining = startAllJoining({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
+  const joining = startAllStateSync({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
   const cluster: SimulatedCluster = {
     world,
     scheduler,

@@ -19,7 +19,7 @@ import { nodeCountOf } from "../scenario/check.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Host } from "./host.ts";
 import type { Requests } from "./requests.ts";
-import { type SigningSeat, signProposal, signVote } from "./signing.ts";
+import { type SigningIdentity, signProposal, signVote } from "./signing.ts";
 
 type PerformedEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "cancelTimer" }>;
 
@@ -66,7 +66,7 @@ export function createEffects(parts: EffectsParts): Effects {
   const nodeCount = nodeCountOf(host.world.scenario);
   const waiting = new Map<TransactionHash, number[]>();
   /** Undefined: as in the first epoch. */
-  let seat: SigningSeat | undefined;
+  let seat: SigningIdentity | undefined;
 
   function broadcast(message: Message): void {
     parts.latest.note(message);
@@ -151,8 +151,8 @@ export function createEffects(parts: EffectsParts): Effects {
     const { hash } = parsed.transaction;
     if (replica.isPending(hash) || parts.store.locate(hash) !== undefined) return answer(hash, undefined);
     if (!host.transactions.isSigned(parsed)) return answer(hash, BAD_SIGNATURE);
-    const flaw = sealRefusal(parsed);
-    if (flaw !== undefined) return answer(hash, flaw);
+    const error = sealRefusal(parsed);
+    if (error !== undefined) return answer(hash, error);
     const clients = waiting.get(hash);
     if (clients !== undefined) return void clients.push(client);
     waiting.set(hash, [client]);
@@ -205,7 +205,7 @@ export function createEffects(parts: EffectsParts): Effects {
           return onEpoch(effect);
         case "spreadBoundary":
           return broadcast({ type: "boundary", proof: effect.proof });
-        case "tellBoundary": {
+        case "notifyBoundary": {
           const proof = parts.store.boundary(effect.epoch);
           if (proof !== undefined) parts.send(effect.to, { type: "boundary", proof });
           return;

@@ -33,7 +33,7 @@ export class FaultyDisk {
   readonly #locks = new Set<string>();
   #isDead = false;
   /** Bytes that still fit; writes beyond it fail with ENOSPC after filling up what is left. */
-  roomBytes = Number.POSITIVE_INFINITY;
+  freeBytes = Number.POSITIVE_INFINITY;
   /** Asked at each sync of a file; true makes it fail with EIO. */
   isSyncFailing: (path: string) => boolean = () => false;
 
@@ -169,11 +169,11 @@ export class FaultyDisk {
     const write = (bytes: Uint8Array, position: number): void => {
       this.#live();
       const grown = Math.max(0, position + bytes.length - inode.current.length);
-      const fitting = grown > this.roomBytes ? bytes.subarray(0, Math.max(0, bytes.length - (grown - this.roomBytes))) : bytes;
+      const fitting = grown > this.freeBytes ? bytes.subarray(0, Math.max(0, bytes.length - (grown - this.freeBytes))) : bytes;
       const next = new Uint8Array(Math.max(inode.current.length, position + fitting.length));
       next.set(inode.current);
       next.set(fitting, position);
-      this.roomBytes -= next.length - inode.current.length;
+      this.freeBytes -= next.length - inode.current.length;
       inode.current = next;
       for (const at of inode.dropped) if (at >= position && at < position + fitting.length) inode.dropped.delete(at);
       if (fitting.length < bytes.length) throw Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC" });

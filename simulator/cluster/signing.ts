@@ -8,7 +8,7 @@ import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import type { World } from "./world.ts";
 
 /** The seat that a node signs for. Left out: that of its own number, in the first epoch. */
-export interface SigningSeat {
+export interface SigningIdentity {
   readonly domain: SigningDomain;
   readonly self: ValidatorIndex;
 }
@@ -19,13 +19,13 @@ export function signVote(world: World, validator: number, ballot: Ballot, seat =
   return { ballot, validator: seat.self, signature };
 }
 
-const firstSeat = ({ domain }: World, validator: number): SigningSeat => ({ domain, self: ValidatorIndex.of(validator) });
+const firstSeat = ({ domain }: World, validator: number): SigningIdentity => ({ domain, self: ValidatorIndex.of(validator) });
 
 export function signProposal(
   world: World,
   validator: number,
   unsigned: Omit<Proposal, "signature">,
-  { domain }: SigningSeat = firstSeat(world, validator),
+  { domain }: SigningIdentity = firstSeat(world, validator),
 ): Proposal {
   const secretKey = world.ed25519SecretKeys[validator] as Uint8Array;
   const message = proposalSigningBytes(domain, unsigned.header.view, hashHeader(unsigned.header));

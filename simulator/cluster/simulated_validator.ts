@@ -40,7 +40,7 @@ export interface SimulatedValidator {
   submit(bytes: Uint8Array, client: number): void;
   /** What a peer misses whose link has just come up. */
   greet(peer: number): void;
-  tellStatus(peer: number): void;
+  reportStatus(peer: number): void;
   notePeerGone(peer: number): void;
   /** These two only while it runs. */
   readonly machineStatus: Replica["status"];

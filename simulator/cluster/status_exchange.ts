@@ -27,16 +27,16 @@ function exchange(parts: StatusExchangeParts, validator: SimulatedValidator, sen
   const { scheduler, nodes, isLinked } = parts;
   scheduler.after(STATUS_INTERVAL_US, () => exchange(parts, validator, sent));
   if (validator.state !== "up") return;
-  tellSizes(parts, validator);
+  reportSizes(parts, validator);
   const { status, index } = validator;
   const text = `${status.view} ${status.finalHeight} ${status.oldestHeight}`;
   if (text === sent.text && scheduler.nowUs - sent.atUs < STATUS_REPEAT_US) return;
   sent.text = text;
   sent.atUs = scheduler.nowUs;
-  for (const { index: to } of nodes) if (isLinked(index, to)) validator.tellStatus(to);
+  for (const { index: to } of nodes) if (isLinked(index, to)) validator.reportStatus(to);
 }
 
-function tellSizes({ emit, scheduler }: StatusExchangeParts, { index, disk, inputQueueLength, machineStatus }: SimulatedValidator): void {
+function reportSizes({ emit, scheduler }: StatusExchangeParts, { index, disk, inputQueueLength, machineStatus }: SimulatedValidator): void {
   const { poolTransactions, poolBytes, votesHeld, sealing } = machineStatus;
   const { records, pendingBlocks } = disk.store.sizes;
   const sealed = sealing && {

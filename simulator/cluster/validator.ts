@@ -22,7 +22,7 @@ import { assemble, emptyDisk } from "./assembly.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
-import { createKeyNews } from "./key_news.ts";
+import { createKeyUpdates } from "./key_updates.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { createAnswers, createRequests, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorState } from "./simulated_validator.ts";
@@ -76,7 +76,7 @@ class Validator implements SimulatedValidator {
   /** What became due while the process was frozen. */
   #onResume: (() => void)[] = [];
   #isDiskFull = false;
-  readonly #tellKey = createKeyNews();
+  readonly #reportKey = createKeyUpdates();
   #syncMs: readonly [number, number];
 
   constructor(options: Options) {
@@ -133,7 +133,7 @@ class Validator implements SimulatedValidator {
     const { replica, restoredHeight, rewritten } = assembly;
     this.keygen = assembly.keygen;
     this.application = assembly.application;
-    if (rewritten !== undefined) this.#tellSaved(rewritten);
+    if (rewritten !== undefined) this.#reportSaved(rewritten);
     this.#connect(replica);
     this.state = "up";
     this.life++;
@@ -149,7 +149,7 @@ class Validator implements SimulatedValidator {
     this.state = "down";
     const remains = this.#guard(() => this.disk.crash(unsynced));
     if (remains === undefined) return;
-    if (remains.kept !== undefined) this.#tellSaved(remains.kept);
+    if (remains.kept !== undefined) this.#reportSaved(remains.kept);
     this.#forget();
     this.#host.emit({ type: "stopped", atUs: this.#host.scheduler.nowUs, validator: this.index, why, lostWrites: remains.lostWrites });
   }
@@ -198,11 +198,11 @@ class Validator implements SimulatedValidator {
       const isValidator = peer < this.#host.world.scenario.weights.length;
       if (isValidator) this.input({ type: "signaturesAsked", by: ValidatorIndex.of(peer) });
       for (const message of this.#latest.all()) if (isValidator || isForBuilders(message)) this.#send(peer, message);
-      this.tellStatus(peer);
+      this.reportStatus(peer);
     });
   }
 
-  tellStatus(peer: number): void {
+  reportStatus(peer: number): void {
     this.#send(peer, { type: "status", status: this.status });
   }
 
@@ -311,7 +311,7 @@ class Validator implements SimulatedValidator {
     if (ticket !== undefined && !this.#timers.isCurrent(ticket)) return;
     const step = this.#running().step(this.#host.hooks.receive?.(this.index, input) ?? input, this.clock.now());
     this.#status = undefined;
-    this.#tellKey(this, this.#host);
+    this.#reportKey(this, this.#host);
     for (const effect of step.effects) {
       if (effect.type === "setTimer" || effect.type === "cancelTimer") this.#timers.invalidate(effect.timer);
     }
@@ -344,7 +344,7 @@ class Validator implements SimulatedValidator {
         return true;
       });
       if (isSaved !== true) return;
-      this.#tellSaved(written);
+      this.#reportSaved(written);
     }
     this.#isSaving = false;
     this.#host.onSave(this.index, durable, "after");
@@ -378,7 +378,7 @@ class Validator implements SimulatedValidator {
     });
   }
 
-  #tellSaved(durable: Durable): void {
+  #reportSaved(durable: Durable): void {
     const { nowUs: atUs } = this.#host.scheduler;
     this.#host.emit({ type: "saved", atUs, validator: this.index, durable });
     for (const evidence of durable.evidence) this.#host.emit({ type: "evidence", atUs, validator: this.index, evidence });

@@ -14,15 +14,15 @@ type Report = (violation: Pick<Violation, "invariant" | "kind" | "validators" | 
 /** Of n seats so many may fail. */
 const faults = (count: number): number => Math.floor((count - 1) / 3);
 
-type NamedSeat = Pick<Validator, "ed25519PublicKey" | "seat">;
+type NamedValidator = Pick<Validator, "ed25519PublicKey" | "seat">;
 
 /** `genesis`: the first set. */
-export function createEpochChecks(report: Report, genesis: readonly NamedSeat[]): (fact: Fact) => void {
+export function createEpochChecks(report: Report, genesis: readonly NamedValidator[]): (fact: Fact) => void {
   /** By height. */
   const blocks = new Map<number, { readonly hash: string; readonly by: number }>();
   /** By epoch: the closing block and the set that comes next. */
   const ends = new Map<number, { readonly end: string; readonly by: number }>();
-  const seats = new Map([[0, genesis.map(seatName)]]);
+  const seats = new Map([[0, genesis.map(validatorName)]]);
   /** Epoch and hash of each block that ends one, and of what stands above it. */
   const closings = new Set<string>();
   /** By node, epoch, view and kind. */
@@ -30,7 +30,7 @@ export function createEpochChecks(report: Report, genesis: readonly NamedSeat[])
   /** The epoch that each node's store stands in. */
   const stored = new Map<number, number>();
   /** The epoch that its machine has said it is in. What it decided before the proof came is signed after the one write that holds both. */
-  const told = new Map<number, number>();
+  const reported = new Map<number, number>();
 
   const unsafe = (invariant: Violation["invariant"], validators: readonly number[], detail: string): void =>
     report({ invariant, kind: "safety", validators, detail });
@@ -45,16 +45,16 @@ export function createEpochChecks(report: Report, genesis: readonly NamedSeat[])
     if (signed.has(`${place} commit`) && signed.has(`${place} timeout`))
       unsafe("commitExcludesTimeout", [node], `Node ${node} signed a commit vote and a timeout in view ${view} of epoch ${epoch}.`);
     const standing = stored.get(node) ?? 0;
-    if (epoch > standing || epoch !== (told.get(node) ?? 0))
+    if (epoch > standing || epoch !== (reported.get(node) ?? 0))
       unsafe(
         "recordBeforeSignature",
         [node],
-        `Node ${node} signed a ${kind} of epoch ${epoch}, and the present one is ${standing} for its store and ${told.get(node) ?? 0} for its machine.`,
+        `Node ${node} signed a ${kind} of epoch ${epoch}, and the present one is ${standing} for its store and ${reported.get(node) ?? 0} for its machine.`,
       );
   }
 
   function onBoundary(node: number, { closing, nextSet }: BoundaryProof): void {
-    const next = nextSet.validators.map(seatName);
+    const next = nextSet.validators.map(validatorName);
     const end = `${hashHeader(closing)} ${next.join()}`;
     const known = ends.get(closing.epoch);
     if (known !== undefined && known.end !== end)
@@ -117,7 +117,7 @@ export function createEpochChecks(report: Report, genesis: readonly NamedSeat[])
       case "started":
         return void stored.delete(fact.validator);
       case "epochBegan":
-        told.set(fact.validator, fact.domain.epoch);
+        reported.set(fact.validator, fact.domain.epoch);
         return void stored.set(fact.validator, stored.get(fact.validator) ?? fact.domain.epoch);
       case "saved":
         for (const proof of fact.durable.boundaries ?? []) onBoundary(fact.validator, proof);
@@ -148,4 +148,4 @@ export function createEpochChecks(report: Report, genesis: readonly NamedSeat[])
 const ZERO = "0".repeat(64);
 
 /** Its key and the store that signs with it. */
-const seatName = ({ ed25519PublicKey, seat }: NamedSeat): string => `${ed25519PublicKey} ${seat?.store ?? ANY_STORE}`;
+const validatorName = ({ ed25519PublicKey, seat }: NamedValidator): string => `${ed25519PublicKey} ${seat?.store ?? ANY_STORE}`;

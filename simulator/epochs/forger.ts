@@ -10,14 +10,14 @@ import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { FIRST_REQUEST_ID } from "../cluster/joining.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";
 import type { World } from "../cluster/world.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { nodeOf, rotate } from "./conduct.ts";
-import { beginStory } from "./run_story.ts";
-import type { EpochStory, Stage } from "./story.ts";
+import { beginEpochScenario } from "./run_scenario.ts";
+import type { EpochScenario, Stage } from "./scenario.ts";
+import { nodeOf, rotate } from "./slashing.ts";
 
 /** The members whose first keys the true chain retires: three of four. */
 export const RETIRED = [1, 2, 3];
@@ -35,8 +35,8 @@ export interface FalseChain {
 }
 
 /** The same genesis, certified by the retired keys alone. `hasSuccessors`: they hand over to keys of the forger, in as many epochs as the true chain has. */
-export function forgeChain(story: EpochStory, { hasSuccessors }: { readonly hasSuccessors: boolean }): FalseChain {
-  const run = beginStory({ ...story, transferMs: 25, epochs: Number.MAX_SAFE_INTEGER, play: () => undefined }, []);
+export function forgeChain(scenario: EpochScenario, { hasSuccessors }: { readonly hasSuccessors: boolean }): FalseChain {
+  const run = beginEpochScenario({ ...scenario, transferMs: 25, epochs: Number.MAX_SAFE_INTEGER, play: () => undefined }, []);
   const { stage } = run;
   const until = (isReached: () => boolean): void => assert(run.runUntil(isReached), "the forger's chain goes on");
   run.start();

@@ -3,8 +3,8 @@
 
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SealingKey, SealingSuite } from "../../types/sealing/sealing.ts";
-import { demand } from "./conduct.ts";
-import type { Stage } from "./story.ts";
+import type { Stage } from "./scenario.ts";
+import { demand } from "./slashing.ts";
 
 interface KeptSharing {
   readonly key: SealingKey;

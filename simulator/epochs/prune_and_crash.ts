@@ -9,11 +9,11 @@ import { Height } from "../../types/ids.ts";
 import type { CrashMode } from "../cluster/faulty_files.ts";
 import { createFileDisk, type FileDisk } from "../cluster/file_disk.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
-import { beginStory, type StoryResult, type StoryRun } from "./run_story.ts";
-import type { EpochStory } from "./story.ts";
+import { beginEpochScenario, type EpochScenarioResult, type EpochScenarioRun } from "./run_scenario.ts";
+import type { EpochScenario } from "./scenario.ts";
 
 const SEATS = 4;
-const STORY: EpochStory = {
+const STORY: EpochScenario = {
   name: "prune-and-crash",
   about: "Validators prune, and are killed or lose power at every write of a step; each starts again and catches up.",
   ...{ seats: SEATS, nodes: SEATS + 1, epochs: 2, snapshotBlocks: 8, withinMs: 120_000 },
@@ -29,7 +29,7 @@ const LIMITS: Partial<StoreLimits> = {
   finalitySegmentEntries: 6,
   journalBytesMax: 32_000,
   // Just what a start reads again, on a chain without sealed transactions.
-  joiningBlocks: SCHEDULE_WINDOW_BLOCKS,
+  stateSyncBlocks: SCHEDULE_WINDOW_BLOCKS,
   commonSnapshotsKept: 1,
 };
 const LOGS = ["blocks", "finality", "operations"] as const;
@@ -46,15 +46,15 @@ const LOOK_MS = 20;
 class Over extends Error {}
 
 interface Play {
-  readonly story: StoryRun;
+  readonly story: EpochScenarioRun;
   readonly disks: readonly FileDisk[];
   /** The node that ends next. */
   turn: number;
 }
 
-async function run(): Promise<StoryResult> {
+async function run(): Promise<EpochScenarioResult> {
   const disks: FileDisk[] = [];
-  const story = beginStory(STORY, []);
+  const story = beginEpochScenario(STORY, []);
   const { world, nodes } = story.stage.cluster;
   for (const node of nodes.slice(0, SEATS)) {
     const identity = { chainId: world.chainId, validatorKey: world.storeKeys[node.index] as string };

@@ -2,7 +2,7 @@
 
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Stage } from "./story.ts";
+import type { Stage } from "./scenario.ts";
 
 export function checkSealing(stage: Stage, { isKeyReplaced = false }: { readonly isKeyReplaced?: boolean }): void {
   const { onFact, expect } = stage;

@@ -19,10 +19,10 @@ import type { Fact } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
 import { attackWithFormerShares } from "./former_holders.ts";
+import type { EpochScenario, Stage } from "./scenario.ts";
 import { checkSealing } from "./sealed_checks.ts";
-import type { EpochStory, Stage } from "./story.ts";
 
-export interface StorySealing {
+export interface ScenarioSealing {
   /** Between two sealed transactions. */
   readonly everyMs?: number;
   /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
@@ -40,16 +40,16 @@ export interface SealedPlay {
   owed(): string | undefined;
 }
 
-export function sealedPlanOf({ sealing }: EpochStory): Pick<Scenario, "sealing" | "builders"> {
+export function sealedPlanOf({ sealing }: EpochScenario): Pick<Scenario, "sealing" | "builders"> {
   if (sealing === undefined) return {};
   return { sealing: { ...DEFAULT_SEALING, keygenWindowMs: 300 }, ...(sealing.hasBuilder === true ? { builders: [DEFAULT_BUILDER] } : {}) };
 }
 
 /** These need money at genesis. */
-export const sealedAccountsOf = ({ sealing }: EpochStory): readonly AccountId[] =>
+export const sealedAccountsOf = ({ sealing }: EpochScenario): readonly AccountId[] =>
   sealing === undefined ? [] : ROLES.map((role) => actorOf(role, createFastEd25519()).account);
 
-export function withCheats(world: World, { sealing }: EpochStory): World {
+export function withCheats(world: World, { sealing }: EpochScenario): World {
   return {
     ...world,
     createKeygen(self) {
@@ -60,7 +60,7 @@ export function withCheats(world: World, { sealing }: EpochStory): World {
   };
 }
 
-export function startSealedPlay(stage: Stage, story: EpochStory): SealedPlay | undefined {
+export function startSealedPlay(stage: Stage, story: EpochScenario): SealedPlay | undefined {
   const { sealing } = story;
   if (sealing === undefined) return undefined;
   attackWithFormerShares(stage);
@@ -101,7 +101,7 @@ const foremostOf = ({ cluster }: Stage) =>
 
 const blocksOf = (fact: Fact) => (fact.type === "finalized" ? fact.blocks : []);
 
-function sendSealed(stage: Stage, story: EpochStory, { everyMs = SEALED_MS, isResending }: StorySealing): SealedPlay["owed"] {
+function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, isResending }: ScenarioSealing): SealedPlay["owed"] {
   const { chainId, suite, ed25519, scenario } = stage.cluster.world;
   const sealer = actorOf("sealer", ed25519);
   const stream = createStream(scenario.seed, "sealer");
@@ -137,7 +137,7 @@ function sendSealed(stage: Stage, story: EpochStory, { everyMs = SEALED_MS, isRe
 }
 
 /** Every seat of the last epoch has to be paid for a block, and a bundle to be executed there. */
-function startBuilder(stage: Stage, story: EpochStory): SealedPlay {
+function startBuilder(stage: Stage, story: EpochScenario): SealedPlay {
   const { cluster } = stage;
   const { world } = cluster;
   const [builder, searcher] = [actorOf("builder", world.ed25519), actorOf("searcher", world.ed25519)];

@@ -3,7 +3,7 @@
 import { createSigner, type Signer } from "../../node/driver/signer.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { signProposal } from "../cluster/signing.ts";
-import type { Stage } from "./story.ts";
+import type { Stage } from "./scenario.ts";
 
 type Unsigned = Omit<Proposal, "signature">;
 

@@ -3,7 +3,7 @@
 import { offenceOf } from "../../types/votes/evidence.ts";
 import type { Violation } from "../checks/checker.ts";
 import type { Fact } from "../trace/facts.ts";
-import type { EpochStory, Stage } from "./story.ts";
+import type { EpochScenario, Stage } from "./scenario.ts";
 
 export interface Watch extends Pick<Stage, "onFact" | "expect"> {
   observe(fact: Fact): void;
@@ -15,18 +15,18 @@ export function createWatch(): Watch {
   const expected = new Map<string, () => boolean>();
   return {
     onFact: (listener) => void listeners.push(listener),
-    expect: (what, isTrue) => void expected.set(what, isTrue),
+    expect: (what, verifyHeldSignatures) => void expected.set(what, verifyHeldSignatures),
     observe(fact) {
       for (const listener of listeners) listener(fact);
     },
     unmet(atUs) {
-      const unmet = [...expected].find(([, isTrue]) => !isTrue());
+      const unmet = [...expected].find(([, verifyHeldSignatures]) => !verifyHeldSignatures());
       return unmet && { invariant: "validity", kind: "safety", atUs, validators: [], detail: `Not true: ${unmet[0]}` };
     },
   };
 }
 
-export function isLiarBlamed({ liars = [] }: EpochStory, fact: Fact): boolean {
+export function isLiarBlamed({ liars = [] }: EpochScenario, fact: Fact): boolean {
   if (fact.type === "evidence") {
     // In the first epoch, seats have the numbers of their nodes.
     const { epoch, validator } = offenceOf(fact.evidence);

@@ -7,13 +7,13 @@ import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_money.ts";
 
 /** The first flaw; undefined: there is none. */
-export function flawOfMarkets(ledger: Pick<LedgerModel, "markets" | "account">): string | undefined {
+export function findMarketsError(ledger: Pick<LedgerModel, "markets" | "account">): string | undefined {
   const markets = ledger.markets?.model;
-  return markets && (flawOfSums(ledger, markets) ?? flawOfReserves(markets) ?? flawOfBooks(markets));
+  return markets && (findSumsError(ledger, markets) ?? findReservesError(markets) ?? findBooksError(markets));
 }
 
 /** MC1. Who sends money to the vault without a deposit has lost it. */
-function flawOfSums(ledger: Pick<LedgerModel, "account">, { assets, holdings }: MarketsModel): string | undefined {
+function findSumsError(ledger: Pick<LedgerModel, "account">, { assets, holdings }: MarketsModel): string | undefined {
   for (const { asset, digits, held } of assets.all()) {
     const own = holdings.all().filter((holding) => holding.asset === asset);
     const sum = own.reduce((total, { free, reserved }) => total + free + reserved, 0n);
@@ -27,7 +27,7 @@ function flawOfSums(ledger: Pick<LedgerModel, "account">, { assets, holdings }: 
 }
 
 /** MC2, and balances of MC3. */
-function flawOfReserves(model: MarketsModel): string | undefined {
+function findReservesError(model: MarketsModel): string | undefined {
   const { orders, holdings, money } = model;
   const needed = new Map<string, bigint>();
   for (const order of orders.all()) {
@@ -44,7 +44,7 @@ function flawOfReserves(model: MarketsModel): string | undefined {
 }
 
 /** MC3 */
-function flawOfBooks({ markets, orders }: MarketsModel): string | undefined {
+function findBooksError({ markets, orders }: MarketsModel): string | undefined {
   for (const { market } of markets.all()) {
     const own = orders.all().filter((order) => order.market === market);
     const bids = own.filter(({ side }) => side === "buy").map(({ price }) => price);

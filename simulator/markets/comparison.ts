@@ -20,7 +20,7 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import { LedgerModel } from "../workload/ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "../workload/ledger_model_records.ts";
 import { encodeTransaction } from "../workload/transaction_bytes.ts";
-import { flawOfMarkets } from "./checks.ts";
+import { findMarketsError } from "./checks.ts";
 import { ASSETS, beginningOfTrade, comparedGenesis, ISSUER, NARROW_LIMITS, PROPOSER, TRADERS, VENUE } from "./compared_chain.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelOrder } from "./model_records.ts";
@@ -195,8 +195,8 @@ class ComparedRun {
     const [inLane, open] = [block.transactions.slice(0, lane.length), block.transactions.slice(lane.length)];
     const hashes = { lane: hashed(inLane), groups: (block.bundle ?? []).map(hashed), open: hashed(open) };
     const expected = this.#model.execute({ height, timeMs, payloads, sealed, built, bundle: groups, hashes });
-    const told = result.events?.bytes ?? new Uint8Array(0);
-    const areEventsEqual = bytesEqual(told, concatBytes(this.#markets.events.map(encodeMarketEvent)));
+    const reported = result.events?.bytes ?? new Uint8Array(0);
+    const areEventsEqual = bytesEqual(reported, concatBytes(this.#markets.events.map(encodeMarketEvent)));
     const sent = [...lane.map(({ model }) => model.content as readonly Operation[]), ...payloads.map(({ operations }) => operations)];
     const bundle = result.bundle?.map((group) => (group.isIncluded ? textOf(group.receipts) : "none"));
     const expectedBundle = this.#model.groups.map((receipts) => (receipts === undefined ? "none" : textOf(receipts)));
@@ -210,17 +210,17 @@ class ComparedRun {
       firstDifference("group", bundle ?? [], expectedBundle) ??
       (areEventsEqual
         ? undefined
-        : firstDifference("event", (decodeMarketEvents(told) ?? []).map(shown), this.#markets.events.map(shown))) ??
-      flawOfMarkets(this.#model) ??
+        : firstDifference("event", (decodeMarketEvents(reported) ?? []).map(shown), this.#markets.events.map(shown))) ??
+      findMarketsError(this.#model) ??
       this.#bookDifference() ??
       (this.#stream.chance(ROOT_CHANCE) ? this.#rootDifference(result.stateRoot) : undefined);
   }
 
   /** No part of the root: what waits at each price. */
   #bookDifference(): string | undefined {
-    const levelsOf = (own: readonly ModelOrder[], dearer: number) =>
+    const levelsOf = (own: readonly ModelOrder[], higherFee: number) =>
       [...Map.groupBy(own, ({ price }) => Number(price))]
-        .sort(([left], [right]) => dearer * (left - right))
+        .sort(([left], [right]) => higherFee * (left - right))
         .map(([price, orders]) => ({ price, size: orders.reduce((sum, { size }) => sum + Number(size), 0), orders: orders.length }));
     for (const { market } of this.#markets.markets.all()) {
       const own = this.#markets.orders.all().filter((order) => order.market === market);

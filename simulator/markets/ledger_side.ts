@@ -6,10 +6,10 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { isFunded, type ModelAccount, type ModelReceipt, type Parties } from "../workload/ledger_model_records.ts";
 import { MarketsModel } from "./model.ts";
 import { ModelHistory } from "./model_history.ts";
-import type { Acting, MarketsLedger, Way } from "./model_judge.ts";
 import { ModelMarketOperations } from "./model_operations.ts";
 import type { ModelMarketLimits } from "./model_records.ts";
 import { rootOfMarkets } from "./model_root.ts";
+import type { Acting, MarketsLedger, Way } from "./model_validation.ts";
 
 const RANGE = 2n ** 128n;
 

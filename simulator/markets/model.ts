@@ -98,8 +98,8 @@ export class MarketsModel {
     const first = markets.length === 0 ? 0 : this.height % markets.length;
     const room = { block: this.limits.tradesMax, vainLooks: this.limits.vainLooksMax };
     for (const market of [...markets.slice(first), ...markets.slice(0, first)]) {
-      this.#tellState(market);
-      this.#tellEnded(market);
+      this.#reportState(market);
+      this.#reportEnded(market);
       const earned = { fees: 0n };
       matchMarket(this.#groundOf(market, { room, earned }));
       if (earned.fees > 0n) this.money.add(`${this.parameters.venue}/0`, market.quote, { free: earned.fees });
@@ -178,21 +178,21 @@ export class MarketsModel {
     return cancelAfter !== 0 && cancelAfter < this.height;
   }
 
-  #tell(event: MarketEvent): void {
+  #notify(event: MarketEvent): void {
     (this.events as MarketEvent[]).push(event);
   }
 
-  #tellState({ told, ...market }: ModelMarket): void {
+  #reportState({ told, ...market }: ModelMarket): void {
     if (told === market.state) return;
     this.markets.set(String(market.market), { ...market, told: market.state });
-    this.#tell({ type: "market", ...market, lot: Number(market.lot), tickValue: Number(market.tickValue) });
+    this.#notify({ type: "market", ...market, lot: Number(market.lot), tickValue: Number(market.tickValue) });
   }
 
-  #tellEnded({ market }: ModelMarket): void {
+  #reportEnded({ market }: ModelMarket): void {
     const ended = this.#ended.all().filter(({ order }) => order.market === market);
     for (const { order, why } of ended.sort((left, right) => left.order.slot - right.order.slot)) {
       this.#ended.set(String(order.slot), undefined);
-      this.#tell({ type: "gone", ...toldOrder(order), why });
+      this.#notify({ type: "gone", ...reportedOrder(order), why });
     }
   }
 
@@ -221,7 +221,7 @@ export class MarketsModel {
       },
       end: (order, why) => {
         this.#close(order);
-        this.#tell({ type: "gone", ...toldOrder(order), why });
+        this.#notify({ type: "gone", ...reportedOrder(order), why });
       },
       get room() {
         return Math.min(left, room.block);
@@ -241,7 +241,7 @@ export class MarketsModel {
     const resting = { ...order, price, resting: { place, price, size: order.size } };
     this.money.reserve(order.subaccount, this.marketOf(order), { before: order, after: resting });
     this.orders.set(order.name, resting);
-    this.#tell({ type: "rested", ...toldOrder(resting), place, tillMs: order.till });
+    this.#notify({ type: "rested", ...reportedOrder(resting), place, tillMs: order.till });
   }
 
   /** Returns what the venue earns. */
@@ -270,7 +270,7 @@ export class MarketsModel {
       return { subaccount: subaccountSlot, id, fee: Number(fees[side]), left: Number(order.size - size) };
     };
     const traded = { market: market.market, price: Number(price), size: Number(size), taker };
-    this.#tell({ type: "fill", ...traded, buyer: told(buyer, "buy"), seller: told(seller, "sell") });
+    this.#notify({ type: "fill", ...traded, buyer: told(buyer, "buy"), seller: told(seller, "sell") });
     return fees.buy + fees.sell;
   }
 
@@ -285,6 +285,6 @@ export class MarketsModel {
   }
 }
 
-function toldOrder({ market, side, price, size, subaccountSlot, id }: ModelOrder) {
+function reportedOrder({ market, side, price, size, subaccountSlot, id }: ModelOrder) {
   return { market, side, price: Number(price), size: Number(size), subaccount: subaccountSlot, id };
 }

@@ -79,9 +79,9 @@ function fmix32(word: bigint): number {
 /** The resting orders that an order of this side meets, in the order in which it does. */
 function queueFor(side: Side, ground: MatchingGround): readonly ModelOrder[] {
   const placeOf = ({ resting }: ModelOrder): number => resting?.place ?? 0;
-  const dearer = side === "buy" ? 1 : -1;
+  const higherFee = side === "buy" ? 1 : -1;
   const others = ground.orders().filter((order) => isResting(order) && order.side !== side);
-  return others.sort((left, right) => dearer * Number(left.price - right.price) || placeOf(left) - placeOf(right));
+  return others.sort((left, right) => higherFee * Number(left.price - right.price) || placeOf(left) - placeOf(right));
 }
 
 const reaches = (side: Side, limit: bigint, price: bigint): boolean => (side === "sell" ? price >= limit : price <= limit);

@@ -7,8 +7,8 @@ import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from ".
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
-import type { Acting, MarketsLedger } from "./model_judge.ts";
 import { ModelOrderOperations } from "./model_orders.ts";
+import type { Acting, MarketsLedger } from "./model_validation.ts";
 
 const MONEY_END = 2n ** 52n;
 const NUMBERS_END = 2n ** 53n;
@@ -157,7 +157,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     agents.set(key, { key, slot, subaccount, owner, number, rights: "none", market: 0, till: 0 });
   }
 
-  #judgeVenue(): void {
+  #validateVenue(): void {
     this.failIf(this.acting.sender !== this.model.parameters.venue, CODES.notVenue);
   }
 
@@ -166,7 +166,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     const { assets, parameters } = this.model;
     const highest = BigInt(parameters.feeLevels.at(-1)?.fromUnits ?? 0);
     this.failIf(digits > 38n || unit * (highest > 1n ? highest : 1n) >= MONEY_END, CODES.termsOutOfRange);
-    this.#judgeVenue();
+    this.#validateVenue();
     this.failIf(!this.#ledger.hasAsset(Number(number)), CODES.assetNotRegistered);
     this.failIf(assets.get(String(number)) !== undefined, CODES.assetAdmitted);
     this.failIf(assets.all().length >= this.model.limits.assetsMax, CODES.noRoom);
@@ -178,7 +178,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
   #setMarket(fields: ModelFields): void {
     const state = STATES[Number(fields.value("state"))];
     this.failIf(state === undefined, CODES.optionUnknown);
-    this.#judgeVenue();
+    this.#validateVenue();
     const market = this.marketIn(fields);
     if (this.isFine && market !== undefined && state !== undefined) this.model.markets.set(String(market.market), { ...market, state });
   }
@@ -198,7 +198,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     );
     this.failIf(!isInRange, CODES.termsOutOfRange);
     this.failIf(base === quote, CODES.sameAsset);
-    this.#judgeVenue();
+    this.#validateVenue();
     this.failIf(assets.get(String(base)) === undefined || assets.get(String(quote)) === undefined, CODES.assetNotAdmitted);
     this.failIf(assets.get(String(quote))?.unit === 0n, CODES.assetWithoutUnit);
     this.failIf(number !== markets.all().length + 1, CODES.marketNumberWrong);

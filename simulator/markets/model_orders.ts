@@ -3,9 +3,9 @@
 import { MARKET_CODES as CODES } from "../../ledger/markets/market_codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
-import { ModelJudge } from "./model_judge.ts";
 import { assetPaid } from "./model_money.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";
+import { ModelValidation } from "./model_validation.ts";
 
 const MONEY_END = 2n ** 52n;
 const PRICES_END = 2n ** 30n;
@@ -14,7 +14,7 @@ const LAYERS = 16n;
 
 const MODES = ["limit", "immediateOrCancel", "fillOrKill", undefined, "postOnly"] as const;
 
-export class ModelOrderOperations extends ModelJudge {
+export class ModelOrderOperations extends ModelValidation {
   /** Whose orders the sender's operation is about, if it may do that there. */
   #served(fields: ModelFields, needed: "cancel" | "trade", market: number): ModelSubaccount | undefined {
     const { agents, subaccounts, timeMs } = this.model;
@@ -30,12 +30,12 @@ export class ModelOrderOperations extends ModelJudge {
     return subaccount;
   }
 
-  #judgeTill(till: bigint): void {
+  #validateTill(till: bigint): void {
     this.failIf(till >= NUMBERS_END, CODES.integerTooLarge);
     this.failIf(till !== 0n && till <= this.model.timeMs, CODES.endPassed);
   }
 
-  #judgeSize(order: Pick<ModelOrder, "side" | "price" | "size">, market: ModelMarket): void {
+  #validateSize(order: Pick<ModelOrder, "side" | "price" | "size">, market: ModelMarket): void {
     this.failIf(this.#isTooSmall(order, market), CODES.orderTooSmall);
     this.failIf(this.model.money.reserveOf(order, market) >= MONEY_END, CODES.orderTooLarge);
   }
@@ -52,7 +52,7 @@ export class ModelOrderOperations extends ModelJudge {
   }
 
   /** So many more. */
-  #judgeRoom(subaccount: ModelSubaccount | undefined, count: number): void {
+  #validateCapacity(subaccount: ModelSubaccount | undefined, count: number): void {
     if (count === 0) return;
     const { limits, orders, slots } = this.model;
     const own = subaccount === undefined ? [] : this.model.ordersOf(subaccount.name);
@@ -69,7 +69,7 @@ export class ModelOrderOperations extends ModelJudge {
     this.failIf(id >= ORDER_ID_MAX, CODES.integerTooLarge);
     this.failIf(price === 0n || price >= PRICES_END, CODES.priceOutOfRange);
     this.failIf(size === 0n, CODES.sizeZero);
-    this.#judgeTill(till);
+    this.#validateTill(till);
     const market = this.marketIn(fields);
     const subaccount = this.#served(fields, "trade", Number(fields.value("market")));
     this.failIf(market?.state === "cancelsOnly", CODES.marketClosed);
@@ -88,10 +88,10 @@ export class ModelOrderOperations extends ModelJudge {
     };
     this.failIf(this.model.orders.get(`${subaccount.name}/${id}`) !== undefined, CODES.orderExists);
     this.failIf(this.#isTooSmall(this.#counted(order, market), market), CODES.orderTooSmall);
-    this.#judgeSize(order, market);
+    this.#validateSize(order, market);
     const { free } = this.model.money.holding(subaccount.name, assetPaid(side, market));
     this.failIf(free < this.model.money.reserveOf(order, market), CODES.freeTooLow);
-    this.#judgeRoom(subaccount, 1);
+    this.#validateCapacity(subaccount, 1);
     if (this.isFine) this.model.accept(subaccount, order);
   }
 
@@ -155,17 +155,17 @@ export class ModelOrderOperations extends ModelJudge {
       this.failIf(size !== 0n && (price === 0n || price >= PRICES_END), CODES.priceOutOfRange);
     }
     this.failIf(bid.size > 0n && ask.size > 0n && bid.price >= ask.price, CODES.quoteCrossed);
-    this.#judgeTill(till);
+    this.#validateTill(till);
     const market = this.marketIn(fields);
     const subaccount = this.#served(fields, "trade", Number(fields.value("market")));
     const asked = sides.filter(({ size }) => size > 0n);
     this.failIf(market?.state === "cancelsOnly" && asked.length > 0, CODES.marketClosed);
     if (subaccount === undefined || market === undefined) return;
     this.failIf(number < subaccount.quoted, CODES.quoteTooOld);
-    for (const each of asked) this.#judgeSize(each, market);
+    for (const each of asked) this.#validateSize(each, market);
     const idOf = (side: Side): number => quoteOrderId({ market: market.market, layer: Number(layer), side });
     const fresh = asked.filter(({ side }) => this.model.orders.get(`${subaccount.name}/${idOf(side)}`) === undefined);
-    this.#judgeRoom(subaccount, fresh.length);
+    this.#validateCapacity(subaccount, fresh.length);
     if (!this.isFine) return;
     this.model.subaccounts.set(subaccount.name, { ...subaccount, quoted: number });
     for (const each of sides) this.#quoteSide(subaccount, market, { ...each, id: idOf(each.side), till: Number(till) });

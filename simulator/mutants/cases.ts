@@ -3,7 +3,7 @@
 
 import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
-import { PLAYBILL } from "../epochs/playbill.ts";
+import { PLAYBILL } from "../epochs/catalog.ts";
 import { compareMarkets } from "../markets/comparison.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
@@ -11,7 +11,7 @@ import { expandSeed } from "../scenario/expand.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { CaseName, CaseSource, Finding } from "./protocol.ts";
 
-export interface HuntCase {
+export interface MutationCase {
   readonly name: CaseName;
   /** What gave a bug away; undefined: nothing did. */
   run(): Finding | undefined | Promise<Finding | undefined>;
@@ -36,7 +36,7 @@ export function caseNamed(beginning: string): number {
   return index;
 }
 
-export function caseAt(index: number, source: CaseSource): HuntCase {
+export function caseAt(index: number, source: CaseSource): MutationCase {
   if (source === "markets") return marketsCase(index);
   const story = index < 0 ? PLAYBILL.at(index) : undefined;
   if (story !== undefined) {
@@ -52,7 +52,7 @@ export function caseAt(index: number, source: CaseSource): HuntCase {
   return clusterCase({ index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] }, expandSeed(seed));
 }
 
-function clusterCase(name: CaseName, scenario: Scenario): HuntCase {
+function clusterCase(name: CaseName, scenario: Scenario): MutationCase {
   return { name, run: () => findingOf(runScenario(scenario).violation) };
 }
 
@@ -61,7 +61,7 @@ const findingOf = (violation: Violation | undefined): Finding | undefined =>
 
 const OPERATIONS = 2_000;
 
-function marketsCase(index: number): HuntCase {
+function marketsCase(index: number): MutationCase {
   const seed = index + 1;
   const replay = ["scripts/markets.ts", "--seed", String(seed), "--operations", String(OPERATIONS)];
   return {

@@ -3,7 +3,7 @@
 /** What looks for the bug: simulated clusters, or the ledger's markets beside their model. */
 export type CaseSource = "clusters" | "markets";
 
-export interface HuntOrder {
+export interface MutationOrder {
   readonly source: CaseSource;
   /** Undefined: nothing is planted. So a case is judged without the bug. */
   readonly mutant: string | undefined;
@@ -30,23 +30,23 @@ export interface Finding {
   readonly detail: string;
 }
 
-export type HuntEvent =
+export type MutationEvent =
   | { readonly type: "case"; readonly case: CaseName }
   | { readonly type: "found"; readonly case: CaseName; readonly finding: Finding; readonly cases: number; readonly seconds: number }
   /** Time or cases are over and no invariant was violated. */
   | { readonly type: "nothing"; readonly cases: number; readonly seconds: number };
 
 /** An event, or undefined for a line that is none. */
-export function parseHuntEvent(line: string): HuntEvent | undefined {
+export function parseMutationEvent(line: string): MutationEvent | undefined {
   if (!line.startsWith("{")) return undefined;
   try {
     const value: unknown = JSON.parse(line);
     const isEvent = typeof value === "object" && value !== null && "type" in value && TYPES.includes(String(value.type));
-    return isEvent ? (value as HuntEvent) : undefined;
+    return isEvent ? (value as MutationEvent) : undefined;
   } catch {
     // Whatever else is printed is not for us.
     return undefined;
   }
 }
 
-const TYPES: readonly string[] = ["case", "found", "nothing"] satisfies readonly HuntEvent["type"][];
+const TYPES: readonly string[] = ["case", "found", "nothing"] satisfies readonly MutationEvent["type"][];

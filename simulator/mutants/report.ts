@@ -1,10 +1,10 @@
 /** What the hunt for planted bugs says: one line for each, and the summary. */
 
-import { type HuntResult, replayCommand } from "./hunting.ts";
 import type { Mutant } from "./mutant.ts";
+import { type MutationResult, replayCommand } from "./mutation_run.ts";
 
 /** One JSON line for scripts. */
-export function eventOf(result: HuntResult): { readonly type: "mutant" } & Readonly<Record<string, unknown>> {
+export function eventOf(result: MutationResult): { readonly type: "mutant" } & Readonly<Record<string, unknown>> {
   const { mutant, outcome, found, cases, unsound, stuckIn } = result;
   return {
     type: "mutant",
@@ -21,7 +21,7 @@ export function eventOf(result: HuntResult): { readonly type: "mutant" } & Reado
 }
 
 /** Some lines for people. */
-export function describeResult(result: HuntResult): string {
+export function describeResult(result: MutationResult): string {
   const { mutant, found, cases, unsound, stuckIn } = result;
   const head = `${result.outcome.padEnd(8)} ${mutant.rule.padEnd(3)} ${mutant.name.padEnd(42)} ${rounded(result.seconds).toFixed(1).padStart(6)} s`;
   const lines = [found === undefined ? `${head}  ${cases} cases` : `${head}  ${found.case.name}: ${found.finding.invariant}`];
@@ -43,7 +43,7 @@ export interface MutantSummary {
   readonly medianSecondsToKill: number | null;
 }
 
-export function summaryOf(results: readonly HuntResult[]): MutantSummary {
+export function summaryOf(results: readonly MutationResult[]): MutantSummary {
   const killed = results.filter(({ outcome }) => outcome === "killed");
   const seconds = killed.map((result) => result.seconds).sort((left, right) => left - right);
   const middle = seconds.length >> 1;

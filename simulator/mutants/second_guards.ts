@@ -19,21 +19,21 @@ const CODEC = "the codec refuses such a header";
 const PARENT_CERTIFICATE = "the parent's certificate names its view and height, and isJustificationShaped compares them with the header";
 
 export const SECOND_GUARDS: readonly SecondGuard[] = [
-  { file: RULES, function: "judgePropose", reason: "viewIsFinal", why: OWN_VIEW },
-  { file: RULES, function: "judgePropose", reason: "notCurrentView", why: OWN_VIEW },
-  { file: RULES, function: "judgeVote", reason: "viewIsFinal", why: OWN_VIEW },
-  { file: RULES, function: "judgeVote", reason: "notCurrentView", why: OWN_VIEW },
-  { file: RULES, function: "judgeVote", reason: "alreadyCommitted", why: LEFT_BY_QC },
-  { file: RULES, function: "judgeCommit", reason: "viewIsFinal", why: "finality takes the views that it passes out of pendingCommits" },
+  { file: RULES, function: "validatePropose", reason: "viewIsFinal", why: OWN_VIEW },
+  { file: RULES, function: "validatePropose", reason: "notCurrentView", why: OWN_VIEW },
+  { file: RULES, function: "validateVote", reason: "viewIsFinal", why: OWN_VIEW },
+  { file: RULES, function: "validateVote", reason: "notCurrentView", why: OWN_VIEW },
+  { file: RULES, function: "validateVote", reason: "alreadyCommitted", why: LEFT_BY_QC },
+  { file: RULES, function: "validateCommit", reason: "viewIsFinal", why: "finality takes the views that it passes out of pendingCommits" },
   {
     file: RULES,
-    function: "judgeCommit",
+    function: "validateCommit",
     reason: "alreadyCommitted",
     why: "a QC is considered once in a life; after a restart the same ballot is signed again, which is a repetition",
   },
-  { file: RULES, function: "judgeTimeout", reason: "viewIsFinal", why: OWN_VIEW },
-  { file: RULES, function: "judgeTimeout", reason: "notCurrentView", why: OWN_VIEW },
-  { file: RULES, function: "judgeTimeout", reason: "alreadyCommitted", why: LEFT_BY_QC },
+  { file: RULES, function: "validateTimeout", reason: "viewIsFinal", why: OWN_VIEW },
+  { file: RULES, function: "validateTimeout", reason: "notCurrentView", why: OWN_VIEW },
+  { file: RULES, function: "validateTimeout", reason: "alreadyCommitted", why: LEFT_BY_QC },
   { file: HEADER, function: "faultOfHeader", reason: "wrongEpoch", why: "onProposal drops it first, and a fetched block is certified" },
   {
     file: HEADER,

@@ -7,10 +7,9 @@ import { BUILDER_MUTANTS } from "./table_builders.ts";
 import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
 import { CERTIFICATE_MUTANTS } from "./table_certificates.ts";
 import { CLIENT_MUTANTS } from "./table_client.ts";
-import { CONDUCT_MUTANTS } from "./table_conduct.ts";
+import { DOUBLE_SIGN_CHECK_MUTANTS } from "./table_double_sign_check.ts";
 import { EPOCH_RULES_MUTANTS } from "./table_epoch_rules.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
-import { HEARING_MUTANTS } from "./table_hearing.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
 import { LINK_MUTANTS } from "./table_links.ts";
 import { MARKET_MUTANTS } from "./table_markets.ts";
@@ -20,13 +19,14 @@ import { REPLICA_MUTANTS } from "./table_replica.ts";
 import { RESHARING_MUTANTS } from "./table_resharing.ts";
 import { SEALED_LANE_MUTANTS } from "./table_sealed_lane.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
+import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
 import { PROPOSAL_MUTANTS, VIEW_MUTANTS, VOTE_MUTANTS } from "./table_views.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...SIGNING_MUTANTS,
   ...PERSISTENCE_MUTANTS,
-  ...HEARING_MUTANTS,
+  ...DOUBLE_SIGN_CHECK_MUTANTS,
   ...CERTIFICATE_MUTANTS,
   ...PROPOSAL_MUTANTS,
   ...VIEW_MUTANTS,
@@ -41,7 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...BUILDER_MUTANTS,
   ...MARKET_MUTANTS,
   ...CLIENT_MUTANTS,
-  ...CONDUCT_MUTANTS,
+  ...SLASHING_MUTANTS,
   ...EPOCH_MUTANTS,
   ...LINK_MUTANTS,
   ...EPOCH_RULES_MUTANTS,

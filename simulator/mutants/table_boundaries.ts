@@ -4,7 +4,7 @@ import type { Mutant } from "./mutant.ts";
 
 const END = "engine/replica/epochs/epoch_end.ts";
 const FLOW = "engine/replica/epochs/epoch_flow.ts";
-const TELL = 'else if (from.type === "validator") tellBoundary(';
+const TELL = 'else if (from.type === "validator") notifyBoundary(';
 
 export const BOUNDARY_MUTANTS: readonly Mutant[] = [
   {
@@ -43,7 +43,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     class: "epochs",
     file: FLOW,
     find: TELL,
-    replace: 'else if (from.type === "relay") tellBoundary(',
+    replace: 'else if (from.type === "relay") notifyBoundary(',
     what: "A validator that speaks of an ended epoch is not told how it ended.",
     scenario: "epochs/has-to-be-told",
   },
@@ -63,7 +63,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     class: "epochs",
     file: FLOW,
     find: TELL,
-    replace: 'else if (from.type === "validator" && context.place.self !== undefined) tellBoundary(',
+    replace: 'else if (from.type === "validator" && context.place.self !== undefined) notifyBoundary(',
     what: "A member that has left answers nobody once it holds the proof.",
     scenario: "epochs/leaver-gone",
   },
@@ -142,7 +142,7 @@ export const BOUNDARY_MUTANTS: readonly Mutant[] = [
     rule: "E33",
     class: "epochs",
     file: "storage/file_store.ts",
-    find: "snapshotHeight - this.#limits.joiningBlocks + 1",
+    find: "snapshotHeight - this.#limits.stateSyncBlocks + 1",
     replace: "snapshotHeight",
     what: "History is pruned up to the oldest snapshot, though a start reads the blocks before it.",
     scenario: "epochs/prune-and-crash",

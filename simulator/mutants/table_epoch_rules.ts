@@ -82,7 +82,7 @@ export const EPOCH_RULES_MUTANTS: readonly Mutant[] = [
     name: "stopped-store-proves-readiness",
     rule: "E42",
     class: "epochs",
-    file: "engine/replica/epochs/answer_flow.ts",
+    file: "engine/replica/epochs/readiness_flow.ts",
     find: "  if (isStaying && context.consensus.status.hasStoppedSigning) return;\n",
     replace: "",
     what: "A validator that cannot sign counts towards the quorum of the next set.",

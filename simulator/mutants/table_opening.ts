@@ -3,15 +3,15 @@
 import type { Mutant } from "./mutant.ts";
 
 const FLOW = "engine/replica/sealing/opening_flow.ts";
-const JUDGE = "engine/sealing/opening/judge.ts";
+const JUDGE = "engine/sealing/opening/validate.ts";
 const WORK = "engine/sealing/opening/work.ts";
 const OPENING = "engine/sealing/opening/openings.ts";
 
 const OUR_LIST = '  if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);';
 const OPENING_IMPORT = {
   file: "engine/replica/replica.ts",
-  find: "import { acceptOpeningMessage, onOpeningTimer, tendOpenings }",
-  replace: "import { acceptOpeningMessage, onOpeningTimer, openFinalBlock, tendOpenings }",
+  find: "import { acceptOpeningMessage, advanceOpenings, onOpeningTimer }",
+  replace: "import { acceptOpeningMessage, onOpeningTimer, openFinalBlock, advanceOpenings }",
 };
 
 /** Opens the block as if it were final, with our ballot of this kind for it. */
@@ -108,8 +108,8 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     rule: "SL5",
     class: "sealing",
     file: FLOW,
-    find: "  if (!judgeOpenings({ suite, key, items, openings })) return undefined;\n",
-    replace: "  if (openings.length !== items.length || judgeOpenings === undefined) return undefined;\n",
+    find: "  if (!validateOpenings({ suite, key, items, openings })) return undefined;\n",
+    replace: "  if (openings.length !== items.length || validateOpenings === undefined) return undefined;\n",
     what: "Openings that come with final blocks are believed.",
     needs: "Somebody who catches up from a liar.",
     scenario: "sealed_lied_catch_up",

@@ -246,7 +246,7 @@ export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
     file: "ledger/transactions/transaction_executor.ts",
     find: "    if (!opened.ok) return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    this.#reader.load(transaction);\n",
     replace:
-      "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#judgeEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    }\n",
+      "    this.#reader.load(transaction);\n    if (!opened.ok) {\n      if (this.#validateEnvelope(0) !== undefined) this.#state.accounts.move(this.#feeSlot, this.#payer, this.#fee, 0);\n      return { hash, code: CODES[opened.reason], operationCodes: NO_CODES };\n    }\n",
     what: "The fee of a sealed transaction that cannot be opened goes back to its sender.",
     scenario: "sealed_calm",
   },

@@ -3,7 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const LOADING = "engine/replica/state_sync/loading.ts";
-const JOINER = "engine/replica/state_sync/joiner.ts";
+const JOINER = "engine/replica/state_sync/state_sync.ts";
 const SETS = "engine/replica/state_sync/followed_sets.ts";
 const KNOWN = "engine/replica/state_sync/known_blocks.ts";
 const RETIRED = "A Byzantine validator that holds a quorum of retired keys.";

@@ -120,8 +120,8 @@ export function validatorsTouched(action: FaultAction, count: number): readonly 
   switch (action.type) {
     case "partition":
       return all.filter((validator) => {
-        const heard = new Set(action.groups.filter((group) => group.includes(validator)).flat());
-        return all.some((other) => other !== validator && !heard.has(other));
+        const observed = new Set(action.groups.filter((group) => group.includes(validator)).flat());
+        return all.some((other) => other !== validator && !observed.has(other));
       });
     case "message":
       return [action.message.to];

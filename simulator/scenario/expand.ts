@@ -19,7 +19,7 @@ import {
   viewMsOf,
 } from "./expand_cluster.ts";
 import { drawFaults, drawSealedFaults, drawSwarm, FAULTS_MAX } from "./expand_faults.ts";
-import { drawBoundaryFaults, drawEpochRules, drawJoining, drawMembers } from "./expand_members.ts";
+import { drawBoundaryFaults, drawEpochRules, drawMembers, drawStateSync } from "./expand_members.ts";
 import { createCountedBudget, createLossBudget, type LossBudget } from "./loss_budget.ts";
 import type { Protocol, Scenario } from "./manifest.ts";
 
@@ -53,7 +53,7 @@ export function expandEpochSeed(seed: number): Scenario {
   const frame = { seed, name: `epoch seed ${seed}`, weights: new Array<number>(validators).fill(1), application: "ledger" } as const;
   const drawn = drawScenario(frame, { stream, budget: createCountedBudget(sparedByEverySet(members)) });
   const faults = [...drawn.faults, ...drawBoundaryFaults(stream("boundary faults"), validators)];
-  const protocol = { ...drawn.protocol, ...drawJoining(stream("joining")) };
+  const protocol = { ...drawn.protocol, ...drawStateSync(stream("joining")) };
   return { ...drawn, protocol, members: drawEpochRules(stream("epoch rules"), members), faults };
 }
 

@@ -53,7 +53,7 @@ export function drawEpochRules(stream: Stream, members: MembersPlan): MembersPla
 }
 
 /** On some chains whoever is far behind begins with a snapshot of others (E30), on half of those with a checkpoint above or below it (E25). */
-export function drawJoining(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
+export function drawStateSync(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
   if (!stream.chance(0.2)) return {};
   const commonHeightsApart = stream.pick([4, 8, 16]);
   const checkpoints = stream.chance(0.5) ? { checkpointDepth: stream.below(2 * commonHeightsApart) } : {};

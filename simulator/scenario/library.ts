@@ -13,11 +13,11 @@ export interface LibraryEntry {
   readonly purpose: string;
 }
 
-export const DRILLS_DIRECTORY = path.join(import.meta.dirname, "drills");
+export const CHAOS_DIRECTORY = path.join(import.meta.dirname, "drills");
 
 /** Drills first; each part in code unit order. */
 export function listLibrary(): readonly LibraryEntry[] {
-  return [DRILLS_DIRECTORY, CORPUS_DIRECTORY].flatMap((directory) =>
+  return [CHAOS_DIRECTORY, CORPUS_DIRECTORY].flatMap((directory) =>
     listScenariosIn(directory).map((name) => {
       const file = path.join(directory, `${name}.yaml`);
       return { name, file, purpose: purposeOf(readFileSync(file, "utf8")) };

@@ -316,7 +316,7 @@ export const OPEN_STRATEGIES = [
 ] as const;
 
 /** Strategies that need a scenario of their own to matter: seeds do not draw them. */
-export const DRILL_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches", "toggledClaims"] as const;
+export const CHAOS_STRATEGIES = ["poisonedBlocks", "otherBodies", "otherOpenings", "forgedBatches", "toggledClaims"] as const;
 
 /** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */
 export const SEALED_STRATEGIES = [
@@ -335,7 +335,7 @@ export const SEALED_STRATEGIES = [
 /** Strategies of proposers against builders: they do nothing where a scenario has none. */
 export const PROPOSER_STRATEGIES = ["bidCensoring", "bundleCopying", "swappedTail", "colludingLane", "unbidBundle"] as const;
 
-export const STRATEGIES = [...OPEN_STRATEGIES, ...DRILL_STRATEGIES, ...SEALED_STRATEGIES, ...PROPOSER_STRATEGIES] as const;
+export const STRATEGIES = [...OPEN_STRATEGIES, ...CHAOS_STRATEGIES, ...SEALED_STRATEGIES, ...PROPOSER_STRATEGIES] as const;
 export type StrategyName = (typeof STRATEGIES)[number];
 
 export interface ByzantineRole {

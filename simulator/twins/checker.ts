@@ -8,7 +8,7 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { Violation } from "../checks/checker.ts";
-import { instanceCountOf, instanceName, seatsOf, type TwinsScenario, validatorOf } from "./scenario.ts";
+import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
 
 /** `detail` is for people; instances are named as in scenario files. */
 export type TwinsViolation = Pick<Violation, "invariant" | "kind" | "detail">;
@@ -69,7 +69,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
         );
       chain.push(blockHash);
       if (honest[instance] !== true) continue;
-      judgeEpoch(instance, header);
+      validateEpoch(instance, header);
       const first = agreed[header.height];
       agreed[header.height] ??= { instance, blockHash };
       if (first === undefined || first.blockHash === blockHash) continue;
@@ -80,7 +80,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     }
   }
 
-  function judgeEpoch(instance: number, { height, epoch, end }: FinalBlock["header"]): void {
+  function validateEpoch(instance: number, { height, epoch, end }: FinalBlock["header"]): void {
     const wanted = closingHeight !== undefined && height > closingHeight ? 1 : 0;
     if (epoch !== wanted)
       unsafe(
@@ -132,7 +132,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
 
   return {
     effect(instance, effect, epoch = 0) {
-      const holderOf = (seat: number): number => seatsOf(scenario.validators, epoch)[seat] ?? seat;
+      const holderOf = (seat: number): number => activeValidatorsOf(scenario.validators, epoch)[seat] ?? seat;
       if (effect.type === "castProposal" && effect.header.end?.closingHash === ZERO_HASH)
         closings.set(effect.blockHash, closings.get(effect.blockHash) ?? false);
       if (effect.type === "finalize") isEndedByTail ||= effect.tail !== undefined;

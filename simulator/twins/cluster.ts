@@ -64,10 +64,10 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
 
   function send(from: Instance, to: Instance, input: ConsensusInput): void {
     if (from.epoch === to.epoch) post(to, input);
-    else if (from.commitPeers.includes(to)) tellEnd(from.epoch > to.epoch ? { from, to } : { from: to, to: from });
+    else if (from.commitPeers.includes(to)) reportEnd(from.epoch > to.epoch ? { from, to } : { from: to, to: from });
   }
 
-  function tellEnd({ from, to }: Record<"from" | "to", Instance>): void {
+  function reportEnd({ from, to }: Record<"from" | "to", Instance>): void {
     if (from.proof !== undefined && to.proof === undefined) post(to, from.proof);
   }
 
@@ -77,7 +77,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     if (by.proof !== undefined || closing === undefined || !isClosing(closing)) return;
     by.proof = { type: "synced", headers: [...by.finalHeaders], certificate, tail };
     enterNextEpoch(stage, by, { ...closing, blockHash: hashHeader(closing) });
-    for (const to of by.commitPeers) tellEnd({ from: by, to });
+    for (const to of by.commitPeers) reportEnd({ from: by, to });
     start(by);
   }
 
@@ -207,7 +207,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   function catchUp(by: Instance): void {
     let best = by;
     for (const peer of by.peers) if (peer.finalHeaders.length > best.finalHeaders.length) best = peer;
-    if (best.epoch > by.epoch) return tellEnd({ from: best, to: by });
+    if (best.epoch > by.epoch) return reportEnd({ from: best, to: by });
     const headers = best.finalHeaders.slice(by.finalHeaders.length);
     if (best === by || best.finalCertificate === undefined) return;
     post(by, { type: "synced", headers, certificate: best.finalCertificate });

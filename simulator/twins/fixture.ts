@@ -21,7 +21,7 @@ import type { PeerKey, Sender } from "../../types/sender.ts";
 import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
-import { seatsOf } from "./scenario.ts";
+import { activeValidatorsOf } from "./scenario.ts";
 import { blsPublicKeyOf, createRememberedSignatures, ed25519PublicKeyOf } from "./signatures.ts";
 
 /** The clock stands still within a slot and jumps by this between slots: beyond every deadline and repetition. */
@@ -78,11 +78,11 @@ export function createTwinsFixture(validators: number): TwinsFixture {
   }
 
   function options(validator: number, harness: ConsensusHarness, closing?: FinalHead): ConsensusOptions {
-    const { domain, set, seatOf } = at(closing === undefined ? 0 : 1);
+    const { domain, set, validatorIndexOf } = at(closing === undefined ? 0 : 1);
     const { bls, verifyEd25519 } = signatures;
-    const common = { domain, validators: set, self: seatOf[validator], bls, verifyEd25519, config: CONFIG, harness };
+    const common = { domain, validators: set, self: validatorIndexOf[validator], bls, verifyEd25519, config: CONFIG, harness };
     if (closing === undefined) return { ...common, recovered: GENESIS_STATE };
-    const start = { height: closing.height, view: closing.view, newcomers: [seatOf[validators] as ValidatorIndex] };
+    const start = { height: closing.height, view: closing.view, newcomers: [validatorIndexOf[validators] as ValidatorIndex] };
     return { ...common, recovered: { ...GENESIS_STATE, finalHead: closing }, start };
   }
 
@@ -93,7 +93,7 @@ export function createTwinsFixture(validators: number): TwinsFixture {
     options,
     vote: (validator, ballot) => ({
       ballot,
-      validator: at(ballot.epoch).seatOf[validator] as ValidatorIndex,
+      validator: at(ballot.epoch).validatorIndexOf[validator] as ValidatorIndex,
       signature: signatures.sign(validator, messageOf(ballot)),
     }),
     sign({ epoch, proposer, view }, blockHash) {
@@ -106,7 +106,7 @@ export function createTwinsFixture(validators: number): TwinsFixture {
     },
     header: ({ proposer, instance, ...place }) => ({
       ...place,
-      proposer: at(place.epoch).seatOf[proposer] as ValidatorIndex,
+      proposer: at(place.epoch).validatorIndexOf[proposer] as ValidatorIndex,
       bodyRoot: EMPTY_BODY,
       transactionCount: 0,
       bodyBytes: 0,
@@ -121,12 +121,12 @@ interface FixedEpoch {
   readonly set: ValidatorSetContext;
   readonly domain: SigningDomain;
   /** By validator, the newcomer among them; undefined: it has none. */
-  readonly seatOf: readonly (ValidatorIndex | undefined)[];
+  readonly validatorIndexOf: readonly (ValidatorIndex | undefined)[];
   readonly senders: readonly Sender[];
 }
 
 function epochOf(validators: number, epoch: Epoch): FixedEpoch {
-  const seats = seatsOf(validators, epoch);
+  const seats = activeValidatorsOf(validators, epoch);
   const set = validatorSetContext({
     epoch,
     validators: seats.map((validator) => ({
@@ -137,14 +137,14 @@ function epochOf(validators: number, epoch: Epoch): FixedEpoch {
       weight: 1,
     })),
   });
-  const seatOf = Array.from({ length: validators + 1 }, (_, validator) =>
+  const validatorIndexOf = Array.from({ length: validators + 1 }, (_, validator) =>
     seats.includes(validator) ? ValidatorIndex.of(seats.indexOf(validator)) : undefined,
   );
-  const senders = seatOf.map((seat, validator): Sender => {
+  const senders = validatorIndexOf.map((seat, validator): Sender => {
     const peer = `validator ${validator}` as PeerKey;
     return seat === undefined ? { type: "relay", peer } : { type: "validator", validator: seat, peer };
   });
-  return { seats, set, domain: { chainId: CHAIN_ID, epoch, validatorSetHash: set.hash }, seatOf, senders };
+  return { seats, set, domain: { chainId: CHAIN_ID, epoch, validatorSetHash: set.hash }, validatorIndexOf, senders };
 }
 
 const GENESIS_STATE: RecoveredConsensus = {

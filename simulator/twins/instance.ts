@@ -6,7 +6,7 @@ import type { BlockHeader, EpochEnd, Proposal } from "../../types/blocks/block.t
 import { type BlockHash, Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { TwinsFixture } from "./fixture.ts";
-import { instanceCountOf, seatsOf, type TwinsScenario, validatorOf } from "./scenario.ts";
+import { activeValidatorsOf, instanceCountOf, type TwinsScenario, validatorOf } from "./scenario.ts";
 
 export type Build = Extract<ConsensusEffect, { type: "build" }>;
 export type Synced = Extract<ConsensusInput, { type: "synced" }>;
@@ -67,7 +67,7 @@ export function enterNextEpoch(stage: Stage, instance: Instance, closing: FinalH
 }
 
 function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalHead | undefined): Consensus {
-  const seats = seatsOf(scenario.validators, closing === undefined ? 0 : 1);
+  const seats = activeValidatorsOf(scenario.validators, closing === undefined ? 0 : 1);
   const leaders = scenario.rounds.map(({ leader }) =>
     ValidatorIndex.of(seats.indexOf(seats.includes(leader) ? leader : scenario.validators)),
   );

@@ -26,7 +26,7 @@ export interface Ending {
   /** For somebody, by the certificate of a tail block. */
   readonly byTail: boolean;
   /** More than one closing block had a QC. */
-  readonly withRivals: boolean;
+  readonly withConflicts: boolean;
 }
 
 /** Views within which all must recover. One may be needed to bring all to one view; then a view is lost when its leader is twinned,
@@ -49,7 +49,7 @@ export function playScenario(fixture: TwinsFixture, scenario: TwinsScenario): Ou
     checker.report({ invariant: "noCrash", kind: "crash", detail: `an instance stopped with ${detail}` });
   }
   const { violations, evidenceCount } = checker;
-  const ending = { beforeHeal, byTail: checker.isEndedByTail, withRivals: checker.certifiedClosings > 1 };
+  const ending = { beforeHeal, byTail: checker.isEndedByTail, withConflicts: checker.certifiedClosings > 1 };
   const outcome = { violations, heightBeforeHeal, recoveryViews, evidenceCount, stepCount: cluster.stepCount };
   return scenario.boundary === undefined ? outcome : { ...outcome, ending };
 }

@@ -66,8 +66,8 @@ function failureText(failure: Failure, { space, path }: TwinsReport): readonly s
   return [`${KINDS[kind]} (${invariant}): ${detail}`, "as a scenario file:", formatScenario(scenario).trimEnd(), `replay: ${replay}`];
 }
 
-const boundariesText = ({ beforeHeal, byTail, withRivals }: BoundaryTallies): string =>
-  `${beforeHeal} ended their epoch before the heal, ${byTail} by a tail block, ${withRivals} had several certified closing blocks`;
+const boundariesText = ({ beforeHeal, byTail, withConflicts }: BoundaryTallies): string =>
+  `${beforeHeal} ended their epoch before the heal, ${byTail} by a tail block, ${withConflicts} had several certified closing blocks`;
 
 const KINDS = { safety: "a safety violation", liveness: "no progress", crash: "a crash" } as const;
 

@@ -33,7 +33,7 @@ export const instanceCountOf = ({ validators, twins, boundary }: TwinsCast): num
   validators + twins.length + (boundary === undefined ? 0 : 1);
 
 /** The validator behind each seat. The newcomer has the first one, so that no seat keeps its number. */
-export function seatsOf(validators: number, epoch: number): readonly number[] {
+export function activeValidatorsOf(validators: number, epoch: number): readonly number[] {
   const first = Array.from({ length: validators }, (_, validator) => validator);
   return epoch === 0 ? first : [validators, ...first.slice(0, -1)];
 }

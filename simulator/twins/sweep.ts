@@ -71,8 +71,8 @@ function playInto(tallies: Tallies, fixture: TwinsFixture, scenario: TwinsScenar
   if (outcome.evidenceCount > 0) tallies.withEvidence++;
   tallies.recoveryViewsMax = Math.max(tallies.recoveryViewsMax, outcome.recoveryViews);
   if (outcome.ending !== undefined) {
-    tallies.boundaries ??= { beforeHeal: 0, byTail: 0, withRivals: 0 };
-    for (const kind of ["beforeHeal", "byTail", "withRivals"] as const) if (outcome.ending[kind]) tallies.boundaries[kind]++;
+    tallies.boundaries ??= { beforeHeal: 0, byTail: 0, withConflicts: 0 };
+    for (const kind of ["beforeHeal", "byTail", "withConflicts"] as const) if (outcome.ending[kind]) tallies.boundaries[kind]++;
   }
   return gravestOf(outcome.violations);
 }

@@ -187,11 +187,11 @@ export function lossOf(
   now: { readonly headHeight: number; readonly verdict: string; readonly keyId?: string | undefined },
 ): string | undefined {
   if (entry.isFinal || !entry.isSigned || entry.truth?.type === "refused") return undefined;
-  const told = [...entry.refusals.entries()];
-  const claimed = told.find(([code]) => code === "alreadyFinal" || code === "alreadyOrdered");
+  const reported = [...entry.refusals.entries()];
+  const claimed = reported.find(([code]) => code === "alreadyFinal" || code === "alreadyOrdered");
   if (claimed !== undefined) return `validator ${claimed[1].validator} answered ${claimed[0]}`;
   if (entry.expiryHeight !== undefined && entry.expiryHeight <= now.headHeight) return undefined;
-  const reasons = told.filter(([code]) => !HELD_CODES.has(code));
+  const reasons = reported.filter(([code]) => !HELD_CODES.has(code));
   if (reasons.length === 0) return entry.answers > 0 ? "it was accepted" : "nobody answered";
   if (now.verdict !== "ok") return undefined;
   if (entry.metOtherKey === true || reasons.some(([code]) => TEMPORARY_REASONS.has(code))) return undefined;

@@ -11,7 +11,7 @@ import type { ReadEnvelope } from "./envelope_bytes.ts";
 import type { ModelSealed } from "./ledger_model_records.ts";
 
 /** What the model judges of it. */
-export const judgedOf = ({ payload, envelope }: Submitted): TransactionPayload | { readonly envelope: ReadEnvelope } | undefined =>
+export const checkedOf = ({ payload, envelope }: Submitted): TransactionPayload | { readonly envelope: ReadEnvelope } | undefined =>
   payload ?? (envelope === undefined ? undefined : { envelope });
 
 /** What a client sealed, as the model executes it. */
@@ -45,7 +45,7 @@ export function isOfChangingSets([kind]: Uint8Array): boolean {
 }
 
 /** Why a transaction must not be final, whatever it does. */
-export function flawOfFinal(
+export function findFinalError(
   known: Submitted | undefined,
   bytes: Uint8Array,
   { isLedger }: { readonly isLedger: boolean },

@@ -30,7 +30,7 @@ import {
   predictedReceipts,
   type Report,
 } from "./audited_height.ts";
-import { flawOfFinal, isKeygenMessage, isOfChangingSets, isWrongRefusal, judgedOf, sealedOf } from "./audited_transaction.ts";
+import { checkedOf, findFinalError, isKeygenMessage, isOfChangingSets, isWrongRefusal, sealedOf } from "./audited_transaction.ts";
 import { type AuditorOptions, INTERESTS } from "./auditor_options.ts";
 import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
@@ -248,7 +248,7 @@ class Audit {
         transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }
-      const flaw = flawOfFinal(known, bytes, { isLedger: this.#isLedger });
+      const flaw = findFinalError(known, bytes, { isLedger: this.#isLedger });
       if (flaw !== undefined) {
         const detail = `The final block ${blockHash} at height ${header.height} holds transaction ${hash}, ${flaw}.`;
         this.#report("everyTransactionAnswered", { kind: "safety", atUs: by.atUs, validators: [by.validator], detail });
@@ -339,7 +339,7 @@ class Audit {
     if (!this.#isHonest(validator) || this.#answersAreLate) return;
     const refused = this.#promises.noteAnswered(fact, entry?.expiryHeight);
     if (refused !== undefined) this.#report("everyTransactionAnswered", { kind: "safety", atUs, validators: [validator], detail: refused });
-    const judged = entry === undefined ? undefined : judgedOf(entry);
+    const judged = entry === undefined ? undefined : checkedOf(entry);
     if (judged === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
     const verdict = describeCode(this.#predictor.judge(judged));
@@ -372,7 +372,7 @@ class Audit {
     const headHeight = this.#predictor.height;
     for (const entry of this.#answers.submitted.values()) {
       if (entry.isFinal || !entry.isSigned) continue;
-      const verdict = describeCode(this.#predictor.judge(judgedOf(entry)));
+      const verdict = describeCode(this.#predictor.judge(checkedOf(entry)));
       const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
       if (loss === undefined) continue;
       const detail = describeLoss(entry, loss, { headHeight, verdict });

@@ -8,8 +8,8 @@ import { type BlockHeader, isClosing } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
 import type { SignedSeatAnswer } from "../../types/members/member_request.ts";
-import type { Member, MembersParameters, Voice } from "../../types/members/members.ts";
-import { seatOf, type Validator, type ValidatorSet, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import type { AdmissionVote, Member, MembersParameters } from "../../types/members/members.ts";
+import { type Validator, type ValidatorSet, type ValidatorSetContext, validatorIndexOf } from "../../types/votes/validator_set.ts";
 import { KeyModel } from "./key_model.ts";
 
 type Seats = readonly Validator[];
@@ -23,7 +23,7 @@ interface Wish {
   readonly isAbsence?: boolean;
 }
 
-interface Cut {
+interface SetSelection {
   readonly next: ValidatorSetContext;
   readonly timeMs: TimestampMs;
   readonly newcomers: readonly ValidatorIndex[];
@@ -51,7 +51,7 @@ export class EpochModel {
   #key: KeyModel | undefined;
   #hasSelected = false;
   #start: Pick<EpochState, "startHeight" | "startView" | "startMs" | "newcomers">;
-  #cut: Cut | undefined;
+  #cut: SetSelection | undefined;
   /** Until when. */
   #passedOver = new Map<AccountId, TimestampMs>();
   #retryMs = TimestampMs.of(0);
@@ -124,7 +124,7 @@ export class EpochModel {
     else this.#handOver(cut, header, members);
   }
 
-  #handOver(cut: Cut, { height, timeMs }: BlockHeader, members: readonly Member[]): void {
+  #handOver(cut: SetSelection, { height, timeMs }: BlockHeader, members: readonly Member[]): void {
     const [status, isDealt] = [this.#keygen?.status, this.#isDealt()];
     const isFresh = this.#key?.isSpent({ next: this.waiting, present: this.present.set.validators, status }) === true;
     const outcome = this.#custody?.handOver({ ...cut, height, timeMs, patienceMs: this.#parameters.answerMs, isFresh });
@@ -136,7 +136,7 @@ export class EpochModel {
       if (isDealt) this.#key.add(this.waiting, tried);
       if (!isDealt || tried.phase === "answering") failed.push(...tried.missing, ...(isDealt ? [] : tried.barred));
     }
-    this.#giveUp(this.#seatsAt(failed), timeMs, members);
+    this.#giveUp(this.#activeValidatorsAt(failed), timeMs, members);
   }
 
   /** Does the handover under way deal the present key? */
@@ -144,12 +144,12 @@ export class EpochModel {
     return this.#custody?.nextSharing !== undefined;
   }
 
-  #seatsAt(places: readonly number[]): Seats {
+  #activeValidatorsAt(places: readonly number[]): Seats {
     return this.waiting.filter((_, place) => places.includes(place));
   }
 
   #newcomers(): Seats {
-    return this.#seatsAt(this.#cut?.newcomers ?? []);
+    return this.#activeValidatorsAt(this.#cut?.newcomers ?? []);
   }
 
   #silent(): Seats {
@@ -176,7 +176,7 @@ export class EpochModel {
       this.#retryMs = untilMs;
       return;
     }
-    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(seatOf(seat).member, untilMs);
+    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(validatorIndexOf(seat).member, untilMs);
     for (const [member, ms] of this.#passedOver) {
       if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
     }
@@ -187,26 +187,31 @@ export class EpochModel {
   }
 
   /** E43: the convicted go by themselves, and turns count for proofs. */
-  #removalAt(timeMs: TimestampMs, members: readonly Member[]): Cut | undefined {
-    const down = this.present.set.validators.filter((seat) => members.some((row) => row.lostTurns > 0 && hasSeat([seat], row.id)));
+  #removalAt(timeMs: TimestampMs, members: readonly Member[]): SetSelection | undefined {
+    const down = this.present.set.validators.filter((seat) =>
+      members.some((row) => row.lostTurns > 0 && isActiveValidator([seat], row.id)),
+    );
     const convicted = members.filter(({ convictedMs }) => convictedMs > 0);
     const cut = this.#cutAt(timeMs, convicted, { proven: [], down });
     const seats = cut?.next.set.validators ?? [];
     if (cut !== undefined) cut.down = [];
     for (const seat of seats) if (!hasKey(down, seat)) cut?.answered.add(seat.ed25519PublicKey);
-    return convicted.some((row) => row.isSeated && isJailed(row) && !hasSeat(seats, row.id)) ? cut : undefined;
+    return convicted.some((row) => row.isSeated && isJailed(row) && !isActiveValidator(seats, row.id)) ? cut : undefined;
   }
 
-  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): Cut | undefined {
+  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): SetSelection | undefined {
     const { epoch, validators: present } = this.present.set;
     const wishes = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
     wishes.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
     const down = lesson?.down ?? [];
     const seats = grant(present, wishes, { seatsMax: this.#parameters.seatsMax, down });
     const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
-    const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !hasSeat(seats, member.id));
+    const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
     if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
-    const next = validatorSetContext({ epoch: Epoch.next(epoch), validators: seats.map((each) => ({ ...each, seat: seatOf(each) })) });
+    const next = validatorSetContext({
+      epoch: Epoch.next(epoch),
+      validators: seats.map((each) => ({ ...each, seat: validatorIndexOf(each) })),
+    });
     const newcomers = strangersIn(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
     this.#hasSelected = true;
     return { next, timeMs, newcomers, answered: new Set(), down, readyHeight: undefined };
@@ -216,13 +221,13 @@ export class EpochModel {
     const { id: member, leavingMs, convictedMs, absentMs } = row;
     const present = this.present.set.validators;
     /** When the voice came that made more than two thirds. */
-    const decidedMs = (voices: readonly Voice[]): number | undefined =>
+    const decidedMs = (voices: readonly AdmissionVote[]): number | undefined =>
       voices
-        .filter((voice) => hasSeat(present, voice.member) && nowMs - voice.timeMs < this.#parameters.voiceMs)
+        .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
         .sort((left, right) => left.timeMs - right.timeMs)
         .find((_, before) => 3 * (before + 1) > 2 * present.length)?.timeMs;
     const goingMs = leavingMs || decidedMs(row.expelling);
-    const isSeated = hasSeat(present, member);
+    const isSeated = isActiveValidator(present, member);
     const seat = { ...row.keys, weight: 1, seat: { member, store: row.store } };
     const isWelcome = isSeated || (absentMs === 0 && (row.isAdmitted || decidedMs(row.admitting) !== undefined));
     const waitedMs = this.#passedOver.get(member) ?? 0;
@@ -255,24 +260,24 @@ function grant(present: Seats, wishes: readonly Wish[], { seatsMax, down }: { re
   for (let before: Seats | undefined; before !== seats; ) {
     before = seats;
     for (const wish of open) isGranted(wish);
-    const successor = open.find(({ member }) => !hasSeat(present, member));
+    const successor = open.find(({ member }) => !isActiveValidator(present, member));
     if (successor !== undefined) open.some((wish) => wish.seat === undefined && isGranted(wish, successor));
   }
   return seats;
 }
 
 function withWish(seats: Seats, { member, seat }: Wish): Seats {
-  const place = seats.findIndex((each) => seatOf(each).member === member);
+  const place = seats.findIndex((each) => validatorIndexOf(each).member === member);
   return seats.toSpliced(place < 0 ? seats.length : place, 1, ...(seat === undefined ? [] : [seat]));
 }
 
 const faults = (seats: Seats): number => Math.floor((seats.length - 1) / 3);
 const hasKey = (seats: Seats, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
 const canDoWithout = (seats: Seats, down: Seats): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
-const hasSeat = (seats: Seats, member: AccountId): boolean => seats.some((seat) => seatOf(seat).member === member);
+const isActiveValidator = (seats: Seats, member: AccountId): boolean => seats.some((seat) => validatorIndexOf(seat).member === member);
 const isJailed = ({ convictedMs, requestedMs }: Member): boolean => convictedMs >= requestedMs;
 const nameOf = (seat: Validator): string =>
-  [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), seatOf(seat).store].join();
+  [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), validatorIndexOf(seat).store].join();
 
 /** Seats whose keys or store the other set lacks. */
 function strangersIn(seats: Seats, others: Seats): Seats {

@@ -6,8 +6,8 @@
 import type { OperationCodeName, TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
-import type { Outcome } from "./courier.ts";
 import { type Actor, type Client, FEE_ASSET, feeOf, RARE_ASSET, SECOND_ASSET, WHALE_AMOUNT } from "./genesis.ts";
+import type { Outcome } from "./simulated_client.ts";
 import { compose, copy, linked, operation, payeeOf, send, type Traffic, transferTo, ZERO_ACCOUNT } from "./traffic.ts";
 import { freshAccount, TOO_MUCH } from "./valid_traffic.ts";
 
@@ -142,14 +142,14 @@ const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName, 
   },
   insufficientForFee(traffic, client, atUs) {
     // Two at one validator while there is money for one: it takes one, and the other may come again.
-    const validator = traffic.courier.pickValidator(atUs);
+    const validator = traffic.simulatedClient.pickValidator(atUs);
     for (let count = 0; count < 2; count++) send(traffic, client, compose(traffic, client.poor, [accountOf(client)]), { atUs, validator });
     const refill = operation("transfer", { asset: FEE_ASSET, account: client.poor.account, amount: BigInt(feeOf(1)) });
     if (traffic.stream.chance(0.5)) send(traffic, client, compose(traffic, client.wild, [refill]), { atUs: atUs + 1_000_000 });
   },
   feeOverflow(traffic, client, atUs) {
     // The mint's debits have room for one fee: of two at one validator the second would overflow.
-    const validator = traffic.courier.pickValidator(atUs);
+    const validator = traffic.simulatedClient.pickValidator(atUs);
     const { mint } = traffic.cast;
     for (let count = 0; count < 2; count++) send(traffic, client, compose(traffic, mint, [accountOf(client)]), { atUs, validator });
   },
@@ -177,7 +177,7 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
   /** One nonce for two transactions at two validators: at most one of them ever pays. */
   oneNonceTwice(traffic, client, atUs) {
     const nonce = client.wild.nonce++;
-    const validator = traffic.courier.pickValidator(atUs);
+    const validator = traffic.simulatedClient.pickValidator(atUs);
     send(traffic, client, compose(traffic, client.wild, [pay(client, { amount: 2n })], { nonce }), { atUs, validator });
     send(traffic, client, compose(traffic, client.wild, [pay(client, { amount: 3n })], { nonce }), { atUs });
   },
@@ -189,7 +189,7 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
     jumping.add(wild);
     const jump = wild.nonce + 200;
     wild.nonce = jump + 1;
-    const validator = traffic.courier.pickValidator(atUs);
+    const validator = traffic.simulatedClient.pickValidator(atUs);
     const onDone = (): void => void jumping.delete(wild);
     send(traffic, client, compose(traffic, wild, [pay(client)], { nonce: jump }), { atUs, validator, onDone });
     const nonce = Math.max(0, jump - 256);
@@ -205,7 +205,7 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
   },
   /** At, just above and just below the height at which it could still be ordered. */
   expired(traffic, client, atUs) {
-    const expiryHeight = Height.of(Math.max(0, traffic.courier.finalHeight + 1 - traffic.stream.below(4)));
+    const expiryHeight = Height.of(Math.max(0, traffic.simulatedClient.finalHeight + 1 - traffic.stream.below(4)));
     send(traffic, client, compose(traffic, client.wild, [pay(client)], { nonce: client.wild.nonce, expiryHeight }), { atUs });
   },
   /** Somebody's transaction again, long after it is final. */
@@ -235,7 +235,7 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
       const onDone = (outcome: Outcome): void => {
         if (outcome.type !== "final" || outcome.atUs >= traffic.stopsAtUs) return;
         const nextUs = outcome.atUs + stream.between(0, 100_000);
-        traffic.courier.later(nextUs, () => take(at + 1, nextUs, at === 1 ? composed.bytes : payment));
+        traffic.simulatedClient.later(nextUs, () => take(at + 1, nextUs, at === 1 ? composed.bytes : payment));
       };
       // Another life of the same account may have ended meanwhile.
       send(traffic, client, composed, { atUs: fromUs, onDone, refusalsMax: REFUSALS_MAX });

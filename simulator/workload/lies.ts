@@ -54,8 +54,8 @@ export function sendLie(traffic: Traffic, client: Client, atUs: number): void {
 }
 
 /** The two lies that opaque bytes allow. */
-export function sendOpaqueLie(traffic: Pick<Traffic, "courier" | "stream">, client: number, atUs: number): void {
-  traffic.courier.sendOnce({ client, bytes: traffic.stream.pick([EMPTY, OVERSIZE]) }, atUs);
+export function sendOpaqueLie(traffic: Pick<Traffic, "simulatedClient" | "stream">, client: number, atUs: number): void {
+  traffic.simulatedClient.sendOnce({ client, bytes: traffic.stream.pick([EMPTY, OVERSIZE]) }, atUs);
 }
 
 function flipped(honest: Uint8Array, at: number): Uint8Array {

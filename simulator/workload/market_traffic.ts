@@ -8,9 +8,9 @@ import { type MarketsView, randomOperations, type ViewedAgent, type ViewedOrder 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
-import type { Outcome } from "./courier.ts";
 import { type Actor, FEE_ASSET, feeOf, SECOND_ASSET } from "./genesis.ts";
 import { type SealedTraffic, sealOperations } from "./sealed_traffic.ts";
+import type { Outcome } from "./simulated_client.ts";
 import { compose, type Traffic } from "./traffic.ts";
 
 const ASSETS = [FEE_ASSET, SECOND_ASSET] as const;
@@ -50,33 +50,33 @@ export function startMarketTraffic(
   given: { readonly traffic: Traffic; readonly sealed: SealedTraffic | undefined; readonly endsAtUs: () => number },
 ): ((fact: Fact) => void) | undefined {
   const { traffic, sealed, endsAtUs } = given;
-  const { courier, cast } = traffic;
+  const { simulatedClient, cast } = traffic;
   if (plan === undefined || cast.trade === undefined) return undefined;
   const { venue, traders } = cast.trade;
   const stream = createStream(seed, "market workload");
-  const memory = new Memory(venue.account, () => courier.finalHeight);
+  const memory = new Memory(venue.account, () => simulatedClient.finalHeight);
   const known = { model: memory, stream, people: traders.map(({ account }) => account), assets: ASSETS };
   const firstClient = workload.clients + builders.length;
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
 
   const clientOf = (actor: Actor): number => firstClient + 1 + traders.indexOf(actor);
   const sendOpen = (actor: Actor, operations: readonly Operation[], { atUs, ...changes }: Sending): void =>
-    courier.send({ client: clientOf(actor), ...compose(traffic, actor, operations, changes), onDone: changes.onDone }, atUs);
+    simulatedClient.send({ client: clientOf(actor), ...compose(traffic, actor, operations, changes), onDone: changes.onDone }, atUs);
 
   function act(atUs: number): void {
     const actor = stream.chance(VENUE_CHANCE) ? venue : stream.pick(traders);
     const operations = randomOperations(known, actor.account);
     memory.note(actor.account, operations);
     if (sealed?.key === undefined || !stream.chance(SEALED_CHANCE)) return sendOpen(actor, operations, { atUs });
-    const terms = { fee: feeOf(operations.length), atUs, validator: courier.pickValidator(atUs) };
+    const terms = { fee: feeOf(operations.length), atUs, validator: simulatedClient.pickValidator(atUs) };
     sealOperations(sealed, operations, { client: clientOf(actor), actor, ...terms });
   }
 
   function goOn(atUs: number): void {
     if (atUs >= endsAtUs() || plan?.perSecond === 0) return;
-    courier.later(atUs, () => {
+    simulatedClient.later(atUs, () => {
       goOn(atUs + stream.between(1, 2 * meanUs));
-      if (courier.openCount < OPEN_MAX) act(atUs);
+      if (simulatedClient.openCount < OPEN_MAX) act(atUs);
     });
   }
 

@@ -8,23 +8,23 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, TimestampMs } from "../../types/ids.ts";
 import type { Accusation, Report } from "../../types/members/member_report.ts";
 import type { KeyChange, MemberRequest } from "../../types/members/member_request.ts";
-import type { Conviction, LiableSet, MemberTable } from "../../types/members/member_table.ts";
+import type { LiableSet, MemberTable, SlashRecord } from "../../types/members/member_table.ts";
 import {
+  type AdmissionVote,
   ANY_STORE,
   FIRST_STANDING,
   type Member,
   type MemberKeys,
   type MembersParameters,
   sharesKey,
-  type Voice,
 } from "../../types/members/members.ts";
 import { offenceOf } from "../../types/votes/evidence.ts";
-import { seatOf, type Validator, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../types/votes/validator_set.ts";
 
 type Row = { -readonly [Field in keyof Member]: Member[Field] };
 
 /** The sets around one block. */
-export interface ModelSeats {
+export interface ModelValidators {
   readonly before: ValidatorSetContext;
   readonly after: ValidatorSetContext;
   readonly waiting: readonly Validator[];
@@ -40,7 +40,7 @@ export class MemberModel {
   readonly #provenUnder: (accusation: Accusation) => string | undefined;
   #rows: Row[] = [];
   #sets: LiableSet[] = [];
-  readonly #convictions: Conviction[] = [];
+  readonly #convictions: SlashRecord[] = [];
   #height = 0;
   #nowMs = NEVER;
   /** Of the present set and of the one that waits. */
@@ -60,18 +60,18 @@ export class MemberModel {
     };
   }
 
-  begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelSeats): void {
+  begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelValidators): void {
     [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
     const { validators } = before.set;
     if (this.#sets.length === 0) {
-      this.#rows = validators.map((seat) => ({ ...this.#newRow(seatOf(seat).member, seat), isSeated: true, isAdmitted: true }));
+      this.#rows = validators.map((seat) => ({ ...this.#newRow(validatorIndexOf(seat).member, seat), isSeated: true, isAdmitted: true }));
       this.#sets = [{ hash: before.hash, firstView: parentView + 1, endMs: 0 }];
     }
     if (after !== before) {
       const ended = this.#sets.map((set) => ({ ...set, endMs: set.endMs || timeMs }));
       this.#sets = [...ended.filter((set) => this.#isLiable(set)), { hash: after.hash, firstView: 0, endMs: 0 }];
     }
-    const rows = validators.map((seat) => this.#row(seatOf(seat).member) as Row);
+    const rows = validators.map((seat) => this.#row(validatorIndexOf(seat).member) as Row);
     for (let lost = parentView + 1; lost < view; lost++) {
       const row = rows[lost % rows.length] as Row;
       if (row.lostTurns === 0) row.lostHeight = height;
@@ -116,8 +116,8 @@ export class MemberModel {
     return isBack;
   }
 
-  end({ before, after }: ModelSeats): void {
-    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => seatOf(seat).member === id);
+  end({ before, after }: ModelValidators): void {
+    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => validatorIndexOf(seat).member === id);
     const moved = this.#rows.filter((row) => row.isSeated !== (seatOfRow(row) !== undefined));
     const expelled = moved.filter((row) => row.isSeated && this.#areQuorum(row.expelling));
     for (const row of moved)
@@ -126,10 +126,12 @@ export class MemberModel {
       const seat = seatOfRow(row);
       if (seat === undefined) continue;
       if (row.requestedMs > row.convictedMs && !this.#isConvicted(seat)) row.convictedMs = 0;
-      if (!before.set.validators.some((old) => sharesKey(old, seat) && seatOf(old).store === seatOf(seat).store))
+      if (!before.set.validators.some((old) => sharesKey(old, seat) && validatorIndexOf(old).store === validatorIndexOf(seat).store))
         Object.assign(row, PRESENT);
     }
-    this.#rows = this.#rows.filter(({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => seatOf(seat).member === id));
+    this.#rows = this.#rows.filter(
+      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => validatorIndexOf(seat).member === id),
+    );
   }
 
   #changeKeys(row: Row, { keys, store }: KeyChange): number {
@@ -144,7 +146,7 @@ export class MemberModel {
     if (about === undefined) return OP.memberNotFound;
     if (!own.isSeated) return OP.notSeated;
     const side = isExpulsion ? "expelling" : "admitting";
-    const kept = about[side].filter((voice) => voice.member !== own.id && this.#nowMs - voice.timeMs < this.#parameters.voiceMs);
+    const kept = about[side].filter((vote) => vote.member !== own.id && this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
     about[side] = [...kept, { member: own.id, timeMs: this.#nowMs }].sort((left, right) => (left.member < right.member ? -1 : 1));
     if (isExpulsion && this.#areQuorum(about.expelling)) about.isAdmitted = false;
     return OP.ok;
@@ -158,26 +160,26 @@ export class MemberModel {
     if (liable === undefined) return false;
     const accused = set.validators[validator] as Validator;
     const { blsPublicKey, ed25519PublicKey } = accused;
-    const signerOf = (keys: Conviction | Validator): string =>
+    const signerOf = (keys: SlashRecord | Validator): string =>
       evidence.type === "doubleVote" ? toHex(keys.blsPublicKey) : keys.ed25519PublicKey;
     if (this.#convictions.map(signerOf).includes(signerOf(accused))) return false;
-    const { member } = seatOf(accused);
+    const { member } = validatorIndexOf(accused);
     this.#convictions.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
     for (const row of this.#rows) {
       const wasThere = row.id === member && (liable.endMs === 0 || row.sinceMs <= liable.endMs);
-      const held = [row.keys, ...this.#seats.filter((seat) => seatOf(seat).member === row.id)];
+      const held = [row.keys, ...this.#seats.filter((seat) => validatorIndexOf(seat).member === row.id)];
       if (wasThere || held.some((keys) => sharesKey(keys, accused))) row.convictedMs = this.#nowMs;
     }
     return true;
   }
 
-  #areQuorum(voices: readonly Voice[]): boolean {
+  #areQuorum(voices: readonly AdmissionVote[]): boolean {
     const seated = this.#rows.filter(({ isSeated }) => isSeated);
     return 3 * seated.filter(({ id }) => voices.some(({ member }) => member === id)).length > 2 * seated.length;
   }
 
   #isConvicted(keys: MemberKeys): boolean {
-    return this.#convictions.some((conviction) => sharesKey(conviction, keys));
+    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
   }
 
   #isLiable({ endMs }: LiableSet): boolean {

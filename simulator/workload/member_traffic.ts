@@ -13,8 +13,8 @@ import { ANY_STORE } from "../../types/members/members.ts";
 import { lastingHonest } from "../scenario/check.ts";
 import type { MemberChange, Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
-import type { Outcome } from "./courier.ts";
 import { type Actor, feeOf } from "./genesis.ts";
+import type { Outcome } from "./simulated_client.ts";
 import type { Traffic } from "./traffic.ts";
 
 export interface MemberTraffic {
@@ -32,12 +32,12 @@ const LATE = Height.of(10_000_000);
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
 /** E16. */
-const SEATS_MIN = 4;
+const ACTIVE_VALIDATORS_MIN = 4;
 
 /** `addressOf`: where a node listens; simulated nodes have no address. */
 export function startMemberTraffic(
   scenario: Scenario,
-  { chainId, cast, courier }: Traffic,
+  { chainId, cast, simulatedClient }: Traffic,
   keyChangeOf: KeyChangeOf,
   addressOf?: (node: number) => string,
 ): MemberTraffic {
@@ -61,7 +61,7 @@ export function startMemberTraffic(
     const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
     const onDone = ({ type, atUs }: Outcome): void =>
       type === "final" ? next.onFinal?.(atUs) : ask(validator, operation, { ...next, atUs: atUs + AGAIN_US });
-    courier.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: LATE, onDone }, next.atUs);
+    simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: LATE, onDone }, next.atUs);
   }
 
   /** Who owns the seat of this node. */
@@ -95,7 +95,7 @@ export function startMemberTraffic(
   function isOwed(change: MemberChange): boolean {
     const isSeated = seats.includes(change.validator);
     if (change.type === "join") return !isSeated && lasting.includes(change.validator);
-    if (change.type !== "rotate") return isSeated && seats.length > SEATS_MIN;
+    if (change.type !== "rotate") return isSeated && seats.length > ACTIVE_VALIDATORS_MIN;
     // A member whose former keys contradict themselves may be convicted first.
     const isLoyal = !scenario.byzantine.some(({ validator }) => validator === change.validator);
     return !named.has(change.to) && lasting.includes(change.to) && isLoyal && !rolledBack.includes(change.validator);
@@ -104,7 +104,7 @@ export function startMemberTraffic(
   const rolledBack = scenario.faults.flatMap(({ action }) => (action.type === "rollback" ? [action.validator] : []));
   /** Nodes whose store a set has named. */
   const named = new Set<number>();
-  for (const change of changes) courier.later(change.atMs * 1_000, () => begin(change, change.atMs * 1_000));
+  for (const change of changes) simulatedClient.later(change.atMs * 1_000, () => begin(change, change.atMs * 1_000));
   // E43: they ask first, so every change of the scenario finds them ahead of it in the queue.
   for (const validator of scenario.members?.silent ?? []) {
     ask(validator, { ...keyChangeOf(validator, ownerOf(validator).account, LOST_STORE), type: "rotate" }, { atUs: 0 });

@@ -1,7 +1,7 @@
 /** What members add to the ledger's model: the codes of requests, answers and reports, and their part of the state root. Seats by votes move no money, so this
  *  runs after the model, on its receipts. */
 
-import { judgeEvidence } from "../../crypto/evidence.ts";
+import { validateEvidence } from "../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { epochStateCodec } from "../../engine/replica/epochs/epoch_state.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -11,7 +11,7 @@ import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
-import { signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { memberTableCodec } from "../../types/members/member_table.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import { domainOf } from "../../types/votes/signing.ts";
@@ -46,7 +46,7 @@ export function createMembersSide(given: {
   );
   const members = new MemberModel(parameters, ({ evidence, set }) => {
     const validators = validatorSetContext(set);
-    const offender = judgeEvidence(evidence, { ...cluster, validators, domain: domainOf(cluster.chainId, validators) });
+    const offender = validateEvidence(evidence, { ...cluster, validators, domain: domainOf(cluster.chainId, validators) });
     return offender === undefined ? undefined : validators.hash;
   });
   let hasBegun = false;
@@ -67,7 +67,7 @@ export function createMembersSide(given: {
       if (!hasBegun) return receipts;
       const before = epochs.present;
       epochs.begin(header);
-      for (const [at, answer] of read(signedSeatAnswerCodec)) free(at, epochs.answer(answer) ? 0 : 1);
+      for (const [at, answer] of read(signedReadinessProofCodec)) free(at, epochs.answer(answer) ? 0 : 1);
       epochs.take(header, members.table.members);
       const seats = { before, after: epochs.present, waiting: epochs.waiting };
       members.begin(header, seats);

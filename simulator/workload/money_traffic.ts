@@ -24,7 +24,7 @@ export function sendPromised(
     atUs,
     onDone: (outcome) => {
       if (outcome.type !== "final" || outcome.atUs >= traffic.stopsAtUs) return;
-      const validator = traffic.courier.pickValidator(outcome.atUs);
+      const validator = traffic.simulatedClient.pickValidator(outcome.atUs);
       const at = { atUs: outcome.atUs, validator };
       const back = operation("transfer", { asset: FEE_ASSET, account: wild.account, amount: sum - BigInt(feeOf(1)) });
       const isSealed = sealed?.key !== undefined && sealed.stream.chance(0.5);
@@ -39,7 +39,7 @@ export function sendPromised(
 }
 
 /** An ordinary transfer whose sender would pay far more than the fee. */
-export function sendDear(traffic: Traffic, client: Client, atUs: number): void {
+export function sendHighFee(traffic: Traffic, client: Client, atUs: number): void {
   const operations = [transferTo(traffic, client.wild)];
   send(traffic, client, compose(traffic, client.main, operations, { feeMax: BigInt(OFFER * feeOf(1)) }), { atUs });
 }

@@ -10,7 +10,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
-import { flawOfMarkets } from "../markets/checks.ts";
+import { findMarketsError } from "../markets/checks.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 import type { MembersSide } from "./members_side.ts";
@@ -100,7 +100,7 @@ function ledgerPredictor(model: LedgerModel, members: MembersSide | undefined): 
       const hashes = { lane: hashesOf(inLane), groups: bundle.map((group) => group.hashes), open: hashesOf(inLedger) };
       const ran = model.execute({ ...header, payloads, sealed, built, bundle: groups, hashes, complete });
       for (const [at, { hash }] of inLane.entries()) receipts.set(hash, ran[at] as ModelReceipt);
-      const flaw = flawOfMarkets(model);
+      const flaw = findMarketsError(model);
       return {
         receipts: receiptsOf(inBlock),
         groups: model.groups,

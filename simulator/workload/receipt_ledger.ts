@@ -142,8 +142,8 @@ class Receipts implements ReceiptLedger {
     for (const [index, { sealed, hash }] of transactions.entries()) {
       if (sealed === undefined) continue;
       this.#noteSender(sealed.envelope.sender, receipts[index]);
-      const flaw = this.#charge(sealed, receipts[index]);
-      if (flaw !== undefined) return `Transaction ${hash} at height ${header.height}: ${flaw}`;
+      const error = this.#charge(sealed, receipts[index]);
+      if (error !== undefined) return `Transaction ${hash} at height ${header.height}: ${error}`;
     }
     for (const [index, { sealed, hash }] of transactions.entries()) {
       const receipt = receipts[index];
@@ -158,8 +158,8 @@ class Receipts implements ReceiptLedger {
       const receipt = receipts[index];
       if (payload !== undefined) this.#noteSender(payload.sender, receipt);
       if (payload === undefined || receipt === undefined || !CODES_WITH_FEE.includes(receipt.code)) continue;
-      const flaw = this.#transaction(payload, receipt, header.timeMs);
-      if (flaw !== undefined) return `Transaction ${hash} at height ${header.height}: ${flaw}`;
+      const error = this.#transaction(payload, receipt, header.timeMs);
+      if (error !== undefined) return `Transaction ${hash} at height ${header.height}: ${error}`;
     }
     return block.built && this.#share(block.built, (this.#credits.get(this.#recipient) ?? 0n) - creditsBefore);
   }
@@ -181,8 +181,8 @@ class Receipts implements ReceiptLedger {
       const where = `Transaction ${receipt.hash} of the bundle at height ${header.height}`;
       if (payload === undefined || receipt.code !== 0) return `${where} has a receipt, and no place in a group that ran`;
       this.#noteSender(payload.sender, receipt);
-      const flaw = this.#transaction(payload, receipt, header.timeMs);
-      if (flaw !== undefined) return `${where}: ${flaw}`;
+      const error = this.#transaction(payload, receipt, header.timeMs);
+      if (error !== undefined) return `${where}: ${error}`;
     }
     return undefined;
   }
@@ -233,8 +233,8 @@ class Receipts implements ReceiptLedger {
   #operations({ sender, nonce, operations }: Actions, receipt: TransactionReceipt, timeMs: number): string | undefined {
     for (const [index, operation] of operations.entries()) {
       if (receipt.operationCodes[index] !== 0) continue;
-      const flaw = this.#operation(operation, { sender, name: `${sender}/${nonce}/${index}`, timeMs });
-      if (flaw !== undefined) return `operation ${index} succeeded: ${flaw}`;
+      const error = this.#operation(operation, { sender, name: `${sender}/${nonce}/${index}`, timeMs });
+      if (error !== undefined) return `operation ${index} succeeded: ${error}`;
     }
     return undefined;
   }

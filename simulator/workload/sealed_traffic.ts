@@ -78,7 +78,7 @@ function make(sealed: SealedTraffic, key: SealingKey, draft: Draft): Made {
   const count = content instanceof Uint8Array ? 1 : content.length;
   const gasLimit = draft.gasLimit ?? count + (stream.chance(0.4) ? stream.below(4) : 0);
   const lifetime = stream.chance(0.06) ? stream.between(3, 40) : stream.between(400, 900);
-  const expiryHeight = Height.of(draft.expiryHeight ?? traffic.courier.finalHeight + lifetime);
+  const expiryHeight = Height.of(draft.expiryHeight ?? traffic.simulatedClient.finalHeight + lifetime);
   const message = content instanceof Uint8Array ? content : enlarged(encodeContent({ operations: content }), stream);
   const fields: Omit<EnvelopeFields, "suite" | "sizeClass"> = {
     chainId: draft.chainId ?? traffic.chainId,
@@ -128,7 +128,7 @@ function deliver(
   const { client, atUs } = sender;
   sealed.truths.tell(made.hash, { type: "content", content, seed: made.seed });
   const patience = given.isHopeless === true ? { refusalsMax: REFUSALS_MAX } : {};
-  sealed.traffic.courier.send(
+  sealed.traffic.simulatedClient.send(
     { client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator, ...patience },
     atUs,
   );
@@ -155,7 +155,7 @@ export function sealOperations(
   const { client, actor, fee, atUs, validator } = given;
   const made = make(sealed, key, { actor, content, gasLimit: content.length, fee });
   sealed.truths.tell(made.hash, { type: "content", content, seed: made.seed });
-  traffic.courier.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator }, atUs);
+  traffic.simulatedClient.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator }, atUs);
 }
 
 /** To the client's own other accounts or a partner. */
@@ -210,7 +210,7 @@ const FAILING: readonly Recipe[] = [
     const content = [operation("transfer", { asset: FEE_ASSET, account: sender.sealer.main.account, amount: 1n })];
     for (let count = 0; count < 2; count++) {
       const made = make(sealed, key, { actor: sender.sealer.thin, content, gasLimit: 1, fee: THIN_FEE });
-      deliver(sealed, sender, { made, content, validator: sealed.traffic.courier.pickValidator(sender.atUs) });
+      deliver(sealed, sender, { made, content, validator: sealed.traffic.simulatedClient.pickValidator(sender.atUs) });
     }
   },
   function oneNonceTwice(sealed, key, sender) {
@@ -221,7 +221,7 @@ const FAILING: readonly Recipe[] = [
       deliver(sealed, sender, {
         made: make(sealed, key, { actor: wild, content, nonce }),
         content,
-        validator: sealed.traffic.courier.pickValidator(sender.atUs),
+        validator: sealed.traffic.simulatedClient.pickValidator(sender.atUs),
       });
     }
   },
@@ -253,7 +253,7 @@ const FAILING: readonly Recipe[] = [
   function atItsExpiry(sealed, key, sender) {
     const { wild } = sender.sealer;
     const content = [pay(sender)];
-    const expiryHeight = Math.max(1, sealed.traffic.courier.finalHeight + 3 - sealed.stream.below(4));
+    const expiryHeight = Math.max(1, sealed.traffic.simulatedClient.finalHeight + 3 - sealed.stream.below(4));
     deliver(sealed, sender, { made: make(sealed, key, { actor: wild, content, expiryHeight }), content });
   },
   function feeTooLow(sealed, key, sender) {
@@ -275,7 +275,7 @@ export const THIN_FEE = 600;
 function refuse(sealed: SealedTraffic, sender: Sender, given: { readonly bytes: Uint8Array; readonly codes: readonly string[] }): void {
   const { bytes, codes } = given;
   sealed.truths.tell(hashTransaction(bytes), { type: "refused", codes: [...codes, NO_KEY] });
-  sealed.traffic.courier.sendOnce({ client: sender.client, bytes }, sender.atUs);
+  sealed.traffic.simulatedClient.sendOnce({ client: sender.client, bytes }, sender.atUs);
 }
 
 function flawed(change: (sealed: SealedTraffic, sender: Sender) => Partial<Draft>, codes: readonly string[]): Recipe {
@@ -310,7 +310,7 @@ function broken(change: (bytes: Uint8Array, stream: Stream) => Uint8Array): Reci
   return (sealed, key, sender) => {
     const { wild } = sender.sealer;
     const { bytes } = make(sealed, key, { actor: wild, content: [pay(sender)], nonce: wild.nonce });
-    sealed.traffic.courier.sendOnce({ client: sender.client, bytes: change(bytes.slice(), sealed.stream) }, sender.atUs);
+    sealed.traffic.simulatedClient.sendOnce({ client: sender.client, bytes: change(bytes.slice(), sealed.stream) }, sender.atUs);
   };
 }
 
@@ -329,7 +329,7 @@ const REFUSED: readonly Recipe[] = [
   flawed(({ stream }) => ({ keyId: toHex<KeyId>(stream.bytes(32)) }), ["wrongSealingKey"]),
   flawed(() => ({ suite: 2 }), ["unknownSuite"]),
   flawed(({ traffic }) => ({ chainId: traffic.chainId.replace(/./g, (digit) => (digit === "f" ? "0" : "f")) as ChainId }), ["wrongChain"]),
-  flawed(({ traffic }) => ({ expiryHeight: traffic.courier.finalHeight + 100_000 }), ["expiryTooFar"]),
+  flawed(({ traffic }) => ({ expiryHeight: traffic.simulatedClient.finalHeight + 100_000 }), ["expiryTooFar"]),
   // Mislabelled: a clear field is another one than under the seal.
   tampered((bytes) => withFlip(bytes, ENVELOPE_AT.fee + 1), ["badSeal"]),
   tampered(raiseNonce, ["badSeal"]),
@@ -350,7 +350,7 @@ const REFUSED: readonly Recipe[] = [
 const COPIED: readonly Recipe[] = [
   /** The same bytes, anywhere. */
   function again({ recent, stream, traffic }, _key, { client, atUs }) {
-    if (recent.length > 0) traffic.courier.sendOnce({ client, bytes: stream.pick(recent) }, atUs);
+    if (recent.length > 0) traffic.simulatedClient.sendOnce({ client, bytes: stream.pick(recent) }, atUs);
   },
   /** Another's ciphertext under an envelope of one's own. */
   function stolen(sealed, key, sender) {

@@ -8,8 +8,8 @@ import { Height } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
-import type { Order } from "./courier.ts";
 import { type Actor, createCast, type Ed25519Keys, FEE_ASSET, FEE_FOR_BUILDER, FUNDS, feeOf, type Searcher } from "./genesis.ts";
+import type { Order } from "./simulated_client.ts";
 import { operation } from "./traffic.ts";
 import { encodeTransaction, messageInGroup, SIGNATURE_AT } from "./transaction_bytes.ts";
 

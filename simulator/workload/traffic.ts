@@ -4,15 +4,15 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import { type AccountId, type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation, type OperationKind } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
-import type { Courier, Outcome } from "./courier.ts";
 import { type Actor, type Cast, type Client, FEE_ASSET, feeOf, SECOND_ASSET } from "./genesis.ts";
+import type { Outcome, SimulatedClient } from "./simulated_client.ts";
 import { encodeTransaction } from "./transaction_bytes.ts";
 
 export interface Traffic {
   readonly cast: Cast;
   readonly chainId: ChainId;
   readonly stream: Stream;
-  readonly courier: Courier;
+  readonly simulatedClient: SimulatedClient;
   /** Nothing new is begun from then on. */
   readonly stopsAtUs: number;
   /** Lately sent, newest last. */
@@ -60,10 +60,10 @@ export function linked(operations: readonly Operation[]): Operation[] {
 }
 
 export function compose(traffic: Traffic, actor: Actor, operations: readonly Operation[], changes: Changes = {}): Composed {
-  const { stream, courier } = traffic;
+  const { stream, simulatedClient } = traffic;
   const nonce = changes.nonce ?? actor.nonce++;
   const lifetime = stream.chance(SOON_CHANCE) ? stream.between(...EXPIRES_SOON) : EXPIRES_IN;
-  const expiryHeight = changes.expiryHeight ?? Height.of(courier.finalHeight + lifetime);
+  const expiryHeight = changes.expiryHeight ?? Height.of(simulatedClient.finalHeight + lifetime);
   const { feeMax = BigInt(feeOf(operations.length)), chainId = traffic.chainId } = changes;
   const bytes = encodeTransaction({ chainId, sender: actor.account, nonce, expiryHeight, feeMax, operations }, actor.sign);
   return { bytes, hash: hashTransaction(bytes), expiryHeight, nonce };
@@ -72,7 +72,7 @@ export function compose(traffic: Traffic, actor: Actor, operations: readonly Ope
 /** Sends a composed transaction and follows it. */
 export function send(traffic: Traffic, client: Client, composed: Composed, options: SendOptions): void {
   const { atUs, ...rest } = options;
-  traffic.courier.send({ client: client.index, ...composed, ...rest }, atUs);
+  traffic.simulatedClient.send({ client: client.index, ...composed, ...rest }, atUs);
   traffic.recent.push(composed);
   if (traffic.recent.length > RECENT_MAX) traffic.recent.shift();
 }
@@ -85,7 +85,7 @@ export function copy(
   options: { readonly atUs: number; readonly validator?: number },
 ): void {
   const { atUs, ...rest } = options;
-  traffic.courier.sendOnce({ client: client.index, bytes, ...rest }, atUs);
+  traffic.simulatedClient.sendOnce({ client: client.index, bytes, ...rest }, atUs);
 }
 
 /** Somebody else who holds FEE_ASSET and SECOND_ASSET. */

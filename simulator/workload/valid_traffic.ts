@@ -3,8 +3,8 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import type { Outcome } from "./courier.ts";
 import { type Actor, type Client, FEE_ASSET, FUNDS, SECOND_ASSET } from "./genesis.ts";
+import type { Outcome } from "./simulated_client.ts";
 import { type Composed, compose, copy, linked, operation, partnerOf, payeeOf, send, type Traffic, transferTo } from "./traffic.ts";
 
 /** More than anybody ever owns, within the range of amounts. */
@@ -149,7 +149,7 @@ function takeStep(traffic: Traffic, pended: Pended, steps: readonly Step[], befo
     step.act === "postLate" ? pended.timeToLiveMs * 1_000 + traffic.stream.between(0, 2_000_000) : traffic.stream.between(0, 300_000);
   const atUs = before.atUs + waitUs;
   if (atUs >= traffic.stopsAtUs) return;
-  traffic.courier.later(atUs, () => {
+  traffic.simulatedClient.later(atUs, () => {
     const client = pended[step.by];
     const actor = step.by === "payer" ? client.main : actorOf(pended.payer, client);
     const composed = compose(traffic, actor, [resolution(traffic, pended, step)]);
@@ -166,11 +166,11 @@ function resolution({ stream }: Traffic, { payer, nonce, amount }: Pended, { act
 
 /** The same bytes again: elsewhere at once, here at once, later, when final, or of somebody else. */
 export function sendDuplicate(traffic: Traffic, client: Client, atUs: number): void {
-  const { stream, courier, recent } = traffic;
+  const { stream, simulatedClient, recent } = traffic;
   const old = recent.length > 0 && stream.chance(0.3) ? stream.pick(recent) : undefined;
   if (old !== undefined) return copy(traffic, client, old.bytes, { atUs });
   const composed = compose(traffic, client.main, [transferTo(traffic, payeeOf(traffic, client))]);
-  const validator = courier.pickValidator(atUs);
+  const validator = simulatedClient.pickValidator(atUs);
   send(traffic, client, composed, { atUs, validator, onDone: (outcome) => copyAfter(traffic, client, composed, outcome) });
   const copies = stream.between(1, 3);
   for (let count = 0; count < copies; count++) {

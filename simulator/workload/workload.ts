@@ -8,19 +8,19 @@ import { type ChainId, Height } from "../../types/ids.ts";
 import { type MemberChange, type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
-import { createCourier, type Order, type Submission } from "./courier.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
 import { startMarketTraffic } from "./market_traffic.ts";
 import { type KeyChangeOf, startMemberTraffic } from "./member_traffic.ts";
-import { sendDear, sendPromised } from "./money_traffic.ts";
+import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
+import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";
 import { compose, operation, type Traffic } from "./traffic.ts";
 import { sendDuplicate, sendLinked, sendPend, sendTransfer } from "./valid_traffic.ts";
 
-export type { Submission } from "./courier.ts";
 export { type Ed25519Keys, WORKLOAD_FEES, workloadGenesis } from "./genesis.ts";
+export type { Submission } from "./simulated_client.ts";
 
 export interface Workload {
   /** When `due` has something next; undefined: nothing until facts arrive. */
@@ -65,13 +65,13 @@ export function createWorkload(options: WorkloadOptions): Workload {
   const { scenario, stream, chainId } = options;
   const { clients, perSecond, burst, mix } = scenario.workload;
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
-  const courier = createCourier({ validators: scenario.weights.length, byzantineValidators, stream });
+  const simulatedClient = createSimulatedClient({ validators: scenario.weights.length, byzantineValidators, stream });
   let endsAtUs = scenario.phases.faultsMs * 1_000 + NEW_AFTER_FAULTS_US;
   const isBusy = clients > 0 && perSecond > 0;
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
   const traffic: Traffic = {
-    ...{ cast, chainId, stream, courier, recent: [] },
+    ...{ cast, chainId, stream, simulatedClient, recent: [] },
     get stopsAtUs() {
       return isBusy ? endsAtUs : 0;
     },
@@ -88,13 +88,13 @@ export function createWorkload(options: WorkloadOptions): Workload {
     if (nextUs < endsAtUs) schedule(nextUs);
     const kind = pickKind();
     const client = stream.below(clients);
-    if (kind === undefined || courier.openCount >= OPEN_MAX * clients) return;
+    if (kind === undefined || simulatedClient.openCount >= OPEN_MAX * clients) return;
     if (isLedger) begin(traffic, { kind, client: cast.clients[client] as Client, atUs, sealed });
     else opaque.begin({ kind, client, atUs });
   }
 
   function schedule(atUs: number): void {
-    courier.later(atUs, () => {
+    simulatedClient.later(atUs, () => {
       nowUs = atUs;
       arrive();
     });
@@ -110,22 +110,22 @@ export function createWorkload(options: WorkloadOptions): Workload {
       return members?.owed ?? [];
     },
     get nextDueUs() {
-      return courier.nextDueUs;
+      return simulatedClient.nextDueUs;
     },
     get isSettled() {
-      return courier.isIdle;
+      return simulatedClient.isIdle;
     },
     get openCount() {
-      return courier.openCount;
+      return simulatedClient.openCount;
     },
-    due: (at) => courier.due(at),
-    follow: (order, atUs) => courier.send(order, atUs),
+    due: (at) => simulatedClient.due(at),
+    follow: (order, atUs) => simulatedClient.send(order, atUs),
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
     },
     observe(fact) {
       if (sealed !== undefined && fact.type === "keyLive" && !byzantineValidators.has(fact.validator)) sealed.key = fact.key;
-      courier.observe(fact);
+      simulatedClient.observe(fact);
       hearTrade?.(fact);
       members?.observe(fact);
     },
@@ -140,7 +140,7 @@ function registerBuilders({ scenario }: WorkloadOptions, traffic: Traffic): void
     assert(actor !== undefined, "the cast has the scenario's builders");
     const register = operation("builderRegister", { account: actor.account, amount: BigInt(bond) });
     const composed = compose(traffic, actor, [register], { nonce: actor.nonce++, expiryHeight: LATE });
-    traffic.courier.send({ client: workload.clients + index, ...composed }, REGISTERS_AT_US * (index + 1));
+    traffic.simulatedClient.send({ client: workload.clients + index, ...composed }, REGISTERS_AT_US * (index + 1));
   }
 }
 
@@ -155,12 +155,12 @@ function startSealedTraffic({ scenario, sealing }: WorkloadOptions, traffic: Tra
   const meanUs = Math.max(1, Math.floor(1_000_000 / plan.perSecond));
   const schedule = (atUs: number): void => {
     if (atUs >= endsAtUs()) return;
-    traffic.courier.later(atUs, () => {
+    traffic.simulatedClient.later(atUs, () => {
       schedule(atUs + stream.between(1, 2 * meanUs));
       const client = stream.below(traffic.cast.sealers.length);
       const kind = pickKind();
       const sealer = traffic.cast.sealers[client];
-      if (kind === undefined || sealer === undefined || traffic.courier.openCount >= OPEN_MAX * workload.clients) return;
+      if (kind === undefined || sealer === undefined || traffic.simulatedClient.openCount >= OPEN_MAX * workload.clients) return;
       sendSealed(sealed, kind, { client, sealer, atUs });
     });
   };
@@ -193,7 +193,7 @@ function begin(traffic: Traffic, { kind, client, atUs, sealed }: Beginning<Clien
     case "promised":
       return sendPromised(traffic, client, { atUs, sealed });
     case "dear":
-      return sendDear(traffic, client, atUs);
+      return sendHighFee(traffic, client, atUs);
     default:
       return unreachable(kind);
   }
@@ -204,7 +204,7 @@ const RECENT_MAX = 64;
 
 /** For the null application: unique bytes, copies of them, and lies. */
 function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginning: Beginning<number>): void } {
-  const { stream, courier } = traffic;
+  const { stream, simulatedClient } = traffic;
   const recent: Uint8Array[] = [];
   let count = 0;
   const unique = (): Uint8Array => {
@@ -217,9 +217,9 @@ function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginni
     begin({ kind, client, atUs }) {
       if (kind === "lie") return sendOpaqueLie(traffic, client, atUs);
       const isCopy = (kind === "duplicate" || kind === "replay") && recent.length > 0;
-      if (isCopy) return courier.sendOnce({ client: stream.below(clients), bytes: stream.pick(recent) }, atUs);
+      if (isCopy) return simulatedClient.sendOnce({ client: stream.below(clients), bytes: stream.pick(recent) }, atUs);
       const bytes = unique();
-      courier.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: NEVER }, atUs);
+      simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: NEVER }, atUs);
       recent.push(bytes);
       if (recent.length > RECENT_MAX) recent.shift();
     },

@@ -10,7 +10,7 @@ import type { StoreParts } from "../recovery.ts";
 import { IndexDatabase } from "./index_database.ts";
 import { IndexRange } from "./index_range.ts";
 import { type RangeFile, rangeFilesAmong, rangesBelow, removeDatabase } from "./range_files.ts";
-import { INDEX_NAME, type IndexPlace, StoreIndex } from "./store_index.ts";
+import { INDEX_NAME, type IndexLocation, StoreIndex } from "./store_index.ts";
 
 interface IndexOptions {
   readonly files: Files;
@@ -26,7 +26,7 @@ interface OpenDatabase extends RangeFile {
 /** An index that knows all of the logs. A range that cannot be used is thrown away, and the one before it goes on. */
 export function openIndex(options: IndexOptions): StoreIndex {
   const { parts, limits } = options;
-  const place: IndexPlace = { ...options, storeId: parts.storeId };
+  const place: IndexLocation = { ...options, storeId: parts.storeId };
   for (let found = openRanges(options); found.length > 0; found = found.slice(0, -1)) {
     const newest = found.at(-1) as OpenDatabase;
     try {

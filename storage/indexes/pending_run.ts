@@ -4,7 +4,7 @@ import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { HashList } from "../../types/collections/hash_list.ts";
 import { Height, type TransactionHash } from "../../types/ids.ts";
 import type { TransactionLocation } from "../interface.ts";
-import { receiptPlaces } from "./receipt_positions.ts";
+import { receiptPositions } from "./receipt_positions.ts";
 import type { HashStart } from "./run_pages.ts";
 
 /** How far transactions are in runs. `ordinal`: each place of each height has one, counted over the whole chain. */
@@ -49,7 +49,7 @@ export class PendingRun {
   add(entry: OperationEntry): void {
     const { height } = entry;
     const { ordinal } = this.#end;
-    const places = receiptPlaces(entry);
+    const places = receiptPositions(entry);
     // The first place wins: a transaction that is ordered again does not execute again.
     for (const { hash, index } of places) if (this.#hashes.add(hash)) this.#places.push(ordinal - this.first + index);
     if (places.length > 0) this.starts.push({ height, ordinal });

@@ -14,7 +14,7 @@ export function receiptAt({ receipts, bundleReceipts }: Receipts, index: number)
 
 /** All places in the order in which they win. A transaction that stands in the bundle and in the tail has run in the bundle, and in the
  *  tail it could only be refused: its place is the bundle's. */
-export function receiptPlaces({
+export function receiptPositions({
   receipts,
   bundleReceipts,
 }: Receipts): readonly { readonly hash: TransactionHash; readonly index: number }[] {

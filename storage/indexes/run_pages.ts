@@ -7,7 +7,7 @@ import { hexWordAt } from "../../types/bytes.ts";
 
 /** A run of level 0 has up to 2^16 places, one of the next level four times as many, and so on. More runs to a merge would cost fewer writes, which are
  *  few anyway, and more pages to read for each look-up. */
-const PLACE_BITS_MIN = 16;
+const POSITION_BITS_MIN = 16;
 const LEVEL_BITS = 2;
 export const RUNS_MERGED = 2 ** LEVEL_BITS;
 /** Places have 32 bits there: a run of thousands of millions of transactions. */
@@ -42,16 +42,16 @@ export function pageOf({ high }: HashStart, pageCount: number): number {
 /** Entries under construction, for a run or for some of its pages. */
 export class EntryWriter {
   readonly #words: Uint32Array<ArrayBuffer>;
-  readonly #placeUnit: number;
+  readonly #positionUnit: number;
   #count = 0;
 
   constructor(options: { readonly level: number; readonly capacity: number }) {
     this.#words = new Uint32Array(2 * options.capacity);
-    this.#placeUnit = placeUnitOf(options.level);
+    this.#positionUnit = positionUnitOf(options.level);
   }
 
   add({ high, low }: HashStart, place: number): void {
-    this.#words[2 * this.#count] = low - (low % this.#placeUnit) + place;
+    this.#words[2 * this.#count] = low - (low % this.#positionUnit) + place;
     this.#words[2 * this.#count + 1] = high;
     this.#count += 1;
   }
@@ -74,7 +74,7 @@ export class EntryWriter {
 /** Places of all hashes in the page that begin like this one, ascending. */
 export function placesIn(page: Uint8Array, { high, low }: HashStart, level: number): number[] {
   const words = wordsOf(page);
-  const unit = placeUnitOf(level);
+  const unit = positionUnitOf(level);
   const wanted = low - (low % unit);
   let from = 0;
   let to = words.length / 2;
@@ -93,7 +93,7 @@ export function placesIn(page: Uint8Array, { high, low }: HashStart, level: numb
 /** Hands each entry of a page on, as it was written; of the hash only the bits that the level keeps. */
 export function readEntries(page: Uint8Array, level: number, onEntry: (start: HashStart, place: number) => void): void {
   const words = wordsOf(page);
-  const unit = placeUnitOf(level);
+  const unit = positionUnitOf(level);
   for (let index = 0; index < words.length; index += 2) {
     const low = words[index] as number;
     const place = low % unit;
@@ -101,7 +101,7 @@ export function readEntries(page: Uint8Array, level: number, onEntry: (start: Ha
   }
 }
 
-const placeUnitOf = (level: number): number => 2 ** (PLACE_BITS_MIN + LEVEL_BITS * level);
+const positionUnitOf = (level: number): number => 2 ** (POSITION_BITS_MIN + LEVEL_BITS * level);
 
 /** A copy where the bytes begin anywhere. */
 function wordsOf(page: Uint8Array): Uint32Array {

@@ -18,7 +18,7 @@ export const INDEX_NAME = "index";
 /** A range is at most so small a part of the index, or as long as `indexRangeBytes`. */
 const RANGES_WANTED = 16;
 
-export interface IndexPlace {
+export interface IndexLocation {
   readonly files: Files;
   readonly directory: string;
   readonly storeId: Uint8Array;
@@ -30,14 +30,14 @@ export interface OpenRange extends RangeFile {
 }
 
 export class StoreIndex {
-  readonly #place: IndexPlace;
+  readonly #place: IndexLocation;
   /** Ascending. */
   #ranges: readonly OpenRange[];
   /** I5: of the newest ranges. */
   #filters = new PageFilters();
 
   /** `ranges`: what there is, none of which lacks anything but the newest. */
-  constructor(place: IndexPlace, ranges: readonly OpenRange[]) {
+  constructor(place: IndexLocation, ranges: readonly OpenRange[]) {
     this.#place = place;
     this.#ranges = ranges.length > 0 ? ranges : [createRange(place, rangeFileFrom(INDEX_NAME, Height.ZERO, true))];
   }
@@ -135,7 +135,7 @@ export class StoreIndex {
   }
 }
 
-function createRange({ files, directory, storeId, limits }: IndexPlace, file: RangeFile): OpenRange {
+function createRange({ files, directory, storeId, limits }: IndexLocation, file: RangeFile): OpenRange {
   return { ...file, range: new IndexRange(IndexDatabase.create(files, `${directory}/${file.name}`, storeId), limits) };
 }
 

@@ -7,7 +7,7 @@ import type { StoredBlock, StoredFinality } from "./live_state.ts";
 import type { FrameLocation } from "./segmented_log.ts";
 
 /** `locations`: of the save's blocks, in their order. `pending`: blocks of earlier saves. */
-export function withPlaces(
+export function withLocations(
   { blocks, finality }: Pick<CheckedDurable, "blocks" | "finality">,
   { locations, pending }: { readonly locations: readonly FrameLocation[]; readonly pending: ReadonlyMap<BlockHash, StoredBlock> },
 ): { readonly storedBlocks: readonly StoredBlock[]; readonly storedFinality: readonly StoredFinality[] } {

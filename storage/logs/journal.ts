@@ -94,7 +94,7 @@ export class Journal {
     const name = segmentName("journal", segment);
     const found = readIntoMemory(files, `${directory}/${name}`);
     const scan = scanSegment(found, { storeId: options.storeId, segment });
-    const repairs = judgeTail(found, { ...scan, acknowledged });
+    const repairs = validateTail(found, { ...scan, acknowledged });
     admit(scan.sequence);
     // V10: after a failed sync the last frames are in the page cache alone, and another sync of the same file would skip them.
     replaceNow(files, { directory, name, bytes: found.read(0, scan.end) });
@@ -259,7 +259,7 @@ function scanSegment(file: ReadableFile, expected: { readonly storeId: Uint8Arra
   return { live, earlier, finality, blocks: blocks.filter(isUnsynced), checkpointEnd: second.end, ...state };
 }
 
-/** Whoever writes a transaction must not be able to write a frame: in a torn tail it would look like damage (`judgeTail`). Nobody else knows the
+/** Whoever writes a transaction must not be able to write a frame: in a torn tail it would look like damage (`validateTail`). Nobody else knows the
  *  store's id. Masking twice gives the bytes back. */
 function masked(payload: Uint8Array, storeId: Uint8Array): Uint8Array {
   const words = new Uint32Array(Math.ceil(payload.length / 4));
@@ -291,7 +291,7 @@ function checkContinuity(finalHeight: Height, { frame, name }: { readonly frame:
 }
 
 /** A torn tail is an unfinished last frame that was never acknowledged. Anything else is damage, or an old copy. */
-function judgeTail(file: ReadableFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
+function validateTail(file: ReadableFile, scan: JournalScan & { readonly acknowledged: number }): readonly string[] {
   const name = nameOf(file.path);
   const tornBytes = file.size - scan.end;
   if (tornBytes > 0 && containsFrame(file.read(scan.end, tornBytes))) {

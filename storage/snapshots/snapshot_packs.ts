@@ -26,7 +26,7 @@ export interface Pack {
   readonly unreadable: readonly string[] | "table";
 }
 
-interface Place {
+interface PackLocation {
   readonly pack: Pack;
   readonly entry: PackEntry;
 }
@@ -49,7 +49,7 @@ export class Packs {
   /** By the name of the file. */
   readonly #packs = new Map<string, Pack>();
   /** By the name of a part, the latest copy first. Never empty. */
-  readonly #places = new Map<string, readonly Place[]>();
+  readonly #places = new Map<string, readonly PackLocation[]>();
   /** Files, which may be there a moment before their writer hears of it. */
   readonly #unfinished = new Set<string>();
   #lastNumber = 0;
@@ -84,7 +84,7 @@ export class Packs {
 
   /** The latest copies of parts that are in more than one pack. */
   get doubled(): readonly PackEntry[] {
-    return [...this.#places.values()].flatMap((places) => (places.length > 1 ? [(places[0] as Place).entry] : []));
+    return [...this.#places.values()].flatMap((places) => (places.length > 1 ? [(places[0] as PackLocation).entry] : []));
   }
 
   /** Of a part that a read has not given: may it be there all the same? */
@@ -136,7 +136,7 @@ export class Packs {
     return `${this.#directory}/${file}`;
   }
 
-  #placeOf(name: string): Place | undefined {
+  #placeOf(name: string): PackLocation | undefined {
     return this.#places.get(name)?.[0];
   }
 
@@ -249,7 +249,7 @@ export function inPacks<Part>(parts: readonly Part[], packBytes: number, lengthO
 /** A pack is written with one call of the system, which takes 1,024 pieces at most. */
 const PACK_PARTS_MAX = 256;
 
-const copyNameOf = ({ pack, entry }: Place): string => `${pack.file} ${entry.name}`;
+const copyNameOf = ({ pack, entry }: PackLocation): string => `${pack.file} ${entry.name}`;
 
 /** Other errors, such as too many open files or a missing right, say nothing about the pack. */
 function unlessUnreadable(error: unknown): undefined {

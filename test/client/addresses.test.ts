@@ -55,9 +55,9 @@ t.test("CL12: no failure repeats a password, also of an address that does not pa
     "http://alice:1/secret@n.invalid",
   ]) {
     const gateway = createGateway({ nodes: [address], chainId: "00".repeat(32) as ChainId, fetch: telling });
-    const told = await (await gateway.fetch(new Request("http://edge.invalid/v1/status"))).text();
-    t.match(told, /noProvenAnswer/);
-    t.notMatch(`${told} ${JSON.stringify(await statusAt(address, telling))}`, /secret/, address);
+    const reported = await (await gateway.fetch(new Request("http://edge.invalid/v1/status"))).text();
+    t.match(reported, /noProvenAnswer/);
+    t.notMatch(`${reported} ${JSON.stringify(await statusAt(address, telling))}`, /secret/, address);
   }
 });
 

@@ -23,13 +23,13 @@ class NoSocket extends EventTarget {
 }
 
 async function take(count: number, options: FollowEventsOptions, onEvent: (event: ChainEvent) => unknown): Promise<readonly string[]> {
-  const told: string[] = [];
+  const reported: string[] = [];
   for await (const event of followEvents(options)) {
-    told.push(event.type === "refused" ? "refused" : `${event.type} ${event.height}`);
+    reported.push(event.type === "refused" ? "refused" : `${event.type} ${event.height}`);
     await onEvent(event);
-    if (told.length === count) break;
+    if (reported.length === count) break;
   }
-  return told;
+  return reported;
 }
 
 const EXPECTED = Array.from({ length: 6 }, (_, index) => [`receipt ${index + 1}`, `block ${index + 1}`]).flat();
@@ -43,13 +43,13 @@ for (const [kind, Socket] of [
     grow(3);
     let server = await serve(t, app);
     const port = Number(new URL(server.url).port);
-    const told = await take(EXPECTED.length, { baseUrl: server.url, from: Height.of(1), WebSocket: Socket }, async (event) => {
+    const reported = await take(EXPECTED.length, { baseUrl: server.url, from: Height.of(1), WebSocket: Socket }, async (event) => {
       if (event.type !== "receipt" || event.height !== 3) return;
       await server.stop();
       grow(6);
       server = await serve(t, app, port);
     });
-    t.same(told, EXPECTED);
+    t.same(reported, EXPECTED);
   });
 }
 
@@ -69,10 +69,10 @@ t.test("followEvents: from the next block on; only what concerns an account; unt
 
 t.test("followEvents: a node without these blocks says so, and it ends", async (t) => {
   const { url: baseUrl } = await serve(t, growing(40).app);
-  const told = await take(9, { baseUrl, from: Height.of(3) }, (event) =>
+  const reported = await take(9, { baseUrl, from: Height.of(3) }, (event) =>
     t.match(event, { failure: { type: "refused", code: "pruned", history: { oldestHeight: 40 }, message: /no blocks below 40/ } }),
   );
-  t.same(told, ["refused"]);
+  t.same(reported, ["refused"]);
 });
 
 t.test("followEvents: without `from`, it outlasts a proxy that answers for a restarting node", async (t) => {

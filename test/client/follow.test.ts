@@ -266,9 +266,9 @@ t.test("submitAndFollow: whoever stops following hears until which height the pa
     const { rpc, options } = script(given);
     t.match(await submitAndFollow(rpc, signed.transaction, options), { type, mayHappenUntil }, name);
   }
-  const told = script({ statuses: [{ type: "pending", expiryHeight: Height.of(9) }] });
+  const reported = script({ statuses: [{ type: "pending", expiryHeight: Height.of(9) }] });
   t.match(
-    await followTransaction(told.rpc, HASH, told.options),
+    await followTransaction(reported.rpc, HASH, reported.options),
     { type: "deadline", mayHappenUntil: 9 },
     "by its hash alone, as the node says",
   );

@@ -102,7 +102,7 @@ export function showChain({ headers = [FIRST], over, say }: ShownChain = {}): Fe
   return async (url, { signal }) => {
     const path = new URL(url).pathname.slice("/v1/".length);
     const truth = truthAt(path);
-    const told = (await say?.(path, truth, signal)) ?? truth ?? refusal(404, "notFound");
-    return told instanceof Response ? told : Response.json(told);
+    const reported = (await say?.(path, truth, signal)) ?? truth ?? refusal(404, "notFound");
+    return reported instanceof Response ? reported : Response.json(reported);
   };
 }

@@ -31,7 +31,7 @@ import {
 import type { TransactionHash } from "../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
-import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { memberTableCodec } from "../../types/members/member_table.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
@@ -146,7 +146,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
     signedMemberRequestCodec,
     epochs.memberRequests.map((request, index) => ({ request, signature: samples.counting(64, 0x90 + index) })),
   ),
-  codecCases(signedSeatAnswerCodec, [epochs.seatAnswer]),
+  codecCases(signedReadinessProofCodec, [epochs.seatAnswer]),
 ];
 
 export const GOLDEN_MESSAGES: readonly Message[] = [

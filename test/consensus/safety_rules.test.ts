@@ -1,7 +1,7 @@
 /** The signing predicates, conjunct by conjunct, and against a slower second version over all small histories. */
 
 import t from "tap";
-import { judgeCommit, judgePropose, judgeTimeout, judgeVote, type SigningState } from "../../consensus/safety_rules.ts";
+import { type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "../../consensus/safety_rules.ts";
 import { type BlockHash, Epoch, Height, View } from "../../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
 
@@ -17,44 +17,44 @@ function state(gain: Partial<SafetyRecord>, views: { current?: number; final?: n
   };
 }
 
-const reasonOf = (verdict: ReturnType<typeof judgeVote>): string => (verdict.ok ? "ok" : verdict.reason);
+const reasonOf = (verdict: ReturnType<typeof validateVote>): string => (verdict.ok ? "ok" : verdict.reason);
 
-t.test("R1: judgePropose grants one proposal in the current view, none after a timeout", async (t) => {
-  t.equal(reasonOf(judgePropose(state({}))), "ok");
-  t.equal(reasonOf(judgePropose(state({ proposedHash: A }))), "alreadyProposed");
-  t.equal(reasonOf(judgePropose(state({ hasTimedOut: true }))), "hasTimedOut");
-  t.equal(reasonOf(judgePropose(state({}, { current: 6 }))), "notCurrentView");
-  t.equal(reasonOf(judgePropose(state({}, { final: 5 }))), "viewIsFinal");
+t.test("R1: validatePropose grants one proposal in the current view, none after a timeout", async (t) => {
+  t.equal(reasonOf(validatePropose(state({}))), "ok");
+  t.equal(reasonOf(validatePropose(state({ proposedHash: A }))), "alreadyProposed");
+  t.equal(reasonOf(validatePropose(state({ hasTimedOut: true }))), "hasTimedOut");
+  t.equal(reasonOf(validatePropose(state({}, { current: 6 }))), "notCurrentView");
+  t.equal(reasonOf(validatePropose(state({}, { final: 5 }))), "viewIsFinal");
 });
 
-t.test("R2: judgeVote refuses each broken conjunct", async (t) => {
-  t.equal(reasonOf(judgeVote(state({}))), "ok");
-  t.equal(reasonOf(judgeVote(state({ votedHash: A }))), "alreadyVoted", "a second vote, even for the same block");
-  t.equal(reasonOf(judgeVote(state({ hasTimedOut: true }))), "hasTimedOut");
-  t.equal(reasonOf(judgeVote(state({ committedHash: A }))), "alreadyCommitted");
-  t.equal(reasonOf(judgeVote(state({}, { current: 6 }))), "notCurrentView", "a view that we left");
-  t.equal(reasonOf(judgeVote(state({}, { current: 4 }))), "notCurrentView", "a view that we have not entered");
-  t.equal(reasonOf(judgeVote(state({}, { final: 5 }))), "viewIsFinal");
+t.test("R2: validateVote refuses each broken conjunct", async (t) => {
+  t.equal(reasonOf(validateVote(state({}))), "ok");
+  t.equal(reasonOf(validateVote(state({ votedHash: A }))), "alreadyVoted", "a second vote, even for the same block");
+  t.equal(reasonOf(validateVote(state({ hasTimedOut: true }))), "hasTimedOut");
+  t.equal(reasonOf(validateVote(state({ committedHash: A }))), "alreadyCommitted");
+  t.equal(reasonOf(validateVote(state({}, { current: 6 }))), "notCurrentView", "a view that we left");
+  t.equal(reasonOf(validateVote(state({}, { current: 4 }))), "notCurrentView", "a view that we have not entered");
+  t.equal(reasonOf(validateVote(state({}, { final: 5 }))), "viewIsFinal");
 });
 
-t.test("R4: judgeCommit allows any view above the last final one, but no other block and no timed out view", async (t) => {
-  t.equal(reasonOf(judgeCommit(state({}), A)), "ok", "without a vote of our own");
-  t.equal(reasonOf(judgeCommit(state({ votedHash: A }), A)), "ok");
-  t.equal(reasonOf(judgeCommit(state({ votedHash: A }, { current: 99 }), A)), "ok", "the network has moved on");
-  t.equal(reasonOf(judgeCommit(state({ votedHash: B }), A)), "votedForAnother");
-  t.equal(reasonOf(judgeCommit(state({ votedHash: A, hasTimedOut: true }), A)), "hasTimedOut");
-  t.equal(reasonOf(judgeCommit(state({ committedHash: A }), A)), "alreadyCommitted");
-  t.equal(reasonOf(judgeCommit(state({ committedHash: B }), A)), "alreadyCommitted");
-  t.equal(reasonOf(judgeCommit(state({}, { final: 5 }), A)), "viewIsFinal");
+t.test("R4: validateCommit allows any view above the last final one, but no other block and no timed out view", async (t) => {
+  t.equal(reasonOf(validateCommit(state({}), A)), "ok", "without a vote of our own");
+  t.equal(reasonOf(validateCommit(state({ votedHash: A }), A)), "ok");
+  t.equal(reasonOf(validateCommit(state({ votedHash: A }, { current: 99 }), A)), "ok", "the network has moved on");
+  t.equal(reasonOf(validateCommit(state({ votedHash: B }), A)), "votedForAnother");
+  t.equal(reasonOf(validateCommit(state({ votedHash: A, hasTimedOut: true }), A)), "hasTimedOut");
+  t.equal(reasonOf(validateCommit(state({ committedHash: A }), A)), "alreadyCommitted");
+  t.equal(reasonOf(validateCommit(state({ committedHash: B }), A)), "alreadyCommitted");
+  t.equal(reasonOf(validateCommit(state({}, { final: 5 }), A)), "viewIsFinal");
 });
 
-t.test("R5: judgeTimeout is allowed after Vote, never after CommitVote, and only in the current view", async (t) => {
-  t.equal(reasonOf(judgeTimeout(state({}))), "ok");
-  t.equal(reasonOf(judgeTimeout(state({ votedHash: A }))), "ok");
-  t.equal(reasonOf(judgeTimeout(state({ committedHash: A }))), "alreadyCommitted");
-  t.equal(reasonOf(judgeTimeout(state({ hasTimedOut: true }))), "hasTimedOut");
-  t.equal(reasonOf(judgeTimeout(state({}, { current: 6 }))), "notCurrentView", "having left it by its QC");
-  t.equal(reasonOf(judgeTimeout(state({}, { final: 5 }))), "viewIsFinal");
+t.test("R5: validateTimeout is allowed after Vote, never after CommitVote, and only in the current view", async (t) => {
+  t.equal(reasonOf(validateTimeout(state({}))), "ok");
+  t.equal(reasonOf(validateTimeout(state({ votedHash: A }))), "ok");
+  t.equal(reasonOf(validateTimeout(state({ committedHash: A }))), "alreadyCommitted");
+  t.equal(reasonOf(validateTimeout(state({ hasTimedOut: true }))), "hasTimedOut");
+  t.equal(reasonOf(validateTimeout(state({}, { current: 6 }))), "notCurrentView", "having left it by its QC");
+  t.equal(reasonOf(validateTimeout(state({}, { final: 5 }))), "viewIsFinal");
 });
 
 t.test("R8: no sequence of granted signatures has CommitVote and Timeout of one view, or two of a kind", async (t) => {
@@ -75,10 +75,10 @@ t.test("R8: no sequence of granted signatures has CommitVote and Timeout of one 
       const hash = action.endsWith("A") ? A : B;
       const next = [...history, action];
       if (action === "leave") explore(record, 6, next);
-      else if (action === "timeout" && judgeTimeout(asked).ok) explore({ ...record, hasTimedOut: true }, current, next);
-      else if (action.startsWith("vote") && judgeVote(asked).ok) {
+      else if (action === "timeout" && validateTimeout(asked).ok) explore({ ...record, hasTimedOut: true }, current, next);
+      else if (action.startsWith("vote") && validateVote(asked).ok) {
         explore({ ...record, votedHash: hash, votedHeight: Height.of(1) }, current, next);
-      } else if (action.startsWith("commit") && judgeCommit(asked, hash).ok) {
+      } else if (action.startsWith("commit") && validateCommit(asked, hash).ok) {
         explore({ ...record, committedHash: hash, committedHeight: Height.of(1) }, current, next);
       }
     }

@@ -6,7 +6,7 @@ import t from "tap";
 import { absorbCertificate } from "../../consensus/certificate_flow.ts";
 import { onFetchedBlock, onProposal } from "../../consensus/proposal_flow.ts";
 import { createMachine, start } from "../../consensus/recovery.ts";
-import { judgeCommit } from "../../consensus/safety_rules.ts";
+import { validateCommit } from "../../consensus/safety_rules.ts";
 import { onVote } from "../../consensus/vote_flow.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, View } from "../../types/ids.ts";
@@ -32,11 +32,11 @@ const COUNT = { count: 4 };
 const first = headerOver(undefined, 1, COUNT);
 const second = headerOver(first, 2, COUNT);
 
-// Guards: the line `if (record.view <= finalView)` of judgeCommit (safety_rules.ts): without it the first assertion fails;
+// Guards: the line `if (record.view <= finalView)` of validateCommit (safety_rules.ts): without it the first assertion fails;
 // `machine.records.prune(finalView)` (finality.ts): with `machine.view` in its place the second part signs for view 3 again.
 t.test("failure 1: no CommitVote after Timeout of the same view once pruning has erased the record", async (t) => {
   const erased = emptySafetyRecord(Epoch.ZERO, View.of(3));
-  const verdict = judgeCommit({ record: erased, currentView: View.of(9), finalView: View.of(3) }, "aa".repeat(32) as BlockHash);
+  const verdict = validateCommit({ record: erased, currentView: View.of(9), finalView: View.of(3) }, "aa".repeat(32) as BlockHash);
   t.same(verdict, { ok: false, reason: "viewIsFinal" }, "where records may be gone nothing is signed");
 
   const driver = createDriver();

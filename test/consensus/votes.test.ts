@@ -3,7 +3,7 @@
 import t from "tap";
 import { isCertificateValid } from "../../consensus/certificate_check.ts";
 import { createVoteCollector } from "../../consensus/vote_collector.ts";
-import { judgeEvidence } from "../../crypto/evidence.ts";
+import { validateEvidence } from "../../crypto/evidence.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
@@ -188,7 +188,7 @@ t.test("R12: two votes of one validator and view are evidence that stands by its
     driver.vote(3, left);
     const effects = driver.vote(3, right);
     const [found] = of(effects, "persistEvidence");
-    t.equal(found !== undefined && judgeEvidence(found.evidence, driver.fixture.options(0)), 3, name);
+    t.equal(found !== undefined && validateEvidence(found.evidence, driver.fixture.options(0)), 3, name);
     t.match(of(effects, "penalize"), [{ sender: directly(3), reason: "equivocation" }], name);
     t.same(of(driver.vote(3, right), "persistEvidence"), [], `${name}: once`);
   }
@@ -224,7 +224,7 @@ t.test("R12: two proposals of one leader and view are evidence; the first is vot
   t.same(signed(driver.propose(first)), ["vote 1"]);
   const effects = driver.propose(other, { from: RELAY });
   const [found] = of(effects, "persistEvidence");
-  t.equal(found !== undefined && judgeEvidence(found.evidence, driver.fixture.options(0)), 1);
+  t.equal(found !== undefined && validateEvidence(found.evidence, driver.fixture.options(0)), 1);
   t.same(signed(effects), []);
   const forged = createDriver();
   forged.propose(first);
@@ -232,7 +232,7 @@ t.test("R12: two proposals of one leader and view are evidence; the first is vot
   t.same(of(forged.step({ type: "proposal", from: RELAY, proposal }), "persistEvidence"), []);
 });
 
-t.test("R12: judgeEvidence refuses what proves nothing", async (t) => {
+t.test("R12: validateEvidence refuses what proves nothing", async (t) => {
   const fixture = createFixture([1, 1, 1, 1]);
   const context = fixture.options(0);
   const double = (left: SignedVote, right: SignedVote): Evidence => ({ type: "doubleVote", first: left, second: right });
@@ -255,7 +255,7 @@ t.test("R12: judgeEvidence refuses what proves nothing", async (t) => {
     "two leaders": { type: "doubleProposal", first: header(first), second: header({ ...other, proposer: ValidatorIndex.of(2) }) },
     "forged header": { type: "doubleProposal", first: header(first), second: { header: other, signature: new Uint8Array(64) } },
   };
-  for (const [name, evidence] of Object.entries(cases)) t.equal(judgeEvidence(evidence, context), undefined, name);
+  for (const [name, evidence] of Object.entries(cases)) t.equal(validateEvidence(evidence, context), undefined, name);
 });
 
 t.test("R13: votes, certificates and proposals of another epoch are not looked at", async (t) => {

@@ -74,7 +74,7 @@ const LIMITS = {
   finalitySegmentEntries: 3,
   framesPerLazySync: 5,
   journaledBlockBytesMax: 800,
-  joiningBlocks: 1,
+  stateSyncBlocks: 1,
   snapshotsKept: 1,
 };
 

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { proofCodec } from "../../client/account_proof_codec.ts";
 import { sha256 } from "../../crypto/hashes.ts";
-import { parseSeatAnswer } from "../../engine/replica/epochs/answer_flow.ts";
+import { parseReadinessProof } from "../../engine/replica/epochs/readiness_flow.ts";
 import { parseMemberRequest, parseReport } from "../../ledger/member_bytes.ts";
 import { accountProofCodec } from "../../ledger/proofs/account_proof.ts";
 import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.ts";
@@ -17,7 +17,7 @@ import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
-import { signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { encodeMessage } from "../../types/message.ts";
 import { decodeContent, encodeContent, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { decodeResponseInPlace, encodeResponseInPlace, syncResponseCodec } from "../../types/sync/sync.ts";
@@ -79,7 +79,7 @@ function linkTargets(): readonly Target[] {
   const controls = concatBytes([
     wire.controlFrame(wire.CONTROL_STATUS, linkStatus),
     wire.controlFrame(wire.CONTROL_PING, wire.tokenBytes(7)),
-    wire.controlFrame(wire.CONTROL_RIVAL, address),
+    wire.controlFrame(wire.CONTROL_DUPLICATE, address),
   ]);
   const streams = MESSAGES.filter(([type = 0]) => wire.frameBytesMax(type) !== undefined).map((body) =>
     concatBytes([controls, wire.lengthPrefixed(body)]),
@@ -117,9 +117,9 @@ function transactionTargets(): readonly Target[] {
   const signature = samples.counting(64, 9);
   const requests = epochs.memberRequests.map((request) => signedMemberRequestCodec.encode({ request, signature }));
   const reports = epochs.reports.map((report) => reportCodec.encode({ ...report, chainId: samples.CHAIN_ID }));
-  const readiness = signedSeatAnswerCodec.encode(epochs.seatAnswer);
+  const readiness = signedReadinessProofCodec.encode(epochs.seatAnswer);
   const envelopes = sealed.envelopes.slice(0, 1).map((envelope) => sealedEnvelopeCodec.encode(envelope));
-  const parseReadiness = (bytes: Uint8Array): ParseResult => parseSeatAnswer(bytes, epochs.seatAnswer.answer.chainId);
+  const parseReadiness = (bytes: Uint8Array): ParseResult => parseReadinessProof(bytes, epochs.seatAnswer.answer.chainId);
   const parseOwnReport = (bytes: Uint8Array): ParseResult => parseReport(bytes, samples.CHAIN_ID);
   const checkEnvelope = parserCheck(parseSealedTransaction, sealedEnvelopeCodec);
   const open = signedTransactionCodec.encode(samples.signedTransaction);
@@ -131,7 +131,7 @@ function transactionTargets(): readonly Target[] {
     binaryTarget("transaction/bundle", bundleContents.map(encodeBundle), roundTrip(decodeBundle, encodeBundle)),
     binaryTarget("transaction/member-request", requests, parserCheck(parseMemberRequest, signedMemberRequestCodec)),
     binaryTarget("transaction/report", reports, parserCheck(parseOwnReport, reportCodec)),
-    binaryTarget("transaction/readiness-proof", [readiness], parserCheck(parseReadiness, signedSeatAnswerCodec)),
+    binaryTarget("transaction/readiness-proof", [readiness], parserCheck(parseReadiness, signedReadinessProofCodec)),
   ];
 }
 

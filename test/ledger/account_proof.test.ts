@@ -140,8 +140,8 @@ t.test("L10: freezeAccounts: proves what was, whatever is opened and paid later"
         const { record, proof } = accounts.prove(query);
         const verified = verifyAccountProof({ root, ...query, proof });
         if (!verified.ok || accounts.root !== root || accounts.height !== height) return false;
-        const [expected, found, told] = [was[index], verified.record, record].map((each) => each?.available);
-        return expected === found && found === told;
+        const [expected, found, reported] = [was[index], verified.record, record].map((each) => each?.available);
+        return expected === found && found === reported;
       }),
     );
   });

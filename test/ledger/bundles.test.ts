@@ -218,15 +218,15 @@ function runPlan(world: LedgerWorld, plan: BlockPlan): void {
   if ((result.paid ?? 0n) > plan.value) tally.shares++;
   for (const group of bundle) tally[group.isIncluded ? "included" : "failed"]++;
   const after = buildersOf(world.ledger);
-  const told = new Map((result.builders ?? []).map(({ account: id, before }) => [id, builderText(before)]));
-  tally.changes += told.size;
-  if (told.size !== (result.builders ?? []).length) throw new Error("a builder is told twice");
+  const reported = new Map((result.builders ?? []).map(({ account: id, before }) => [id, builderText(before)]));
+  tally.changes += reported.size;
+  if (reported.size !== (result.builders ?? []).length) throw new Error("a builder is told twice");
   for (const id of PEOPLE) {
-    const isTold = told.has(id);
-    if (isTold && told.get(id) !== builders.get(id)) throw new Error(`what was said of ${id} before is wrong`);
+    const isReported = reported.has(id);
+    if (isReported && reported.get(id) !== builders.get(id)) throw new Error(`what was said of ${id} before is wrong`);
     // One failure changes the record and not yet what is said of it.
     const isQuiet = builders.get(id) === after.get(id) && !(id === BOB && plan.failed);
-    if (isTold === isQuiet) throw new Error(`${id} ${isTold ? "is told and has not changed" : "changed and is not told"}`);
+    if (isReported === isQuiet) throw new Error(`${id} ${isReported ? "is told and has not changed" : "changed and is not told"}`);
   }
 }
 

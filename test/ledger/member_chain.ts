@@ -131,7 +131,7 @@ export class MemberChain {
     const ballot = { kind: "vote", epoch: this.present.set.epoch, view: View.of(view), height: Height.of(7), blockHash } as const;
     return {
       ballot,
-      validator: this.#seatOf(key),
+      validator: this.#validatorIndexOf(key),
       signature: sign(key, ballotSigningBytes(domainOf(this.chainId, this.present), ballot), 96),
     };
   }
@@ -139,7 +139,12 @@ export class MemberChain {
   /** Of the present epoch. */
   treason(key: number, type: Evidence["type"] = "doubleVote"): ReportContent {
     const proposal = (timeMs: number): SignedHeader => {
-      const header = { ...samples.header, epoch: this.present.set.epoch, proposer: this.#seatOf(key), timeMs: TimestampMs.of(timeMs) };
+      const header = {
+        ...samples.header,
+        epoch: this.present.set.epoch,
+        proposer: this.#validatorIndexOf(key),
+        timeMs: TimestampMs.of(timeMs),
+      };
       return {
         header,
         signature: sign(key, proposalSigningBytes(domainOf(this.chainId, this.present), header.view, hashHeader(header)), 64),
@@ -152,7 +157,7 @@ export class MemberChain {
     return { type: "accusation", evidence, set: this.present.set };
   }
 
-  #seatOf(key: number): ValidatorIndex {
+  #validatorIndexOf(key: number): ValidatorIndex {
     return ValidatorIndex.of(this.present.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === idOf(key)));
   }
 

@@ -2,7 +2,7 @@
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
-import type { SeatNews } from "../../types/application.ts";
+import type { ValidatorSetUpdate } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, type StoreId, ValidatorIndex, View } from "../../types/ids.ts";
 import type { KeyChange, MemberOperation } from "../../types/members/member_request.ts";
@@ -31,7 +31,7 @@ export const register = (number: number, signature = RIGHT): MemberOperation => 
 export const approve = (member: AccountId, isExpulsion = false): MemberOperation => ({ type: "approve", member, isExpulsion });
 
 /** Of a block of the first epoch that has lost no view; with `seated`, of its closing block. */
-export function seatNewsOf({ epoch, validators }: Genesis, seated?: readonly AccountId[]): SeatNews {
+export function seatNewsOf({ epoch, validators }: Genesis, seated?: readonly AccountId[]): ValidatorSetUpdate {
   const before = validatorSetContext({ epoch, validators });
   const { keys, store } = changeOf(3);
   const seats = seated?.map((member) => ({ ...keys, weight: 1, seat: { member, store } }));

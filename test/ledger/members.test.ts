@@ -44,7 +44,7 @@ class MembersWorld {
   /** A block with these requests. */
   ask(
     asked: readonly (readonly [AccountId, MemberOperation])[],
-    news: { readonly seated?: readonly AccountId[]; readonly afterMs?: number } = {},
+    update: { readonly seated?: readonly AccountId[]; readonly afterMs?: number } = {},
   ) {
     const transactions = asked.map(([sender, operation]) => {
       const request = {
@@ -59,14 +59,14 @@ class MembersWorld {
       if (!parsed.ok) throw new Error(`the request does not parse: ${parsed.refusal.code}`);
       return parsed.transaction;
     });
-    this.#timeMs += news.afterMs ?? 10;
+    this.#timeMs += update.afterMs ?? 10;
     return this.ledger.execute({
       ...{ rules: this.genesis.parameters.rules, height: Height.next(this.ledger.height), timeMs: TimestampMs.of(this.#timeMs) },
       ...{ transactions, opened: [], built: undefined, bundle: undefined },
       epoch: {
         digest: new Uint8Array(32).fill(9),
-        seats: { ...seatNewsOf(this.genesis, news.seated), next: this.next && seatNewsOf(this.genesis, this.next).after },
-        ...(news.seated === undefined ? {} : { seated: news.seated }),
+        seats: { ...seatNewsOf(this.genesis, update.seated), next: this.next && seatNewsOf(this.genesis, this.next).after },
+        ...(update.seated === undefined ? {} : { seated: update.seated }),
       },
     }).receipts;
   }

@@ -21,12 +21,12 @@ const MISTAKES = {
 function ledgerAt(last: number, members: MembersSwitch | undefined): Ledger {
   const ledger = createLedger({ genesis, chainId: chainIdOf(genesis), members: members && { ...members, ...SUITES } });
   for (let height = 1; height <= last; height++) {
-    const news =
+    const update =
       members !== undefined && height >= members.fromHeight
         ? { epoch: { digest: new Uint8Array(32).fill(9), seats: seatNewsOf(genesis) } }
         : {};
     const place = { height: Height.of(height), timeMs: TimestampMs.of(GENESIS_TIME_MS + height) };
-    ledger.execute({ ...place, ...news, rules: genesis.parameters.rules, transactions: [], opened: [] });
+    ledger.execute({ ...place, ...update, rules: genesis.parameters.rules, transactions: [], opened: [] });
   }
   return ledger;
 }

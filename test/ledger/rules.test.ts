@@ -1,7 +1,7 @@
 /** The rules one by one, where the random test against the model does not show what is meant. */
 
 import t from "tap";
-import { findGenesisFlaw, type GenesisFlaw } from "../../ledger/genesis_state.ts";
+import { findGenesisError, type GenesisError } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
@@ -180,7 +180,7 @@ t.test("L8: resolved pending transfers: remembered until enough later ones are r
 
 const base = testGenesis();
 const MARKETS = { venue: ALICE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
-const FLAWS: Readonly<Record<GenesisFlaw, Genesis>> = {
+const FLAWS: Readonly<Record<GenesisError, Genesis>> = {
   wrongApplication: testGenesis({ application: "null" }),
   duplicateAsset: testGenesis({ assets: [...base.assets, ...base.assets] }),
   tooManyDecimals: testGenesis({ assets: [{ asset: FEE_ASSET, decimals: 39, issuer: ISSUER }] }),
@@ -199,21 +199,21 @@ const FLAWS: Readonly<Record<GenesisFlaw, Genesis>> = {
   supplyOverflow: testGenesis({ balances: [...base.balances, { account: CAROL, asset: FEE_ASSET, amount: 2n ** 128n - 1n }] }),
 };
 
-t.test("findGenesisFlaw: every flaw is named, and createLedger refuses to start from it", async (t) => {
-  t.equal(findGenesisFlaw(base), undefined);
-  for (const [flaw, genesis] of Object.entries(FLAWS)) {
-    t.equal(findGenesisFlaw(genesis), flaw);
+t.test("findGenesisError: every flaw is named, and createLedger refuses to start from it", async (t) => {
+  t.equal(findGenesisError(base), undefined);
+  for (const [error, genesis] of Object.entries(FLAWS)) {
+    t.equal(findGenesisError(genesis), error);
     t.throws(() => createLedger({ genesis, chainId: new LedgerWorld().chainId }), { name: "AssertionError" });
   }
 });
 
-t.test("L17 L19: findGenesisFlaw: a validator that would be a reserved account, only where builders are taken", async (t) => {
+t.test("L17 L19: findGenesisError: a validator that would be a reserved account, only where builders are taken", async (t) => {
   const withKey = (key: AccountId, builderBondMin: bigint) => {
     const base = testGenesis({ builderBondMin });
     return { ...base, validators: base.validators.map((each) => ({ ...each, ed25519PublicKey: key })) };
   };
   const flaws = [1_000n, 0n].map((least) =>
-    [BUILDER_BOND_ACCOUNT, ZERO_ACCOUNT, ISSUER].map((key) => findGenesisFlaw(withKey(key, least))),
+    [BUILDER_BOND_ACCOUNT, ZERO_ACCOUNT, ISSUER].map((key) => findGenesisError(withKey(key, least))),
   );
   t.strictSame(flaws, [
     ["reservedAccount", "accountZero", undefined],

@@ -3,7 +3,7 @@
 
 import t from "tap";
 import { sha256 } from "../../crypto/hashes.ts";
-import { findGenesisFlaw } from "../../ledger/genesis_state.ts";
+import { findGenesisError } from "../../ledger/genesis_state.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { accountProofCodec, verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import { depthOf, recordRoot } from "../../ledger/proofs/state_root.ts";
@@ -281,12 +281,12 @@ t.test(
   },
 );
 
-t.test("L23: findGenesisFlaw: a deposit that no balance could hold, and the account of deposits as an owner", async (t) => {
-  t.equal(findGenesisFlaw(testGenesis({ ...DEPOSITS, accountDeposit: 2n ** 64n })), "depositTooHigh");
-  t.equal(findGenesisFlaw(testGenesis({ ...DEPOSITS, assetDeposit: 2n ** 64n })), "depositTooHigh");
+t.test("L23: findGenesisError: a deposit that no balance could hold, and the account of deposits as an owner", async (t) => {
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, accountDeposit: 2n ** 64n })), "depositTooHigh");
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, assetDeposit: 2n ** 64n })), "depositTooHigh");
   const balances = [{ account: STORAGE_DEPOSIT_ACCOUNT, asset: FEE_ASSET, amount: 1n }];
-  t.equal(findGenesisFlaw(testGenesis({ ...DEPOSITS, balances })), "reservedAccount");
-  t.equal(findGenesisFlaw(testGenesis({ balances })), undefined, "where none are taken it is an account like any other");
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, balances })), "reservedAccount");
+  t.equal(findGenesisError(testGenesis({ balances })), undefined, "where none are taken it is an account like any other");
   const world = newWorld();
   t.equal(run(world, STORAGE_DEPOSIT_ACCOUNT, [transfer(BOB, 1n)]), TX.unknownSender);
 });

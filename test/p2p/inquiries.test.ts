@@ -39,10 +39,10 @@ t.test("X8: validators with another switch or none, each learns what the others 
   }
   nodes.push(await startNode({ validators, self: undefined, peers: nodes.map(addressesOf) }));
   for (const [index, { network }] of nodes.entries()) {
-    const told = () => plans.map((_, validator) => network.peers.find((peer) => peer.validator === validator)?.markets);
-    await until(`node ${index} has asked all`, () => told().every((plan, validator) => plan !== undefined || validator === index));
+    const reported = () => plans.map((_, validator) => network.peers.find((peer) => peer.validator === validator)?.markets);
+    await until(`node ${index} has asked all`, () => reported().every((plan, validator) => plan !== undefined || validator === index));
     t.strictSame(
-      told(),
+      reported(),
       plans.map((plan, validator) => (validator === index ? undefined : (plan ?? "none"))),
     );
   }

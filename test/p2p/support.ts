@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { KeyRival, Network, NetworkEvent, NetworkHandlers } from "../../p2p/interface.ts";
+import type { DuplicateNode, Network, NetworkEvent, NetworkHandlers } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions, PeerAddresses } from "../../p2p/options.ts";
@@ -72,7 +72,7 @@ export interface TestNode {
   readonly builders: Set<AccountId>;
   /** Linked validators of an older release. */
   readonly old: Sender[];
-  readonly rivals: KeyRival[];
+  readonly rivals: DuplicateNode[];
   /** Replace to answer differently. */
   respond: (from: Sender, request: SyncRequest) => Promise<SyncResponse>;
   height: number;
@@ -91,7 +91,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   const gone: PeerKey[] = [];
   const builders = new Set<AccountId>();
   const old: Sender[] = [];
-  const rivals: KeyRival[] = [];
+  const rivals: DuplicateNode[] = [];
   const state: Pick<TestNode, "judge" | "respond" | "height" | "wantsGossip" | "busyShare"> = {
     busyShare: 0,
     wantsGossip: true,
@@ -114,7 +114,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     wantsGossip: () => state.wantsGossip,
     busyShare: () => state.busyShare,
     onOldRelease: (from) => old.push(from),
-    onKeyRival: (rival) => rivals.push(rival),
+    onDuplicateNode: (rival) => rivals.push(rival),
     onEvent: (event) => events.push(event),
   };
   const network = await createNetwork({
@@ -164,10 +164,10 @@ export async function stopAll(nodes: readonly (TestNode | undefined)[]): Promise
   await Promise.all(nodes.map((node) => node?.network.stop()));
 }
 
-/** Waits until `isTrue`; rejects with `what` after a deadline that only a failure reaches. */
-export async function until(what: string, isTrue: () => boolean, withinMs = 15_000): Promise<void> {
+/** Waits until `verifyHeldSignatures`; rejects with `what` after a deadline that only a failure reaches. */
+export async function until(what: string, verifyHeldSignatures: () => boolean, withinMs = 15_000): Promise<void> {
   const deadline = Date.now() + withinMs;
-  while (!isTrue()) {
+  while (!verifyHeldSignatures()) {
     if (Date.now() > deadline) throw new Error(`waited ${withinMs} ms in vain: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
@@ -215,7 +215,7 @@ export function hostOptions(index: number): NetworkOptions {
       onPeerGone: () => undefined,
       onValidatorLink: () => undefined,
       onOldRelease: () => undefined,
-      onKeyRival: () => undefined,
+      onDuplicateNode: () => undefined,
       isBuilder: () => false,
       currentStatus: () => statusAt(0),
       wantsGossip: () => true,

@@ -74,13 +74,13 @@ t.test("R16: signatures are told to validators that know the message, and of the
   const [first, second] = nodes as [TestNode, TestNode];
   t.teardown(() => stopAll(nodes));
   await until("all linked", () => areLinked(nodes));
-  const told: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
-  first.network.send(ValidatorIndex.of(1), told);
+  const reported: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
+  first.network.send(ValidatorIndex.of(1), reported);
   first.network.broadcast({ type: "signaturesRequest" });
   await until("both messages", () => second.messages.length === 2);
   t.same(
     second.messages.map(({ message }) => message),
-    [told, { type: "signaturesRequest" }],
+    [reported, { type: "signaturesRequest" }],
   );
   t.same([...first.old, ...second.old], []);
 
@@ -89,7 +89,7 @@ t.test("R16: signatures are told to validators that know the message, and of the
   await linkSilently(t, node);
   t.match(node.old, [{ type: "validator", validator: 1 }]);
   const { queuedBytes: before } = node.network.peers[0] ?? {};
-  node.network.send(ValidatorIndex.of(1), told);
+  node.network.send(ValidatorIndex.of(1), reported);
   node.network.broadcast({ type: "signaturesRequest" });
   t.equal(node.network.peers[0]?.queuedBytes, before, "nothing that it would take for malformed");
   node.network.broadcast(voteMessage(0, 1));

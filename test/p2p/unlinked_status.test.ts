@@ -14,17 +14,17 @@ const PEERS = {
 
 /** Whose status validator 0 is told of, with these peers connected. */
 async function heardOf(names: readonly (keyof typeof PEERS)[], canSetChange = true): Promise<readonly string[]> {
-  const heard: string[] = [];
+  const observed: string[] = [];
   const all = names.map((key) => ({ ...PEERS[key], key, requestsOut: 0, connection: { direction: "inbound" } }));
   const exchange = createStatusExchange({
     ...{ limits: NETWORK_LIMITS, self: 0, validatorCount: () => 4, canSetChange, peers: { all }, nowMs: () => 0 },
     gossip: { update: () => undefined },
-    handlers: { wantsGossip: () => true, currentStatus: () => ({}), onPeerStatus: (peer: string) => void heard.push(peer) },
+    handlers: { wantsGossip: () => true, currentStatus: () => ({}), onPeerStatus: (peer: string) => void observed.push(peer) },
     request: async () => ({ type: "status", status: {} }),
   } as unknown as Parameters<typeof createStatusExchange>[0]);
   exchange.tick(NETWORK_LIMITS.statusIntervalMs);
   await new Promise((resolve) => setTimeout(resolve, 0));
-  return heard;
+  return observed;
 }
 
 t.test("E11: createStatusExchange: a validator asks those that give it no link, and strangers never", async (t) => {

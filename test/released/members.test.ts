@@ -26,7 +26,7 @@ type Members = ReturnType<typeof membersJson>;
 
 const APART = 8;
 const FIGURES = { epochMsMin: 1_000, answerMs: 300_000, absentMs: 1_000, voiceMs: 600_000, seatsMax: 32 };
-const LIMITS = { blockSegmentBytesMax: 8 * 1024, joiningBlocks: 1, commonHeightsApart: APART, commonSnapshotsKept: 1 };
+const LIMITS = { blockSegmentBytesMax: 8 * 1024, stateSyncBlocks: 1, commonHeightsApart: APART, commonSnapshotsKept: 1 };
 
 const { directory, recorded, accounts } = await openRelease(t);
 const { chainId } = recorded;
@@ -51,7 +51,7 @@ async function start(name: string, recalledBlocks?: number): Promise<void> {
     stores.set(name, store);
     return store;
   };
-  const distances = { snapshotBlocks: APART, commonHeightsApart: APART, joiningLeadMin: 10_000, recalledBlocks };
+  const distances = { snapshotBlocks: APART, commonHeightsApart: APART, stateSyncLeadMin: 10_000, recalledBlocks };
   nodes.set(name, await startLocal(t, configOf(name), { openStore, distances }));
 }
 

@@ -83,7 +83,7 @@ async function checkMarkets(
   assert(signed.ok, "an operation on markets can be signed");
   const result = await submitAndFollow(rpc, signed.transaction, { deadlineMs: 30_000, pauseMsMin: 50, pauseMsMax: 1_000 });
   t.match(result, { type: "executed", status: { code: 0 } }, "a subaccount is opened");
-  const status = await statusOnceAllTold(baseUrl);
+  const status = await statusOnceAllReported(baseUrl);
   t.match(status, { markets: { fromHeight, parametersHash: /^[0-9a-f]{64}$/ } });
   for (const { markets } of status.peers) t.same(markets, status.markets, "the others say the same");
   t.same(status.otherMarkets, []);
@@ -95,7 +95,7 @@ interface MarketsStatus {
   readonly peers: readonly { readonly markets?: unknown }[];
 }
 
-async function statusOnceAllTold(baseUrl: string): Promise<MarketsStatus> {
+async function statusOnceAllReported(baseUrl: string): Promise<MarketsStatus> {
   for (;;) {
     const status = (await (await fetch(`${baseUrl}/v1/status`)).json()) as MarketsStatus;
     if (status.peers.filter(({ markets }) => markets !== undefined).length === VALIDATORS.length - 1) return status;

@@ -31,7 +31,7 @@ const CLIENT: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   keys: { accountFromSeed: 1, generateSeed: 0 },
   open: { signOpen: 1 },
   operations: {
-    ...{ builderRegister: 1, builderUnbond: 0, builderWithdraw: 0, flawOfOperations: 2, isUnsigned: 2, linked: 1 },
+    ...{ builderRegister: 1, builderUnbond: 0, builderWithdraw: 0, findOperationsError: 2, isUnsigned: 2, linked: 1 },
     ...{ openAccount: 1, pend: 1, post: 1, registerAsset: 1, transfer: 1, voidPending: 1 },
   },
   rpc: { createRpc: 1 },
@@ -131,10 +131,10 @@ t.test("release 35ac78c: its commands take their flags", async (t) => {
 });
 
 t.test("release 35ac78c: the tools' flags", async (t) => {
-  const drill =
+  const chaosRun =
     "--validators 5 --load 9 --sealed 2 --operations-per-transaction 3 --duration 9 --runtime mixed --kill-one --json --keep --data none";
   const built = "--builders 2 --bundles 3 --no-bids --kill-builders --duration 9 --application ledger";
-  for (const line of [drill, built, "--application null --payload-bytes 64"])
+  for (const line of [chaosRun, built, "--application null --payload-bytes 64"])
     t.match(parseOptions(line.split(" "), "node"), { type: "run" }, line);
   for (const line of [
     "--seed 3 --bls --shrink --keep-going --report r --junit j --json",

@@ -46,8 +46,8 @@ function createWorld(
     async account(query) {
       const answer = await plain.account(query);
       const builder = change.tellsBuilders === false ? undefined : (ledger.builderOf?.(query.account) ?? "none");
-      const told = builder === undefined || builder === "none" ? builder : { ...builder, unbondingHeight: builder.unbondingHeight };
-      return answer.ok ? { ok: true, value: { ...answer.value, builder: told, ...change.record } } : answer;
+      const reported = builder === undefined || builder === "none" ? builder : { ...builder, unbondingHeight: builder.unbondingHeight };
+      return answer.ok ? { ok: true, value: { ...answer.value, builder: reported, ...change.record } } : answer;
     },
     submit(bytes, options) {
       submitted++;

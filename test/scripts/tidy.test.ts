@@ -51,7 +51,7 @@ const lines = (count: number): string => "// line\n".repeat(count);
 check([
   {
     title: "a domain importing types and crypto is fine",
-    files: { "availability/a.ts": 'import { x } from "../types/x.ts";\nimport "../crypto/y.ts";\n' },
+    files: { "ledger/a.ts": 'import { x } from "../types/x.ts";\nimport "../crypto/y.ts";\n' },
     findings: [],
   },
   {
@@ -61,13 +61,13 @@ check([
   },
   {
     title: "a domain importing a domain is refused",
-    files: { "availability/a.ts": 'import type { X } from "../mempool/x.ts";\n' },
-    findings: ["availability/a.ts:2 import-direction"],
+    files: { "ledger/a.ts": 'import type { X } from "../engine/mempool/x.ts";\n' },
+    findings: ["ledger/a.ts:2 import-direction"],
   },
   {
     title: "a re-export counts as an import",
-    files: { "mempool/a.ts": 'export { x } from "../consensus/x.ts";\n' },
-    findings: ["mempool/a.ts:2 import-direction"],
+    files: { "engine/mempool/a.ts": 'export { x } from "../../consensus/x.ts";\n' },
+    findings: ["engine/mempool/a.ts:2 import-direction"],
   },
   {
     title: "a dynamic import counts as an import",
@@ -79,10 +79,14 @@ check([
     files: { "p2p/a.ts": 'export type A = import("../node/x.ts").X;\n' },
     findings: ["p2p/a.ts:2 import-direction"],
   },
-  { title: "storage takes types from replica", files: { "storage/a.ts": 'import type { X } from "../replica/x.ts";\n' }, findings: [] },
+  {
+    title: "storage takes types from replica",
+    files: { "storage/a.ts": 'import type { X } from "../engine/replica/x.ts";\n' },
+    findings: [],
+  },
   {
     title: "p2p takes no values from replica",
-    files: { "p2p/a.ts": 'import { type X, y } from "../replica/x.ts";\n' },
+    files: { "p2p/a.ts": 'import { type X, y } from "../engine/replica/x.ts";\n' },
     findings: ["p2p/a.ts:2 import-direction"],
   },
   {
@@ -126,8 +130,8 @@ check([
   },
   {
     title: "a pure folder imports nothing of the runtime",
-    files: { "replica/a.ts": 'import "node:fs";\n', "node/a.ts": 'import "node:fs";\n' },
-    findings: ["replica/a.ts:2 purity"],
+    files: { "engine/replica/a.ts": 'import "node:fs";\n', "node/a.ts": 'import "node:fs";\n' },
+    findings: ["engine/replica/a.ts:2 purity"],
   },
 ]);
 
@@ -152,8 +156,8 @@ const IMPURE: readonly (readonly [title: string, code: string])[] = [
 check([
   ...IMPURE.map(([title, code]) => ({
     title: `${title} is refused in a pure folder`,
-    files: { "replica/a.ts": code },
-    findings: ["replica/a.ts:2 purity"],
+    files: { "engine/replica/a.ts": code },
+    findings: ["engine/replica/a.ts:2 purity"],
   })),
   ...IMPURE.map(([title, code]) => ({ title: `${title} is fine in an adapter`, files: { "storage/a.ts": code }, findings: [] })),
   { title: "await is refused in a pure folder", files: { "types/a.ts": "await 1;\n" }, findings: ["types/a.ts:2 purity"] },
@@ -271,7 +275,7 @@ check([
     files: {
       "consensus/SPEC.md": RULES,
       "consensus/a.ts": "// R1\n",
-      "replica/a.ts": "// R2\n",
+      "engine/replica/a.ts": "// R2\n",
       "test/a.test.ts": 'test("R1, R2: x", f);\n',
     },
     findings: ["consensus/SPEC.md:4 rule-id"],

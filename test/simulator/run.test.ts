@@ -22,9 +22,9 @@ t.test("runScenario: one scenario twice, the same trace hash; another seed, anot
 
 t.test("runScenario: observers listen, the trace is the same", async (t) => {
   let count = 0;
-  const heard = runScenario(expandSeed(8), { observers: [() => count++] });
-  t.equal(heard.traceHash, runScenario(expandSeed(8)).traceHash);
-  t.equal(count, heard.facts);
+  const observed = runScenario(expandSeed(8), { observers: [() => count++] });
+  t.equal(observed.traceHash, runScenario(expandSeed(8)).traceHash);
+  t.equal(count, observed.facts);
 });
 
 t.test("simulate: two processes, Node and Deno, the same trace hash", async (t) => {

@@ -158,7 +158,7 @@ t.test("E32: restoreStore: a copy with damage that no opening reads, is refused 
 const PRUNED_LIMITS = {
   blockSegmentBytesMax: 2_500,
   operationSegmentBytesMax: 700,
-  joiningBlocks: 2,
+  stateSyncBlocks: 2,
   snapshotsKept: 1,
 };
 

@@ -330,10 +330,10 @@ t.test("blockAt: damage in the segment that is still written to, the advice asks
 
 t.test("save: the disk is full at any byte, the save is not acknowledged, the store stops, and a restart goes on", async (t) => {
   let failures = 0;
-  for (let roomBytes = 1_500; ; roomBytes += 97) {
+  for (let freeBytes = 1_500; ; freeBytes += 97) {
     const disk = new FaultyDisk();
     const store = await openFileStore({ directory: "/data", identity: IDENTITY, limits: LIMITS, files: disk.files() });
-    disk.roomBytes = roomBytes - 1_500;
+    disk.freeBytes = freeBytes - 1_500;
     let acknowledged = 0;
     let failure: unknown;
     for (const save of SAVES) {
@@ -351,7 +351,7 @@ t.test("save: the disk is full at any byte, the save is not acknowledged, the st
     await t.rejects(store.save(SAVES[acknowledged] ?? EMPTY), { code: "stopped" });
     const again = await open(disk.crash("kill").image());
     const states = [stateAfter(acknowledged), stateAfter(acknowledged + 1)];
-    t.ok(states.includes(stateOf(again)) || withoutOperations(again) === withoutOperationsAfter(acknowledged + 1), `room for ${roomBytes}`);
+    t.ok(states.includes(stateOf(again)) || withoutOperations(again) === withoutOperationsAfter(acknowledged + 1), `room for ${freeBytes}`);
   }
   t.ok(failures > 50, `${failures} places`);
 });

@@ -13,7 +13,7 @@ import { blockOf, EMPTY, evidenceOf, IDENTITY, scriptedSaves, snapshotOf } from 
 
 const HEIGHTS = 6;
 const NOW_MS = blockOf(HEIGHTS).header.timeMs;
-const LIMITS = { evidenceSegmentBytesMax: 600, blockSegmentBytesMax: 1_600, journalBytesMax: 2_500, joiningBlocks: 1 };
+const LIMITS = { evidenceSegmentBytesMax: 600, blockSegmentBytesMax: 1_600, journalBytesMax: 2_500, stateSyncBlocks: 1 };
 const SAVES = scriptedSaves(HEIGHTS).map((save) => ({ ...save, evidence: [] }));
 
 function evidenceIn(epoch: number, number: number): Evidence {

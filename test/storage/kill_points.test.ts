@@ -32,7 +32,7 @@ const LIMITS = {
   framesPerLazySync: 5,
   /** Some blocks are larger. */
   journaledBlockBytesMax: 800,
-  joiningBlocks: 1,
+  stateSyncBlocks: 1,
   snapshotsKept: 1,
 };
 const SAVES = scriptedSaves(HEIGHTS);
@@ -201,7 +201,7 @@ for (const mode of MODES) {
       const seeded = typeof mode === "string" ? mode : { torn: mode.torn * 100_003 + crashAt };
       const found = disk.crash(seeded);
       await abandon(store);
-      const complaint = await judgeRestart(found, {
+      const complaint = await validateRestart(found, {
         ...{ acknowledged, oldestHeight },
         mode: seeded,
         recoveryCrashAt: Math.floor(randomOf(crashAt)() * 30),
@@ -214,7 +214,7 @@ for (const mode of MODES) {
 }
 
 /** Restarts, crashes once more inside the recovery (or soon after), restarts again and completes. */
-async function judgeRestart(
+async function validateRestart(
   found: FaultyDisk,
   {
     mode,

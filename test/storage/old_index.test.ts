@@ -5,7 +5,7 @@ import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { openFileStore } from "../../storage/file_store.ts";
-import { receiptPlaces } from "../../storage/indexes/receipt_positions.ts";
+import { receiptPositions } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
 import { Height } from "../../types/ids.ts";
 import { IDENTITY, scriptedSaves } from "./fixtures.ts";
@@ -29,7 +29,7 @@ t.test("I3: rows of an index of release 35ac78c are read for ever, and what is n
       const entry = store.operation(height);
       if (entry === undefined) return [];
       const hashes = new Set<string>();
-      const first = receiptPlaces(entry).filter(({ hash }) => !hashes.has(hash) && hashes.add(hash));
+      const first = receiptPositions(entry).filter(({ hash }) => !hashes.has(hash) && hashes.add(hash));
       return first.map((place) => ({ height, ...place }));
     });
   const before = placesIn(first, 1, 12);

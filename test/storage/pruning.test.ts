@@ -16,7 +16,7 @@ const SAVES = scriptedSaves(HEIGHTS);
 const LIMITS: Partial<StoreLimits> = {
   blockSegmentBytesMax: 6_000,
   operationSegmentBytesMax: 2_000,
-  joiningBlocks: 5,
+  stateSyncBlocks: 5,
   snapshotsKept: 2,
   indexRunHeights: 3,
   // Every range of the index ends as soon as it may.

@@ -7,7 +7,7 @@ import path from "node:path";
 import t from "tap";
 import type { Durable, OperationEntry } from "../../engine/replica/interface.ts";
 import { openFileStore } from "../../storage/file_store.ts";
-import { receiptAt, receiptPlaces } from "../../storage/indexes/receipt_positions.ts";
+import { receiptAt, receiptPositions } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
 import { decodeOperation, encodeOperation, operationsEqual, receiptHashAt } from "../../storage/logs/operation_codec.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
@@ -103,11 +103,11 @@ t.test("save: a height that is executed again with another bundle receipt, stops
   await t.rejects(twin.save({ ...EMPTY, operations: [other] }), { code: "diverged" });
 });
 
-t.test("receiptPlaces, receiptAt, receiptHashAt: the same hash at every place, and none behind the last", async (t) => {
+t.test("receiptPositions, receiptAt, receiptHashAt: the same hash at every place, and none behind the last", async (t) => {
   for (const entry of [...ENTRIES, fixtures.operationOf(6, 7), entryOf(5, [], [])]) {
     const payload = encodeOperation(entry);
     t.strictSame(decodeOperation(payload), entry);
-    const places = receiptPlaces(entry);
+    const places = receiptPositions(entry);
     const count = entry.receipts.length + entry.bundleReceipts.length;
     t.strictSame(
       [...places].map(({ index }) => index).sort((left, right) => left - right),

@@ -18,13 +18,13 @@ import { type ChainId, View } from "../../types/ids.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { EMPTY, hashOf, IDENTITY, scriptedSaves, timedOutRecord, votedRecord } from "./fixtures.ts";
 
-interface Place {
+interface Fixture {
   readonly root: string;
   readonly data: string;
   readonly counterFile: string;
 }
 
-function place(t: Test): Place {
+function place(t: Test): Fixture {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-refusals-"));
   t.teardown(() => fs.rmSync(root, { recursive: true, force: true }));
   return { root, data: path.join(root, "data"), counterFile: path.join(root, "elsewhere", "counter") };
@@ -323,7 +323,7 @@ t.test("openFileStore: a frame has an unknown format with a valid checksum, is r
 });
 
 t.test("R17: acceptOldCopy, an old copy and a lost store open with signing stopped, and so does every later start", async (t) => {
-  const damage: Readonly<Record<string, (place: Place) => void>> = {
+  const damage: Readonly<Record<string, (place: Fixture) => void>> = {
     "an old copy": ({ data, root }) => {
       fs.rmSync(data, { recursive: true });
       fs.cpSync(path.join(root, "copy"), data, { recursive: true });

@@ -16,7 +16,7 @@ import {
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
-import { memberRequestCodec, signedMemberRequestCodec, signedSeatAnswerCodec } from "../../types/members/member_request.ts";
+import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { memberTableCodec } from "../../types/members/member_table.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
@@ -158,7 +158,7 @@ export const CODECS: readonly WireType[] = [
     signedMemberRequestCodec,
     fc.constantFrom(...epochs.memberRequests).map((request) => ({ request, signature: epochs.seatAnswer.signature })),
   ),
-  wireType(signedSeatAnswerCodec, fc.constant(epochs.seatAnswer)),
+  wireType(signedReadinessProofCodec, fc.constant(epochs.seatAnswer)),
 ];
 
 export const WIRE_TYPES: readonly WireType[] = [...CODECS, frame];

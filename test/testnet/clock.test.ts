@@ -9,13 +9,13 @@ t.test("setClock: ahead, behind and right again, and nobody else's", async (t) =
   t.teardown(() => {
     Date.now = systemNow;
   });
-  let tell: (faults: readonly FaultInForce[]) => void = () => undefined;
-  const follow = (onFaults: typeof tell): void => {
-    tell = onFaults;
+  let notify: (faults: readonly FaultInForce[]) => void = () => undefined;
+  const follow = (onFaults: typeof notify): void => {
+    notify = onFaults;
   };
   setClock({ follow }, 2);
   const offBy = (validator: number, offsetMs: number): number => {
-    tell([{ id: 1, action: { type: "clockSkew", validator, offsetMs } }]);
+    notify([{ id: 1, action: { type: "clockSkew", validator, offsetMs } }]);
     return Math.round((Date.now() - systemNow()) / 1_000);
   };
   t.same([offBy(2, 60_000), offBy(2, -5_000), offBy(1, 60_000)], [60, -5, 0]);

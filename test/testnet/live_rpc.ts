@@ -3,7 +3,7 @@
 import type { Test } from "tap";
 import { createRpc } from "../../client/index.ts";
 import type { Testnet } from "../../testnet/index.ts";
-import { description, flawOf } from "../node/rpc/described.ts";
+import { description, findError } from "../node/rpc/described.ts";
 
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
@@ -26,8 +26,8 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
     const address = path.replace(/\{(\w+)\}/g, (_, name: string) => samples[name] ?? "");
     // Asked about the next height, a node may know no view yet.
     const response = await fetch(`${url}${address}${path === "/v1/views" ? `?height=${height}` : ""}`);
-    const flaw = flawOf({ method: "GET", path: address }, { status: response.status, body: await response.json() });
-    t.equal(flaw, undefined, path);
+    const error = findError({ method: "GET", path: address }, { status: response.status, body: await response.json() });
+    t.equal(error, undefined, path);
     t.equal(response.status, NOT_THERE.test(path) ? 404 : 200, path);
   }
 }

@@ -48,11 +48,11 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", options);
   const testnet = spawn(command, args, { cwd: PROJECT_ROOT, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "ignore"] });
   t.teardown(() => testnet.kill("SIGKILL"));
-  const told: Told[] = [];
-  createInterface({ input: testnet.stdout }).on("line", (line) => told.push(JSON.parse(line) as Told));
+  const reported: Told[] = [];
+  createInterface({ input: testnet.stdout }).on("line", (line) => reported.push(JSON.parse(line) as Told));
   const ended = new Promise((resolve) => testnet.on("close", resolve));
 
-  const urlOf = () => told.find(({ type }) => type === "ready")?.rpc;
+  const urlOf = () => reported.find(({ type }) => type === "ready")?.rpc;
   const isTrading = async (): Promise<boolean> => {
     const book = await createRpc({ baseUrl: urlOf() ?? "http://127.0.0.1:0", deadlineMs: 5_000 }).book({ market: 1 });
     return book.ok && book.value.bids.length > 0;
@@ -74,7 +74,7 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   // What the commands print is the same on both, and each takes a second to start.
   if (OWN_RUNTIME === "node") await checkCommands(t, own);
   if (OWN_RUNTIME === "node") await checkAgent(t, { url: urlOf() ?? "", seeds: accounts.map(({ seed }) => seed) });
-  const address = told.find(({ type }) => type === "dashboard")?.address ?? "";
+  const address = reported.find(({ type }) => type === "dashboard")?.address ?? "";
   await t.test("the dashboard: a sealed order, its trade and the proof of it", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, (t) =>
     checkTrading(t, { address, seed: own.SEALSTONE_SEED ?? "" }),
   );
@@ -82,7 +82,7 @@ t.test("testnet: --markets, traders trade, a bot of the manual as well, and no m
   // Not by its handle: Deno would give the signal as its end, whatever it does.
   process.kill(testnet.pid ?? 0, "SIGINT");
   t.equal(await ended, 0);
-  t.match(told.at(-1), {
+  t.match(reported.at(-1), {
     type: "summary",
     ok: true,
     markets: {

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { partsIn } from "../../types/sync/parts_answer.ts";
+import { partsIn } from "../../types/sync/parts_response.ts";
 import { decodeResponseInPlace, encodeResponseInPlace, syncResponseCodec } from "../../types/sync/sync.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";

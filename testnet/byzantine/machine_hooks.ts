@@ -45,9 +45,9 @@ function hookSigner(signer: Signer, conduct: Conduct, { keys, standpoint }: Own)
       if (own === undefined) keptBack.add(proposal);
       return proposal;
     },
-    enterEpoch(seat) {
-      signer.enterEpoch(seat);
-      standpoint.enterEpoch(seat);
+    enterEpoch(validatorIndex) {
+      signer.enterEpoch(validatorIndex);
+      standpoint.enterEpoch(validatorIndex);
     },
     stop: () => signer.stop(),
   };

@@ -24,8 +24,8 @@ export interface Misbehaviour {
   wrapNetwork(open: OpenNetwork): OpenNetwork;
 }
 
-/** Joins the others of a conspiracy: returns what tells them, and `onTold` hears them. */
-export type Conspire = (onTold: (told: unknown) => void) => Promise<(value: object) => void>;
+/** Joins the others of a conspiracy: returns what tells them, and `onReported` hears them. */
+export type Conspire = (onReported: (reported: unknown) => void) => Promise<(value: object) => void>;
 
 export interface MisbehaviourOptions {
   readonly feed: FaultFeed;
@@ -85,9 +85,9 @@ interface Strategies {
 function createStrategies({ machine, self, standpoint, keys, conduct, conspire, tell }: Parts): Strategies {
   /** By their links. More validators may join the conspiracy while a strategy runs. */
   let conspirators: readonly ValidatorIndex[] = [];
-  let tellOthers: ((entry: SharedEntry) => void) | undefined;
+  let notifyOthers: ((entry: SharedEntry) => void) | undefined;
   let joined: Promise<void> | undefined;
-  const { memory: shared, hear } = createSharedMemory((entry) => tellOthers?.(entry));
+  const { memory: shared, hear } = createSharedMemory((entry) => notifyOthers?.(entry));
   let ids = "";
 
   const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles">): ByzantineParts => ({
@@ -114,7 +114,7 @@ function createStrategies({ machine, self, standpoint, keys, conduct, conspire, 
   });
 
   async function join(): Promise<void> {
-    tellOthers = await conspire((told) => hear(told as SharedEntry));
+    notifyOthers = await conspire((reported) => hear(reported as SharedEntry));
   }
 
   return {

@@ -134,8 +134,8 @@ function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: A
     currentStatus() {
       const status = claims.take() ?? handlers.currentStatus();
       const to = claims.next();
-      const told = to === undefined ? undefined : passage.outgoing({ type: "status", status }, to)[0]?.message;
-      return told?.type === "status" ? told.status : status;
+      const reported = to === undefined ? undefined : passage.outgoing({ type: "status", status }, to)[0]?.message;
+      return reported?.type === "status" ? reported.status : status;
     },
   };
 }

@@ -20,7 +20,7 @@ export interface SharedMemory {
 /** Entries for shelves that no strategy here has made yet; the oldest are forgotten. */
 const EARLY_MAX = 256;
 
-export function createSharedMemory(tell: (entry: SharedEntry) => void): SharedMemory {
+export function createSharedMemory(notify: (entry: SharedEntry) => void): SharedMemory {
   const own = new Map<string, Shelf<string, unknown>["put"]>();
   const early: SharedEntry[] = [];
 
@@ -29,7 +29,7 @@ export function createSharedMemory(tell: (entry: SharedEntry) => void): SharedMe
     own.set(name, put);
     shelf.put = (key, value) => {
       put(key, value);
-      tell({ shelf: name, key, value });
+      notify({ shelf: name, key, value });
     };
     for (const entry of early) if (entry.shelf === name) put(entry.key, entry.value);
   }

@@ -1,7 +1,7 @@
 /** Where a Byzantine validator stands in the present epoch. Strategies think in seats, links have numbers of their own (E12): a strategy knows the holders of
  *  its epoch's seats by the numbers of these, and all other validators by the numbers after them. */
 
-import type { SignerSeat } from "../../node/driver/signer.ts";
+import type { SignerIdentity } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
 import type { ByzantineMachine } from "../../simulator/byzantine/byzantine_validator.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -16,7 +16,7 @@ export interface Standpoint {
   numberOf(link: ValidatorIndex): ValidatorIndex;
   linkOf(number: ValidatorIndex): ValidatorIndex | undefined;
   /** E8: when the signer does. */
-  enterEpoch(seat: SignerSeat): void;
+  enterEpoch(validatorIndex: SignerIdentity): void;
 }
 
 /** `ownLink`: its place in genesis, which stays the number of its link. */
@@ -43,8 +43,8 @@ export function createStandpoint(machine: Pick<Machine, "domain" | "validators" 
     },
     numberOf,
     linkOf: (number) => order[number],
-    enterEpoch(seat) {
-      ({ domain } = seat);
+    enterEpoch(validatorIndex) {
+      ({ domain } = validatorIndex);
       const links = machine.epochs?.links;
       const set = links?.sets.find(({ epoch }) => epoch === domain.epoch);
       // Who catches up may have passed this epoch already, and enters the later one next.

@@ -9,9 +9,9 @@ import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { ChaosOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
+import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
+import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 import { clusterMismatch, soakScenario } from "./soak/soak_scenario.ts";
-import { STORIES } from "./stories/all.ts";
-import type { Story } from "./stories/story.ts";
 
 interface CaseWords {
   readonly name: string;
@@ -21,8 +21,12 @@ interface CaseWords {
 }
 
 export type ScenarioCase = CaseWords & { readonly type: "scenario"; readonly scenario: Scenario; readonly plan: PlanResult };
-export type StoryCase = CaseWords & { readonly type: "story"; readonly story: Story; readonly checkout: string | undefined };
-export type Case = ScenarioCase | StoryCase;
+export type ProcessScenarioCase = CaseWords & {
+  readonly type: "story";
+  readonly story: ProcessScenario;
+  readonly checkout: string | undefined;
+};
+export type Case = ScenarioCase | ProcessScenarioCase;
 
 const MINUTE_MS = 60_000;
 const SEEDS = 2 ** 32;
@@ -30,11 +34,11 @@ const SEEDS = 2 ** 32;
 /** Throws CommandFailure "usage" where one cannot be read, or not be run by the driver. */
 export function readCases(options: ChaosOptions): readonly Case[] {
   if (options.soak !== undefined) return [soakCase(options, options.soak)];
-  const cases = options.scenarios.map((name) => storyCase(name, options) ?? readCase(name, options));
+  const cases = options.scenarios.map((name) => scriptedCase(name, options) ?? readCase(name, options));
   if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.story.takesCheckout)) {
     throw new CommandFailure(
       "usage",
-      `--from goes with ${STORIES.filter(({ takesCheckout }) => takesCheckout)
+      `--from goes with ${PROCESS_SCENARIOS.filter(({ takesCheckout }) => takesCheckout)
         .map(({ name }) => name)
         .join(", ")}`,
     );
@@ -50,8 +54,8 @@ export function readScenario(name: string): Scenario {
 }
 
 /** Undefined: no drill of processes has this name. */
-function storyCase(name: string, options: ChaosOptions): StoryCase | undefined {
-  const story = STORIES.find((each) => each.name === name);
+function scriptedCase(name: string, options: ChaosOptions): ProcessScenarioCase | undefined {
+  const story = PROCESS_SCENARIOS.find((each) => each.name === name);
   if (story === undefined) return undefined;
   const { driver, checkout } = options;
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);

@@ -9,10 +9,10 @@ import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readCases, readScenario } from "./cases.ts";
 import { type ChaosOptions, DRIVERS, type DriverName } from "./options.ts";
 import { planProcesses } from "./plan.ts";
+import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
 import { renderChaosPage } from "./report/page.ts";
 import type { RunRecord } from "./report/record.ts";
 import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
-import { STORIES } from "./stories/all.ts";
 
 /** Nobody reads a line a second for half an hour. */
 const SOAK_LINE_EVERY_MS = 10_000;
@@ -57,7 +57,7 @@ export function listScenarios(json: boolean): void {
     const isForBoth = planProcesses(readScenario(name)).ok;
     return { name, drivers: isForBoth ? DRIVERS : (["simulated"] as const), purpose };
   });
-  const stories = STORIES.map(({ name, purpose }) => ({ name, drivers: ["process"] as const, purpose }));
+  const stories = PROCESS_SCENARIOS.map(({ name, purpose }) => ({ name, drivers: ["process"] as const, purpose }));
   const rows: readonly { readonly name: string; readonly drivers: readonly DriverName[]; readonly purpose: string }[] = [
     ...scenarios,
     ...stories,

@@ -15,19 +15,19 @@ import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Finding } from "../control/conclusion.ts";
 import { checkedClusterOf } from "../facts/checked_cluster.ts";
+import { createFactChecker } from "../facts/fact_checker.ts";
 import { createFactReader } from "../facts/fact_reader.ts";
-import { createJudge } from "../facts/judge.ts";
 import { nowUs } from "../facts/now.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
 export interface Conduct {
   /** Before a fault begins, and before it is ended. */
-  tellFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
+  reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
   /** What clients did. */
   tell(fact: Fact): void;
   /** No fault is in force any more. */
-  tellHeal(): void;
+  reportHeal(): void;
   /** Judges some of what has piled up, once that is much, and goes on with it when called again. Returns soon: faults are due meanwhile. */
   catchUp(): void;
   /** Judges all that is left, up to this time. */
@@ -50,7 +50,7 @@ export interface ConductVerdict {
 const WRITTEN_US = 1_000_000;
 
 /** Nobody may take such a run for one that has passed. */
-const NOT_ALL_JUDGED: Finding = {
+const NOT_ALL_CHECKED: Finding = {
   ...{ invariant: "allJudged", kind: "liveness", validators: [] },
   detail:
     "Validators told more than could be read in time: the verdict is about the time before. A smaller load or a shorter run can be judged.",
@@ -75,7 +75,7 @@ export async function createConduct(options: {
   const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
   const keygen = scenario.members && scenario.sealing && (await observerKeygenOf(genesis, cluster));
   const auditor = createAuditor({ cluster, scenario, genesis, chainId: cluster.chainId, truths, keygen, answersAreLate: true });
-  const judge = createJudge({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
+  const judge = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
   const reader = createFactReader(options.directories, { removesFiles: true });
   const begunAtUs = new Map<number, number>();
   const built = new Set<number>();
@@ -95,14 +95,14 @@ export async function createConduct(options: {
   }
 
   return {
-    tellFault({ index, fault }, edge) {
+    reportFault({ index, fault }, edge) {
       const isOfLinks = !("validator" in fault.action);
       const atUs = edge === "begin" ? nowUs() + (isOfLinks ? ALL_TOLD_US : 0) : Math.max(nowUs(), begunAtUs.get(index) ?? 0);
       begunAtUs.set(index, atUs);
       reader.add({ type: "fault", atUs, index, fault, edge });
     },
     tell: reader.add,
-    tellHeal: () => reader.add({ type: "phase", atUs: nowUs(), phase: "heal", core: [] }),
+    reportHeal: () => reader.add({ type: "phase", atUs: nowUs(), phase: "heal", core: [] }),
     catchUp() {
       isCatchingUp ||= reader.isBehind;
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
@@ -128,7 +128,7 @@ export async function createConduct(options: {
         facts,
         builtBlocks: built.size,
         isWhole: reader.isWhole,
-        findings: reader.isWhole ? findings : [...findings, NOT_ALL_JUDGED],
+        findings: reader.isWhole ? findings : [...findings, NOT_ALL_CHECKED],
         guilty,
       };
     },

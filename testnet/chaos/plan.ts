@@ -6,7 +6,7 @@
 import { stallGraceMs } from "../../simulator/checks/stall.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
-import type { Drill } from "../control/live_testnet.ts";
+import type { ChaosRun } from "../control/live_testnet.ts";
 import { chainOf } from "./chain.ts";
 import { kindOf } from "./kinds/all.ts";
 import type { FaultActs } from "./kinds/kind.ts";
@@ -16,7 +16,7 @@ export interface ProcessPlan {
   readonly scenario: Scenario;
   readonly validators: number;
   readonly application: "ledger" | "null";
-  readonly drill: Drill;
+  readonly drill: ChaosRun;
   readonly faults: readonly PlannedFault[];
   /** Then all faults are over. */
   readonly healMs: number;
@@ -59,12 +59,12 @@ export function planProcesses(scenario: Scenario): PlanResult {
   const planned = faults.filter((fault) => typeof fault !== "string");
   const watches = planned.flatMap(({ index, when }) => (when.on === "time" ? [] : [{ fault: index, when }]));
   const begin = PARTS.flatMap((part) => part.setup?.(scenario) ?? []);
-  const drill: Drill = { timing: protocol, chain: chainOf(scenario), late: [], begin, watches, seed };
+  const drill: ChaosRun = { timing: protocol, chain: chainOf(scenario), late: [], begin, watches, seed };
   const plan: ProcessPlan = {
     scenario,
     validators: weights.length,
     application,
-    drill: Object.assign(drill, ...PARTS.map((part) => part.drill?.(scenario) ?? {})) as Drill,
+    drill: Object.assign(drill, ...PARTS.map((part) => part.drill?.(scenario) ?? {})) as ChaosRun,
     faults: planned,
     healMs: phases.faultsMs,
     graceMs: stallGraceMs(scenario),

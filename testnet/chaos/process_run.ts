@@ -10,23 +10,23 @@ import { readGenesis } from "../../node/config/genesis_file.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
+import { claimDirectory, placeOf } from "../control/directories.ts";
 import { keepTestnet } from "../control/keeper.ts";
 import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
-import { placeOf, takePlace } from "../control/places.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { createFactReader } from "../facts/fact_reader.ts";
 import { nowUs } from "../facts/now.ts";
 import { CLIENT_FACTS, type Clients, createClients } from "./clients.ts";
 import { type Conduct, createConduct, describeGuilty } from "./conduct.ts";
-import { createCutCheck } from "./cut_check.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { readMemberNodes } from "./member_nodes.ts";
+import { createPartitionCheck } from "./partition_check.ts";
 import type { ProcessPlan } from "./plan.ts";
 import { createPresentSet, type PresentSet } from "./present_set.ts";
+import type { Stage } from "./process_scenarios/scenario.ts";
+import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
 import { createRecovery, type Recovery } from "./recovery.ts";
 import { wordsOfAction } from "./report/faults.ts";
-import { stageOf, tellStory } from "./stories/stage.ts";
-import type { Stage } from "./stories/story.ts";
 import { sleepUntil, untilAborted } from "./waiting.ts";
 import { createGoOnCheck } from "./whole_quorum.ts";
 
@@ -65,7 +65,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const drill = { ...plan.drill, presentWeights: () => weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
-  takePlace(placeOf(name));
+  claimDirectory(placeOf(name));
   const kept = await keepTestnet({
     ...{ name, validators, application, load: 0, runtime, drill },
     onProgress: (text) => output.live(text),
@@ -104,11 +104,11 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     });
     output.event({ type: "started", name, validators, height: status.finalHeight });
     const { tell, healNow } = options;
-    const drilling = createDrill(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
+    const drilling = createChaosRun(testnet, { plan, tell, conduct, clients, present, output, signal: ended, healNow });
     schedule = drilling.schedule;
-    const { judgedUntilUs, ...result } = await untilAborted(drilling.run(), ended);
+    const { checkedUntilUs, ...result } = await untilAborted(drilling.run(), ended);
     output.live("judging what the validators did");
-    const { findings, ...judged } = conduct.conclude(judgedUntilUs);
+    const { findings, ...judged } = conduct.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     return { ...result, findings: gravestFirst([...findings, ...result.findings]) };
@@ -118,7 +118,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   }
 }
 
-interface DrillContext {
+interface ChaosRunContext {
   readonly tell: ProcessRunOptions["tell"];
   readonly plan: ProcessPlan;
   readonly conduct: Conduct;
@@ -129,12 +129,12 @@ interface DrillContext {
   readonly healNow: AbortSignal | undefined;
 }
 
-interface Drill {
+interface ChaosRun {
   readonly schedule: FaultSchedule;
-  run(): Promise<ProcessRunResult & { readonly judgedUntilUs: number }>;
+  run(): Promise<ProcessRunResult & { readonly checkedUntilUs: number }>;
 }
 
-function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
+function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
   const { plan, tell, conduct, clients, output, signal } = context;
   const { expect } = plan.scenario;
   const startMs = performance.now();
@@ -144,7 +144,7 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     if (edge === "begin") recovery.begin();
     if (edge === "over") recovery.end(performance.now());
-    if (edge === "begin" || edge === "ending") conduct.tellFault(planned, edge === "begin" ? "begin" : "end");
+    if (edge === "begin" || edge === "ending") conduct.reportFault(planned, edge === "begin" ? "begin" : "end");
     if (edge === "ending") return;
     const { label } = wordsOfAction(planned.fault.action, plan.validators);
     output.say(`${(atMs() / 1_000).toFixed(1)} s: ${label} ${EDGE_WORDS[edge]}`);
@@ -159,20 +159,20 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
     onFailure: (error) => void failures.push(messageOf(error)),
   });
 
-  async function run(): ReturnType<Drill["run"]> {
+  async function run(): ReturnType<ChaosRun["run"]> {
     // Once agreement is broken, honest validators rightly take each other for liars as soon as they hear each other.
-    let judgedUntilUs = expect === "break" ? nowUs() + 1_000 * plan.healMs : Number.POSITIVE_INFINITY;
+    let checkedUntilUs = expect === "break" ? nowUs() + 1_000 * plan.healMs : Number.POSITIVE_INFINITY;
     const onBroken = (): void => {
       if (expect !== "break" || broken.signal.aborted) return;
-      judgedUntilUs = Math.min(judgedUntilUs, nowUs());
+      checkedUntilUs = Math.min(checkedUntilUs, nowUs());
       output.say(`${(atMs() / 1_000).toFixed(1)} s: agreement is broken`);
       broken.abort();
     };
     const watcher = watch(testnet, { recovery, onBroken, ...context });
     clients.start();
-    const told = tell === undefined ? [] : await tellStory(tell, stageOf(testnet, output, signal));
+    const reported = tell === undefined ? [] : await describeScenario(tell, stageOf(testnet, output, signal));
     if (tell === undefined) await schedule.run();
-    conduct.tellHeal();
+    conduct.reportHeal();
     clients.noteHeal();
     output.event({ type: "healed", atMs: atMs() });
     const untilMs = performance.now() + (expect === "break" ? 0 : plan.settleMsMax);
@@ -186,7 +186,7 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
       return { invariant: "noCrash", kind: "crash", validators: [], detail };
     });
     const figures = {
-      judgedUntilUs,
+      checkedUntilUs,
       recoveryMs: recovery.longestMs,
       finalHeight: last.finalHeight,
       transactionsFinal: last.transactionsFinal,
@@ -198,8 +198,8 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
     const concluded = await testnet.conclude(Math.max(untilMs, performance.now() + SHOWN_MS));
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
-      findings: [...told, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
-      judgedUntilUs,
+      findings: [...reported, ...watched, ...crashes, ...stands, ...waiting, ...concluded],
+      checkedUntilUs,
       recoveryMs: recovery.longestMs,
       finalHeight,
       transactionsFinal,
@@ -210,7 +210,7 @@ function createDrill(testnet: LiveTestnet, context: DrillContext): Drill {
 }
 
 /** What clients and owners still wait for. */
-function findOwed({ clients, present, plan }: DrillContext): readonly Finding[] {
+function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding[] {
   const late = `${plan.settleMsMax} ms after the heal`;
   const finding = (invariant: Finding["invariant"], detail: string): Finding => ({ invariant, kind: "liveness", validators: [], detail });
   return [
@@ -227,9 +227,9 @@ interface Watcher {
   end(): Promise<readonly Finding[]>;
 }
 
-function watch(testnet: LiveTestnet, context: DrillContext & { readonly recovery: Recovery; readonly onBroken: () => void }): Watcher {
+function watch(testnet: LiveTestnet, context: ChaosRunContext & { readonly recovery: Recovery; readonly onBroken: () => void }): Watcher {
   const { plan, conduct, present, recovery, output, signal } = context;
-  const cut = createCutCheck(plan.graceMs);
+  const cut = createPartitionCheck(plan.graceMs);
   const goOn = createGoOnCheck(plan.stillMsMax, present.isKnownAmong);
   let isOver = false;
   let isStalled = false;

@@ -13,14 +13,14 @@ import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosOptions } from "./options.ts";
 import { type ProcessRunOptions, type ProcessRunResult, runProcesses } from "./process_run.ts";
-import { BREAK_INVARIANTS, invariantsOf, SHOWN_INVARIANTS, STORY_INVARIANTS } from "./report/invariants.ts";
+import { runMixedReleases } from "./process_scenarios/mixed_releases.ts";
+import { planProcessScenario } from "./process_scenarios/plan.ts";
+import { BREAK_INVARIANTS, invariantsOf, PROCESS_SCENARIO_INVARIANTS, SHOWN_INVARIANTS } from "./report/invariants.ts";
 import { type MemoryUse, memoryOf } from "./report/memory.ts";
 import { createProcessRecorder } from "./report/process_recorder.ts";
 import type { RunRecord } from "./report/record.ts";
 import { createSimulatedRecorder } from "./report/simulated_recorder.ts";
 import { runSimulated } from "./simulated_run.ts";
-import { runMixedReleases } from "./stories/mixed_releases.ts";
-import { planStory } from "./stories/story_plan.ts";
 
 export interface ScenarioResult {
   readonly name: string;
@@ -62,10 +62,10 @@ export async function runCase(each: Case, { driver, runtime }: ChaosOptions, { o
     timeMs: () => Date.now(),
   });
   let isUp = false;
-  const event: Output["event"] = (told) => {
-    isUp ||= told.type === "started";
-    recorder.onEvent(told);
-    output.event(told);
+  const event: Output["event"] = (reported) => {
+    isUp ||= reported.type === "started";
+    recorder.onEvent(reported);
+    output.event(reported);
   };
   const onLook = (status: LiveStatus): void => {
     recorder.onLook(status);
@@ -88,13 +88,13 @@ export async function runCase(each: Case, { driver, runtime }: ChaosOptions, { o
     detail: finding.detail.replace(recorded.guilty ?? "", "").trim(),
     atMs: finding.timeMs === undefined ? undefined : recorder.momentOf(finding.timeMs),
   }));
-  const invariants = judgedIn(each);
+  const invariants = checkedIn(each);
   return { result, record: { ...about, ...recorded, driver: "real processes", invariants, violations } };
 }
 
-function judgedIn(each: Case): readonly string[] {
+function checkedIn(each: Case): readonly string[] {
   if (each.type === "scenario") return invariantsOf(each.scenario);
-  return each.checkout === undefined ? STORY_INVARIANTS : SHOWN_INVARIANTS;
+  return each.checkout === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
 }
 
 async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan">): Promise<Pick<ProcessRunResult, "findings" | "recoveryMs">> {
@@ -105,7 +105,7 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan">): Promis
     if (checkout !== undefined) {
       return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, drill, tell }), recoveryMs: undefined };
     }
-    const { findings } = await runProcesses({ ...run, plan: planStory(story, drill), tell });
+    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, drill), tell });
     return { findings, recoveryMs: undefined };
   }
   assert(each.plan.ok, "what has no plan was refused before");

@@ -3,8 +3,8 @@
 
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Order } from "../../simulator/workload/courier.ts";
 import { createSearchers, type Search } from "../../simulator/workload/searchers.ts";
+import type { Order } from "../../simulator/workload/simulated_client.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ServingBuilder } from "../cluster.ts";

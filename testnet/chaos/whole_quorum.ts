@@ -22,8 +22,8 @@ export function findWhole({ states, weights, faults }: WholeView): readonly numb
   let whole = states.flatMap((state, validator) => (state === "up" ? [validator] : []));
   for (;;) {
     const next = whole.filter((one) => {
-      const heard = whole.filter((other) => other === one || isWell(one, other));
-      return isQuorumOf(heard, weights);
+      const observed = whole.filter((other) => other === one || isWell(one, other));
+      return isQuorumOf(observed, weights);
     });
     if (next.length === whole.length) return whole;
     whole = next;

@@ -15,10 +15,20 @@ import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 import { CONNECTION_USAGE } from "./connection_words.ts";
-import { type HostNews, type HostPlan, STAY } from "./host_news.ts";
+import {
+  claimDirectory,
+  clear,
+  findNames,
+  findProcesses,
+  isBeginning,
+  placeOf,
+  readState,
+  type TestnetDirectory,
+  type TestnetState,
+} from "./directories.ts";
+import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
 import { INSIDE_USAGE } from "./inside_words.ts";
 import { readableLine } from "./log_lines.ts";
-import { clear, findNames, findProcesses, isBeginning, type Place, type PlaceState, placeOf, readState, takePlace } from "./places.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
 import { commandOf, FAULT_USAGE, validatorOf } from "./words.ts";
@@ -120,7 +130,7 @@ async function perform(words: readonly string[], values: Values, output: Output)
   if (command === "up") return up(rest, values, output);
   const misplaced = UP_OPTIONS.find((option) => values[option] !== undefined);
   if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a testnet that runs is told in words; see "up --help"`);
-  const place = await choosePlace(values.name);
+  const place = await chooseDirectory(values.name);
   if (command === "down") return down(rest, place, output);
   const state = stateOf(place);
   if (command === "logs") return logs(rest, { place, state }, output);
@@ -152,17 +162,17 @@ async function up(words: readonly string[], values: Values, output: Output): Pro
     trade,
   };
   const place = placeOf(plan.name);
-  takePlace(place);
+  claimDirectory(place);
   let dashboard: string | undefined;
-  const news = await startHost(place, plan, {
+  const update = await startHost(place, plan, {
     output,
     onDashboard(address) {
       output.say(`dashboard: ${address}`);
       dashboard = address;
     },
   });
-  if (news.type === "failed") throw new CommandFailure(news.code, news.message);
-  const { status } = news;
+  if (update.type === "failed") throw new CommandFailure(update.code, update.message);
+  const { status } = update;
   output.say(describeStatus(status));
   const name = plan.name === DEFAULT_NAME ? "" : ` --name ${plan.name}`;
   output.say(`\nIt goes on until: npm run testnet -- down${name}\nWhat else it can be told: npm run testnet -- up --help`);
@@ -171,10 +181,10 @@ async function up(words: readonly string[], values: Values, output: Output): Pro
 
 /** Resolves with the last news of the start. The process that keeps the testnet goes on without us. */
 async function startHost(
-  place: Place,
+  place: TestnetDirectory,
   plan: HostPlan,
   { output, onDashboard }: { readonly output: Output; readonly onDashboard: (address: string) => void },
-): Promise<Extract<HostNews, { readonly type: "up" | "failed" }>> {
+): Promise<Extract<HostUpdate, { readonly type: "up" | "failed" }>> {
   const line = commandLineOf(OWN_RUNTIME, "testnet/control/host.ts", [JSON.stringify(plan), place.path]);
   const log = openSync(place.log, "a", 0o600);
   const child = spawn(line.command, line.args, {
@@ -188,30 +198,30 @@ async function startHost(
   const { stdin, stdout } = child;
   assert(stdin !== null && stdout !== null, "both are pipes");
   stdin.on("error", () => undefined);
-  const { promise, resolve } = Promise.withResolvers<Extract<HostNews, { readonly type: "up" | "failed" }>>();
+  const { promise, resolve } = Promise.withResolvers<Extract<HostUpdate, { readonly type: "up" | "failed" }>>();
   createInterface({ input: stdout }).on("line", (text) => {
-    const news = JSON.parse(text) as HostNews;
-    if (news.type === "progress") output.live(news.text);
-    else if (news.type === "dashboard") onDashboard(news.address);
-    else resolve(news);
+    const update = JSON.parse(text) as HostUpdate;
+    if (update.type === "progress") output.live(update.text);
+    else if (update.type === "dashboard") onDashboard(update.address);
+    else resolve(update);
   });
   const exited = new Promise<void>((ended) => {
     child.once("exit", () => ended());
     child.once("error", () => ended());
   });
-  const news = await Promise.race([promise, exited]);
-  if (news?.type === "up") {
-    await new Promise<void>((told) => stdin.end(`${STAY}\n`, () => told()));
-    return news;
+  const update = await Promise.race([promise, exited]);
+  if (update?.type === "up") {
+    await new Promise<void>((reported) => stdin.end(`${STAY}\n`, () => reported()));
+    return update;
   }
   // It cleans up after itself first; what it could not is our part.
   await exited;
   const tail = (await readLogTail(place.log)).join("\n");
   await clear(place);
-  return news ?? { type: "failed", code: "crash", message: `the testnet ended before it was up. ${tail}` };
+  return update ?? { type: "failed", code: "crash", message: `the testnet ended before it was up. ${tail}` };
 }
 
-async function down(words: readonly string[], place: Place, output: Output): Promise<void> {
+async function down(words: readonly string[], place: TestnetDirectory, output: Output): Promise<void> {
   if (words.length > 0) throw usage(`down takes nothing after it: down --name ${place.name}`);
   if (isBeginning(place)) throw usage(`"${place.name}" is just being started: wait until "up" has returned, or end that with Ctrl-C`);
   const state = readState(place);
@@ -230,7 +240,7 @@ async function down(words: readonly string[], place: Place, output: Output): Pro
 
 async function logs(
   words: readonly string[],
-  { place, state }: { readonly place: Place; readonly state: PlaceState },
+  { place, state }: { readonly place: TestnetDirectory; readonly state: TestnetState },
   output: Output,
 ): Promise<void> {
   const [word, ...more] = words;
@@ -243,7 +253,7 @@ async function logs(
 }
 
 /** The one that is meant: by its name, or because there is no other. */
-async function choosePlace(name: string | undefined): Promise<Place> {
+async function chooseDirectory(name: string | undefined): Promise<TestnetDirectory> {
   const names = findNames();
   const [first, ...others] = names;
   if (first === undefined) throw usage("no testnet is up; start one: npm run testnet -- up --name demo --validators 4");
@@ -261,14 +271,14 @@ async function nameOf(name: string): Promise<string> {
   return isBeginning(place) || (await isKept(place.socket)) ? name : `${name} (crashed)`;
 }
 
-function stateOf(place: Place): PlaceState {
+function stateOf(place: TestnetDirectory): TestnetState {
   const state = readState(place);
   if (state !== undefined) return state;
   if (isBeginning(place)) throw usage(`"${place.name}" is just being started; try again in a moment`);
   throw crashed(place);
 }
 
-async function askOrExplain(place: Place, state: PlaceState, command: object): Promise<unknown> {
+async function askOrExplain(place: TestnetDirectory, state: TestnetState, command: object): Promise<unknown> {
   try {
     return await ask({ path: place.socket, token: state.token }, command, ANSWER_MS_MAX);
   } catch (error) {
@@ -276,7 +286,7 @@ async function askOrExplain(place: Place, state: PlaceState, command: object): P
   }
 }
 
-function crashed(place: Place, cause?: Error): CommandFailure {
+function crashed(place: TestnetDirectory, cause?: Error): CommandFailure {
   const left = findProcesses(place);
   const processes = left.length === 0 ? "" : ` and processes ${left.join(", ")}`;
   // A drill says its last words in its own terminal.

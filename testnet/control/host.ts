@@ -5,7 +5,7 @@
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
 import { END_SIGNALS, runCommand } from "../../node/command/run.ts";
-import { type HostNews, type HostPlan, STAY } from "./host_news.ts";
+import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
 import { keepTestnet } from "./keeper.ts";
 
 /** The arguments are the plan, and the testnet's directory, by which its processes are found (TN9). */
@@ -14,21 +14,21 @@ async function main([text = ""]: readonly string[]): Promise<number> {
   const ending = Promise.withResolvers<void>();
   const kept = await keepTestnet({
     ...plan,
-    onProgress: (progress) => tell({ type: "progress", text: progress }),
+    onProgress: (progress) => notify({ type: "progress", text: progress }),
     onDown: () => ending.resolve(),
   });
   for (const signal of END_SIGNALS) process.on(signal, () => ending.resolve());
   const abandoned = untilAbandoned();
   try {
-    tell({ type: "dashboard", address: await kept.openDashboard() });
+    notify({ type: "dashboard", address: await kept.openDashboard() });
     const status = await Promise.race([kept.testnet.start(), abandoned, ending.promise]);
     if (status === undefined) throw new CommandFailure("usage", `${plan.name} was ended before it was up`);
-    tell({ type: "up", status });
+    notify({ type: "up", status });
     await Promise.race([ending.promise, abandoned]);
     return EXIT_CODES.ok;
   } catch (error) {
     const { code, message, exitCode } = failureOf(error);
-    tell({ type: "failed", code, message });
+    notify({ type: "failed", code, message });
     return exitCode;
   } finally {
     await kept.end();
@@ -48,8 +48,8 @@ function untilAbandoned(): Promise<undefined> {
   return left.promise;
 }
 
-function tell(news: HostNews): void {
-  process.stdout.write(`${JSON.stringify(news)}\n`);
+function notify(update: HostUpdate): void {
+  process.stdout.write(`${JSON.stringify(update)}\n`);
 }
 
 await runCommand({ name: "testnet", run: main });

@@ -5,8 +5,8 @@ import process from "node:process";
 import { STRATEGIES } from "../../simulator/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
 import { type Dashboard, openDashboard } from "../dashboard/server.ts";
+import { placeOf, removeDirectory, writeState } from "./directories.ts";
 import { createLiveTestnet, type LiveOptions, type LiveTestnet } from "./live_testnet.ts";
-import { placeOf, removePlace, writeState } from "./places.ts";
 import type { LiveStatus } from "./status.ts";
 import { openControl } from "./wire.ts";
 import { commandOf } from "./words.ts";
@@ -87,7 +87,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
       dashboard?.close();
       await testnet.stop();
       process.off("exit", killAllNow);
-      removePlace(place);
+      removeDirectory(place);
       gone.resolve();
       // The answer to `down` is on its way.
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));

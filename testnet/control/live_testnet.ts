@@ -41,7 +41,7 @@ export interface LiveOptions {
   readonly trade?: MarketOptions;
   readonly control: { readonly socket: string; readonly token: string };
   /** What a scenario asks for besides; left out: as every testnet has it. */
-  readonly drill?: Drill;
+  readonly drill?: ChaosRun;
   /** A validator's process runs now. */
   readonly onProcess: (pid: number) => void;
   readonly onFaults: (faults: readonly FaultInForce[]) => void;
@@ -51,7 +51,7 @@ export interface LiveOptions {
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
 
-export interface Drill {
+export interface ChaosRun {
   /** Of the testnet's own chain. */
   readonly timing: ChainTiming;
   /** In its place, with accounts for the clients of a scenario: the testnet itself sends nothing then. */
@@ -376,10 +376,10 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   };
 }
 
-const firstStates = (nodes: number, drill: Drill | undefined): ValidatorState[] =>
+const firstStates = (nodes: number, drill: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (drill?.late.includes(index) === true ? "absent" : "starting"));
 
-function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks = [] }: Drill, directory: string) {
+function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks = [] }: ChaosRun, directory: string) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
   return { timing, chain, late, checkoutOf, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
 }

@@ -83,8 +83,8 @@ export function statusOf(view: StatusView): LiveStatus {
     };
   });
   const quietMs = Math.max(0, Math.round(nowMs - view.lastFinalMs));
-  const noQuorum = noQuorumSentence(view);
-  const why = conflictSentence(view) ?? noQuorum ?? (quietMs > QUIET_MS_MAX ? waitingSentence(validators) : undefined);
+  const noQuorum = noQuorumMessage(view);
+  const why = conflictMessage(view) ?? noQuorum ?? (quietMs > QUIET_MS_MAX ? waitingMessage(validators) : undefined);
   return {
     name: view.name,
     isFinal: why === undefined,
@@ -100,23 +100,23 @@ export function statusOf(view: StatusView): LiveStatus {
   };
 }
 
-function conflictSentence({ conflicts }: StatusView): string | undefined {
+function conflictMessage({ conflicts }: StatusView): string | undefined {
   return conflicts.length === 0 ? undefined : `validators disagree about what is final: ${conflicts.join("; ")}`;
 }
 
 /** Nobody can gather the votes of a quorum: certain, whatever the validators are waiting for. */
-function noQuorumSentence({ states, weights, isOpen }: StatusView): string | undefined {
+function noQuorumMessage({ states, weights, isOpen }: StatusView): string | undefined {
   // A node outside the present validator set weighs 0.
   const up = states.flatMap((state, validator) =>
     (state === "up" || state === "byzantine") && weights[validator] !== 0 ? [validator] : [],
   );
   const heardBy = up.map((to) => up.filter((from) => from === to || isOpen(from, to)));
-  if (heardBy.some((heard) => isQuorumOf(heard, weights))) return undefined;
+  if (heardBy.some((observed) => isQuorumOf(observed, weights))) return undefined;
   const needed = quorumWords(weights);
   if (!isQuorumOf(up, weights))
     return `${needed}, and ${up.length === 0 ? "none is" : `only ${nameAll(up)} ${up.length === 1 ? "is" : "are"}`} up`;
   const groups = [...new Set(heardBy.map(nameAll))].map((names) => `{${names}}`);
-  const most = Math.max(0, ...heardBy.map((heard) => heard.length));
+  const most = Math.max(0, ...heardBy.map((observed) => observed.length));
   return `${needed}, but the faults leave nobody who hears more than ${most}: ${groups.join(" ")}`;
 }
 
@@ -131,14 +131,14 @@ function quorumWords(weights: readonly number[]): string {
 function canDecide({ states, weights, isOpen }: StatusView): boolean {
   const running = states.flatMap((state, validator) => (["up", "byzantine", "starting"].includes(state) ? [validator] : []));
   return running.some((to) => {
-    const heard = new Set([to]);
-    for (const hearer of heard) for (const from of running) if (isOpen(from, hearer)) heard.add(from);
-    return isQuorumOf([...heard], weights);
+    const observed = new Set([to]);
+    for (const hearer of observed) for (const from of running) if (isOpen(from, hearer)) observed.add(from);
+    return isQuorumOf([...observed], weights);
   });
 }
 
 /** What most of them say; the table has the rest. */
-function waitingSentence(rows: readonly ValidatorRow[]): string {
+function waitingMessage(rows: readonly ValidatorRow[]): string {
   const counts = new Map<string, number>();
   for (const { waitsFor } of rows) if (waitsFor !== null) counts.set(waitsFor, (counts.get(waitsFor) ?? 0) + 1);
   const [first] = [...counts].sort(([, left], [, right]) => right - left);

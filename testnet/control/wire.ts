@@ -128,7 +128,7 @@ export async function ask(
 const REACHED_MS_MAX = 30_000;
 
 /** A validator has met what a fault waits for. Resolves when the testnet has acted, or is gone; false: the drill has not begun. */
-export async function tellReached(control: { readonly path: string; readonly token: string }, fault: number): Promise<boolean> {
+export async function reportReached(control: { readonly path: string; readonly token: string }, fault: number): Promise<boolean> {
   try {
     return (await ask(control, { type: "reached", fault }, REACHED_MS_MAX)) === true;
   } catch (error) {
@@ -140,7 +140,7 @@ export async function tellReached(control: { readonly path: string; readonly tok
 /** How a validator learns which faults are in force. When the connection ends the testnet is gone, and so is the validator in a moment. */
 export async function followFaultsAt(path: string, token: string): Promise<FaultFeed> {
   const socket = await connect(path);
-  const { promise: told, resolve } = Promise.withResolvers<void>();
+  const { promise: reported, resolve } = Promise.withResolvers<void>();
   const followers: ((faults: readonly FaultInForce[]) => void)[] = [];
   let current: readonly FaultInForce[] = [];
   readLines(socket, (line) => {
@@ -149,7 +149,7 @@ export async function followFaultsAt(path: string, token: string): Promise<Fault
     resolve();
   });
   writeLine(socket, { token, follow: true });
-  await Promise.race([told, failAfter(CONNECT_MS_MAX)]);
+  await Promise.race([reported, failAfter(CONNECT_MS_MAX)]);
   return {
     follow(onFaults) {
       followers.push(onFaults);
@@ -158,10 +158,10 @@ export async function followFaultsAt(path: string, token: string): Promise<Fault
   };
 }
 
-/** Returns what tells all others that conspire; `onTold` hears them. */
-export async function conspireAt(path: string, token: string, onTold: (told: unknown) => void): Promise<(value: object) => void> {
+/** Returns what tells all others that conspire; `onReported` hears them. */
+export async function conspireAt(path: string, token: string, onReported: (reported: unknown) => void): Promise<(value: object) => void> {
   const socket = await connect(path);
-  readLines(socket, (line) => onTold(parseJson(line)));
+  readLines(socket, (line) => onReported(parseJson(line)));
   writeLine(socket, { token, conspire: true });
   return (value) => writeLine(socket, value);
 }

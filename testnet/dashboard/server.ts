@@ -9,14 +9,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { failureOf, messageOf, systemCodeOf } from "../../node/command/failure.ts";
-import { answerPage, GUARDS, type Site } from "../../node/dashboard/answers.ts";
+import { answerPage, GUARDS, type Site } from "../../node/dashboard/responses.ts";
 import { RPC_LIMITS } from "../../node/limits.ts";
 import { RpcRequest } from "../../node/rpc/http/server.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { createAllStatuses } from "./all_statuses.ts";
 import { createRpcProxy, type RpcProxy, type RpcProxyOptions, rpcPathOf } from "./rpc_proxy.ts";
-import { createSharedAnswers, type SharedAnswers } from "./shared_answers.ts";
+import { createSharedResponses, type SharedResponses } from "./shared_responses.ts";
 
 export interface DashboardControl {
   readonly token: string;
@@ -47,7 +47,7 @@ export interface Dashboard {
 
 interface Serving extends DashboardOptions {
   readonly site: Site;
-  readonly statuses: SharedAnswers<NodeAnswer>;
+  readonly statuses: SharedResponses<NodeResponse>;
   readonly allStatuses: () => Promise<string>;
   readonly proxy: RpcProxy;
 }
@@ -66,7 +66,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     ...(control === undefined ? { testnet: "run" } : { testnet: "live", strategies: control.strategies }),
   };
   const nowMs = (): number => performance.now();
-  const statuses = createSharedAnswers<NodeAnswer>(nowMs);
+  const statuses = createSharedResponses<NodeResponse>(nowMs);
   const statusOf = async (validator: number): Promise<string | undefined> => {
     const rpc = options.rpcOf(validator);
     if (rpc === undefined) return undefined;
@@ -192,20 +192,20 @@ async function passOn(
   const rpc = rpcOf(validator);
   if (rpc === undefined) return answerJson(response, 503, failureJson("unreachable", "this validator does not run"));
   const ending = new AbortController();
-  const ask = (): Promise<NodeAnswer> => askNode(`${rpc}${path}`, body, ending);
+  const ask = (): Promise<NodeResponse> => askNode(`${rpc}${path}`, body, ending);
   const isShared = path === "/v1/status";
   if (!isShared) response.once("close", () => response.writableEnded || ending.abort());
   const { status, type, bytes } = await (isShared ? statuses.get(String(validator), ask) : ask());
   response.writeHead(status, { ...GUARDS, "content-type": type, "cache-control": "no-store" }).end(bytes);
 }
 
-interface NodeAnswer {
+interface NodeResponse {
   readonly status: number;
   readonly type: string;
   readonly bytes: Uint8Array;
 }
 
-async function askNode(url: string, body: Uint8Array<ArrayBuffer> | undefined, ending: AbortController): Promise<NodeAnswer> {
+async function askNode(url: string, body: Uint8Array<ArrayBuffer> | undefined, ending: AbortController): Promise<NodeResponse> {
   const timer = setTimeout(() => ending.abort(), ANSWER_MS_MAX);
   try {
     const sent = body === undefined ? {} : { method: "POST", body, headers: { "content-type": "application/octet-stream" } };
@@ -218,7 +218,7 @@ async function askNode(url: string, body: Uint8Array<ArrayBuffer> | undefined, e
 }
 
 function sharingStatus(control: DashboardControl): DashboardControl {
-  const shared = createSharedAnswers<unknown>(() => performance.now());
+  const shared = createSharedResponses<unknown>(() => performance.now());
   const perform = (words: string): Promise<unknown> =>
     words === "status" ? shared.get(words, () => control.perform(words)) : control.perform(words).finally(shared.forget);
   return { ...control, perform };

@@ -117,12 +117,12 @@ interface Told {
 
 function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machine {
   const { replica, keygen } = machine;
-  let told: Replica["sealingKey"];
+  let reported: Replica["sealingKey"];
 
-  function tellKey(): void {
+  function reportKey(): void {
     const live = replica.sealingKey;
-    if (live === undefined || live === told) return;
-    told = live;
+    if (live === undefined || live === reported) return;
+    reported = live;
     const own = keygen?.secretShare && machine.identity.sealing?.suite.publicKeyOf(keygen.secretShare);
     const shareIndex = live.key.shareKeys.findIndex((shareKey) => own !== undefined && bytesEqual(shareKey, own));
     const isSharePublic = keygen?.status.revealed.some((index) => index === shareIndex) === true;
@@ -137,7 +137,7 @@ function watchInputs(machine: Machine, { tell, validator, nodes }: Told): Machin
         tell({ type: "delivered", atUs: nowUs(), from, to: validator, kind: kindOf(message), view: viewOf(message), nth: 0, message });
       }
       const step = replica.step(input, moment);
-      tellKey();
+      reportKey();
       return step;
     },
   });

@@ -32,8 +32,8 @@ export function readInterrupted(directory: string, store: Store): Durable | unde
   const path = join(directory, FILE);
   const line = existsSync(path) ? readFileSync(path, "utf8") : "";
   const last = listFactFiles(directory).at(-1);
-  const isTold = last !== undefined && readFileSync(join(directory, last.name), "utf8").endsWith(`${withoutTime(line)}\n`);
-  const fact = line === "" || isTold ? undefined : parse(line);
+  const isReported = last !== undefined && readFileSync(join(directory, last.name), "utf8").endsWith(`${withoutTime(line)}\n`);
+  const fact = line === "" || isReported ? undefined : parse(line);
   return fact?.type === "saved" ? remainsOf(fact.durable, store) : undefined;
 }
 

@@ -23,7 +23,7 @@ export function createWatches(watches: readonly Watch[], reached: (fault: number
   const begin = ({ fault, when }: Watch): void => void open.set(fault, { when, left: timesOf(when) });
   for (const watch of watches) begin(watch);
 
-  async function tell(isReached: (when: Trigger) => boolean): Promise<void> {
+  async function notify(isReached: (when: Trigger) => boolean): Promise<void> {
     const taken: Watch[] = [];
     for (const [fault, watch] of open) {
       if (!isReached(watch.when)) continue;
@@ -40,10 +40,10 @@ export function createWatches(watches: readonly Watch[], reached: (fault: number
 
   return {
     onFact(fact) {
-      if (open.size > 0) void tell((when) => isReachedBy(when, fact));
+      if (open.size > 0) void notify((when) => isReachedBy(when, fact));
     },
     async onSaving(saving) {
-      if (open.size > 0) await tell((when) => isReachedBySaving(when, saving));
+      if (open.size > 0) await notify((when) => isReachedBySaving(when, saving));
     },
   };
 }

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import type { Pair } from "./relay.ts";
-import type { RelayAnswer, RelayOrder } from "./relay_worker.ts";
+import type { RelayOrder, RelayResponse } from "./relay_worker.ts";
 
 export interface Connections {
   /** The port where `from` reaches `to`, which listens on `port` itself. */
@@ -35,12 +35,12 @@ export function createConnections(nowMs: () => number): Connections {
   const routes = new Map<number, (port: number) => void>();
   const stalls = new Map<string, Stall>();
   let nextId = 0;
-  worker.on("message", ({ id, port }: RelayAnswer) => {
+  worker.on("message", ({ id, port }: RelayResponse) => {
     routes.get(id)?.(port);
     routes.delete(id);
   });
   const order = (given: RelayOrder): void => worker.postMessage(given);
-  const tellStalls = (): void => order({ type: "stall", pairs: [...stalls.values()].flatMap(({ pairs }) => pairs) });
+  const reportStalls = (): void => order({ type: "stall", pairs: [...stalls.values()].flatMap(({ pairs }) => pairs) });
 
   return {
     route(pair, port) {
@@ -57,7 +57,7 @@ export function createConnections(nowMs: () => number): Connections {
       if (act === "freeze" || act === "thaw") {
         stalls.delete(label);
         if (act === "freeze") stalls.set(label, { label, sinceMs: nowMs(), pairs });
-        tellStalls();
+        reportStalls();
         return act === "freeze" ? `${label}: the connections stay, and nothing flows` : `${label}: that is over`;
       }
       for (const pair of pairs) order({ type: act, pair });
@@ -66,7 +66,7 @@ export function createConnections(nowMs: () => number): Connections {
     heal() {
       const labels = [...stalls.keys()];
       stalls.clear();
-      tellStalls();
+      reportStalls();
       return labels;
     },
     get all() {

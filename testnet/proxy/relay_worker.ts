@@ -9,7 +9,7 @@ export type RelayOrder =
   | { readonly type: "stall"; readonly pairs: readonly Pair[] };
 
 /** To `route`. */
-export interface RelayAnswer {
+export interface RelayResponse {
   readonly id: number;
   readonly port: number;
 }
@@ -19,5 +19,5 @@ const relay = createRelay();
 parentPort?.on("message", (order: RelayOrder) => {
   if (order.type === "stall") relay.stall(order.pairs);
   else if (order.type !== "route") relay[order.type](order.pair);
-  else void relay.route(order.pair, order.port).then((port) => parentPort?.postMessage({ id: order.id, port } satisfies RelayAnswer));
+  else void relay.route(order.pair, order.port).then((port) => parentPort?.postMessage({ id: order.id, port } satisfies RelayResponse));
 });

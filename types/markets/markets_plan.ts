@@ -9,7 +9,7 @@ export interface MarketsPlan {
 }
 
 /** What a peer says. none: it has no markets, now or later. olderRelease: it cannot be asked. */
-export type ToldMarketsPlan = MarketsPlan | "none" | "olderRelease";
+export type ReportedMarketsPlan = MarketsPlan | "none" | "olderRelease";
 
 /** Height (8 bytes, little-endian), then the hash. All are zero for a node without markets. */
 export const MARKETS_PLAN_BYTES = 40;

@@ -176,7 +176,7 @@ export function keyProofBytes(proven: { readonly chainId: ChainId; readonly owne
 }
 
 /** E2: the validator behind this key is up, follows the chain, and knows the set in which it is to sit. */
-export interface SeatAnswer {
+export interface ReadinessProof {
   readonly chainId: ChainId;
   /** The epoch that would begin. */
   readonly epoch: Epoch;
@@ -188,12 +188,12 @@ export interface SeatAnswer {
 }
 
 export interface SignedSeatAnswer {
-  readonly answer: SeatAnswer;
-  /** Ed25519 over `seatAnswerSigningBytes`. */
+  readonly answer: ReadinessProof;
+  /** Ed25519 over `readinessProofSigningBytes`. */
   readonly signature: Uint8Array;
 }
 
-export const signedSeatAnswerCodec: Codec<SignedSeatAnswer> = defineCodec({
+export const signedReadinessProofCodec: Codec<SignedSeatAnswer> = defineCodec({
   name: "SignedSeatAnswer",
   version: 6,
   type: ssz.container(
@@ -229,6 +229,6 @@ export const signedSeatAnswerCodec: Codec<SignedSeatAnswer> = defineCodec({
 });
 
 /** The time of the cut stands where other signed bytes have their view. */
-export function seatAnswerSigningBytes({ chainId, epoch, nextSetHash, cutMs }: Omit<SeatAnswer, "key">): Uint8Array {
+export function readinessProofSigningBytes({ chainId, epoch, nextSetHash, cutMs }: Omit<ReadinessProof, "key">): Uint8Array {
   return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.of(cutMs));
 }

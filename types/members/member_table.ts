@@ -6,7 +6,7 @@ import { type Member, membersCodec, type SigningKeys } from "./members.ts";
 
 /** Twice the epochs that the default figures allow while evidence counts. Of more, the oldest are forgotten; so are convictions. */
 export const LIABLE_SETS_MAX = 4_096;
-export const CONVICTIONS_MAX = 1_024;
+export const SLASH_RECORDS_MAX = 1_024;
 
 /** A validator set that still answers for what it has signed. */
 export interface LiableSet {
@@ -17,7 +17,7 @@ export interface LiableSet {
   readonly endMs: number;
 }
 
-export interface Conviction extends SigningKeys {
+export interface SlashRecord extends SigningKeys {
   readonly member: AccountId;
   /** Of the two signatures. */
   readonly epoch: number;
@@ -31,10 +31,10 @@ export interface Conviction extends SigningKeys {
 export interface MemberTable {
   readonly members: readonly Member[];
   readonly sets: readonly LiableSet[];
-  readonly convictions: readonly Conviction[];
+  readonly convictions: readonly SlashRecord[];
 }
 
-const convictionType = ssz.container(
+const slashRecordType = ssz.container(
   {
     ...{ member: ssz.bytes(32), blsPublicKey: ssz.bytes(48), ed25519PublicKey: ssz.bytes(32) },
     ...{ epoch: ssz.uint64, view: ssz.uint64, height: ssz.uint64, fine: ssz.uint128 },
@@ -49,7 +49,7 @@ export const memberTableCodec: Codec<MemberTable> = defineCodec({
     {
       members: ssz.byteList(membersCodec.bytesMax),
       sets: ssz.list(ssz.container({ hash: ssz.bytes(32), firstView: ssz.uint64, endMs: ssz.uint64 }, "LiableSet"), LIABLE_SETS_MAX),
-      convictions: ssz.list(convictionType, CONVICTIONS_MAX),
+      convictions: ssz.list(slashRecordType, SLASH_RECORDS_MAX),
     },
     "MemberTable",
   ),

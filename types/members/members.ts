@@ -63,7 +63,7 @@ export interface MemberKeys {
 }
 
 /** E14: the owner of a seat is for a member, or against it. */
-export interface Voice {
+export interface AdmissionVote {
   /** The member that says so. */
   readonly member: AccountId;
   readonly timeMs: TimestampMs;
@@ -120,8 +120,8 @@ export interface Member extends Standing {
   readonly leavingMs: TimestampMs;
   readonly isSeated: boolean;
   /** Ascending by member. */
-  readonly admitting: readonly Voice[];
-  readonly expelling: readonly Voice[];
+  readonly admitting: readonly AdmissionVote[];
+  readonly expelling: readonly AdmissionVote[];
 }
 
 export const memberKeysFields = {
@@ -131,7 +131,7 @@ export const memberKeysFields = {
   sealingPublicKey: ssz.bytes(32),
 };
 
-const voiceType = ssz.container({ member: ssz.bytes(32), timeMs: ssz.uint64 }, "Voice");
+const admissionVoteType = ssz.container({ member: ssz.bytes(32), timeMs: ssz.uint64 }, "Voice");
 
 const memberType = ssz.container(
   {
@@ -153,16 +153,17 @@ const memberType = ssz.container(
     lostTurns: ssz.uint8,
     lostHeight: ssz.uint64,
     absentMs: ssz.uint64,
-    admitting: ssz.list(voiceType, MEMBERS_MAX),
-    expelling: ssz.list(voiceType, MEMBERS_MAX),
+    admitting: ssz.list(admissionVoteType, MEMBERS_MAX),
+    expelling: ssz.list(admissionVoteType, MEMBERS_MAX),
   },
   "Member",
 );
 
-type VoiceSsz = ReturnType<typeof voiceType.defaultValue>;
+type AdmissionVoteSsz = ReturnType<typeof admissionVoteType.defaultValue>;
 
-const voicesToSsz = (voices: readonly Voice[]): VoiceSsz[] => voices.map((voice) => ({ ...voice, member: hashToBytes(voice.member) }));
-const voicesFromSsz = (values: readonly VoiceSsz[]): readonly Voice[] =>
+const admissionVotesToSsz = (voices: readonly AdmissionVote[]): AdmissionVoteSsz[] =>
+  voices.map((vote) => ({ ...vote, member: hashToBytes(vote.member) }));
+const admissionVotesFromSsz = (values: readonly AdmissionVoteSsz[]): readonly AdmissionVote[] =>
   values.map(({ member, timeMs }) => ({ member: hashFromBytes(member), timeMs: TimestampMs.of(timeMs) }));
 
 const PRINTABLE = /^[!-~]*$/;
@@ -191,8 +192,8 @@ export const membersCodec: Codec<readonly Member[]> = defineCodec({
       address: encodeAddress(member.address),
       isSeated: member.isSeated ? 1 : 0,
       isAdmitted: member.isAdmitted ? 1 : 0,
-      admitting: voicesToSsz(member.admitting),
-      expelling: voicesToSsz(member.expelling),
+      admitting: admissionVotesToSsz(member.admitting),
+      expelling: admissionVotesToSsz(member.expelling),
     })),
   fromSsz: (values) => {
     const members = values.flatMap((value): Member[] => {
@@ -211,8 +212,8 @@ export const membersCodec: Codec<readonly Member[]> = defineCodec({
           requestedMs: TimestampMs.of(value.requestedMs),
           leavingMs: TimestampMs.of(value.leavingMs),
           isSeated: value.isSeated === 1,
-          admitting: voicesFromSsz(value.admitting),
-          expelling: voicesFromSsz(value.expelling),
+          admitting: admissionVotesFromSsz(value.admitting),
+          expelling: admissionVotesFromSsz(value.expelling),
         },
       ];
     });

@@ -157,7 +157,7 @@ export interface SealingSuite {
   }): ShareDisclosure;
   /** Judges a complaint: "dealerCheated" when the disclosed share does not fit the commitments, "groundless" when it does, "invalid" when the
    *  disclosure proves nothing. */
-  judgeDisclosure(given: {
+  validateDisclosure(given: {
     readonly deal: KeyDeal;
     readonly recipient: ValidatorIndex;
     readonly recipientKey: Uint8Array;

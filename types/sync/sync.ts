@@ -33,7 +33,7 @@ import {
 import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "../sealing/opening_message.ts";
 import type { Opening } from "../sealing/sealing.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
-import { headOfParts, partsIn } from "./parts_answer.ts";
+import { headOfParts, partsIn } from "./parts_response.ts";
 import { REQUEST_TYPES } from "./sync_request.ts";
 
 /** Where a peer stands; exchanged on connect, on change of height at intervals, and on request. */

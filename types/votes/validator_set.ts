@@ -30,7 +30,7 @@ export interface Seat {
 }
 
 /** Whose seat it is: in the set of genesis, that of the account of its key. */
-export const seatOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
+export const validatorIndexOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
   seat ?? { member: ed25519PublicKey as string as AccountId, store: ANY_STORE };
 
 export interface ValidatorSet {
@@ -72,9 +72,9 @@ const firstSetCodec: Codec<ValidatorSet> = defineCodec({
   },
 });
 
-const NO_SEAT = { member: "0".repeat(64), store: "0".repeat(2 * STORE_ID_BYTES) };
+const NOT_ACTIVE = { member: "0".repeat(64), store: "0".repeat(2 * STORE_ID_BYTES) };
 
-const seatedSetCodec: Codec<ValidatorSet> = defineCodec({
+const activeSetCodec: Codec<ValidatorSet> = defineCodec({
   name: "ValidatorSet",
   version: 3,
   type: ssz.container(
@@ -90,7 +90,7 @@ const seatedSetCodec: Codec<ValidatorSet> = defineCodec({
   bytesMax: 1 + 12 + VALIDATORS_MAX * (216 + 32 + STORE_ID_BYTES),
   toSsz: ({ epoch, validators }: ValidatorSet) => ({
     epoch,
-    validators: validators.map(({ seat = NO_SEAT, ...validator }) => ({
+    validators: validators.map(({ seat = NOT_ACTIVE, ...validator }) => ({
       ...validator,
       ed25519PublicKey: hashToBytes(validator.ed25519PublicKey),
       member: hashToBytes(seat.member),
@@ -115,7 +115,7 @@ function setOf(epoch: number, validators: readonly Validator[]): ValidatorSet | 
 /** The set of genesis names no members; all later ones do (E13). */
 export const validatorSetCodec: Codec<ValidatorSet> = eitherCodec({
   earlier: firstSetCodec,
-  later: seatedSetCodec,
+  later: activeSetCodec,
   needsLater: ({ validators }) => validators.some(({ seat }) => seat !== undefined),
 });
 

@@ -14,14 +14,14 @@ interface Told {
 
 const TOLD_MAX = 50;
 /** Kept while another part of the page is open. */
-const told = createStore<readonly Told[]>([]);
+const reported = createStore<readonly Told[]>([]);
 let count = 0;
 
 export async function tell(control: TestnetControl, command: string): Promise<void> {
   const id = count++;
-  told.set([{ id, atMs: Date.now(), command, result: undefined }, ...told.value].slice(0, TOLD_MAX));
+  reported.set([{ id, atMs: Date.now(), command, result: undefined }, ...reported.value].slice(0, TOLD_MAX));
   const result = await control.tell(command);
-  told.set(told.value.map((each) => (each.id === id ? { ...each, result } : each)));
+  reported.set(reported.value.map((each) => (each.id === id ? { ...each, result } : each)));
 }
 
 /** `name`: of the testnet; the one without another name needs none. */
@@ -29,7 +29,7 @@ export const inTerminal = (command: string, name: string | undefined): string =>
   `npm run testnet -- ${command}${name === undefined || name === "local" ? "" : ` --name ${name}`}`;
 
 export function Transcript({ name }: { readonly name: string | undefined }) {
-  const all = useStore(told);
+  const all = useStore(reported);
   return (
     <section class="panel transcript" aria-labelledby="transcript-title">
       <h2 id="transcript-title">The same in a terminal</h2>

@@ -46,7 +46,7 @@ const accountUrl = (node: string, account: string, asset: number): string =>
 
 /** Large is only what was checked. */
 function Balance({ node, account, asset, assets }: AccountProps & { readonly asset: number; readonly assets: Assets }) {
-  const told = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
+  const reported = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
   const question = { type: "balance", account: account as AccountId, asset } as const;
   const checked = useProof(node, question, `${account} ${asset}`, EVERY_MS);
   const text = (amount: bigint | undefined): string =>
@@ -60,11 +60,12 @@ function Balance({ node, account, asset, assets }: AccountProps & { readonly ass
       <p class="large">{checked?.ok === true ? text(checked.value) : "–"}</p>
       <Seal checked={checked} what={`What the account held after block ${checked?.ok === true ? checked.header.executedHeight : ""}`} />
       {checked?.ok === true && <small> after block {numberText(checked.header.executedHeight)}</small>}
-      {told && (checked?.ok !== true || (checked.value !== told.available && told.executedHeight >= checked.header.executedHeight)) && (
-        <p class="soft">
-          After block {numberText(told.executedHeight)} it is {text(told.available)}, says this node.
-        </p>
-      )}
+      {reported &&
+        (checked?.ok !== true || (checked.value !== reported.available && reported.executedHeight >= checked.header.executedHeight)) && (
+          <p class="soft">
+            After block {numberText(reported.executedHeight)} it is {text(reported.available)}, says this node.
+          </p>
+        )}
     </div>
   );
 }

@@ -103,8 +103,8 @@ function resultOf(value: unknown): Result | undefined {
 }
 
 /** Proofs have numbers, and names are the node's: it must not be able to call a failure "ok", or a success anything else. */
-function nameOfCode(code: number, told: unknown): string {
-  return code === 0 ? "ok" : `code ${code}: ${textOf(told) ?? "unknown"}`;
+function nameOfCode(code: number, reported: unknown): string {
+  return code === 0 ? "ok" : `code ${code}: ${textOf(reported) ?? "unknown"}`;
 }
 
 export function detailsOf(value: unknown): Details | undefined {

@@ -87,7 +87,7 @@ export function startFeed(site: Site): Feed {
     state.set({
       verdict: verdictOf({
         ...{ witnesses: isAsked ? witnesses : [], lastFinalMs: highest.atMs, nowMs, views, weights },
-        toldWhy: testnet?.why,
+        reportedWhy: testnet?.why,
       }),
       ...{ nowMs, finalHeight: highest.height, lastFinalMs: highest.atMs, views, weights, viewpoint, nodes, testnet, bands, hasMarkets },
       finality: { medianMs: quantileMs(spans, 0.5), slowMs: quantileMs(spans, 0.99) },
@@ -119,8 +119,9 @@ export function startFeed(site: Site): Feed {
 
   /** A testnet tells of all its nodes at once: each request costs a browser several milliseconds. */
   async function askStatuses(): Promise<void> {
-    const told = site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
-    for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(told?.[index]));
+    const reported =
+      site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
+    for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(reported?.[index]));
     chooseViewpoint();
     if (looks.some((own) => own.length === 1)) show();
   }

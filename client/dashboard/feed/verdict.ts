@@ -14,7 +14,7 @@ export interface VerdictInput {
   readonly lastFinalMs: number | undefined;
   readonly nowMs: number;
   /** What a testnet says of itself; it knows who was killed. */
-  readonly toldWhy: string | undefined;
+  readonly reportedWhy: string | undefined;
   readonly views: readonly SeenView[];
   readonly weights: readonly number[];
 }
@@ -28,25 +28,25 @@ export interface Verdict {
 /** An idle chain has a block each second, and a lost leader costs a few hundred milliseconds. */
 const QUIET_MS_MAX = 4_000;
 /** Whoever has not voted in so many views is not there. */
-const VIEWS_JUDGED = 12;
+const VIEWS_CHECKED = 12;
 
 export function verdictOf(input: VerdictInput): Verdict {
-  const { witnesses, lastFinalMs, nowMs, toldWhy } = input;
+  const { witnesses, lastFinalMs, nowMs, reportedWhy } = input;
   const answering = witnesses.filter(({ said }) => said !== undefined);
   if (answering.length === 0 && witnesses.length > 0) {
     const who = witnesses.length === 1 ? "The node does" : `None of the ${witnesses.length} nodes does`;
-    return { state: "unknown", word: "No answer", sentence: toldWhy ?? `${who} not answer. This page goes on asking.` };
+    return { state: "unknown", word: "No answer", sentence: reportedWhy ?? `${who} not answer. This page goes on asking.` };
   }
   const height = Math.max(0, ...answering.map(({ said }) => said?.finalHeight ?? 0));
   if (height === 0 || witnesses.length === 0) {
     return {
       state: "starting",
       word: "Starting",
-      sentence: sentenceCase(toldWhy ?? commonReason(answering) ?? "waiting for the first final block"),
+      sentence: sentenceCase(reportedWhy ?? commonReason(answering) ?? "waiting for the first final block"),
     };
   }
   if (lastFinalMs === undefined || nowMs - lastFinalMs > QUIET_MS_MAX) {
-    const why = toldWhy ?? commonReason(answering) ?? "no node says what it waits for";
+    const why = reportedWhy ?? commonReason(answering) ?? "no node says what it waits for";
     return { state: "stopped", word: "Not final", sentence: sentenceCase(why) };
   }
   return { state: "final", word: "Final", sentence: describeVoters(input) };
@@ -65,7 +65,7 @@ function commonReason(witnesses: readonly Witness[]): string | undefined {
 /** Who votes, and what the chain can still lose. */
 function describeVoters({ views, weights }: VerdictInput): string {
   const silent = silentIn(views, weights.length);
-  if (weights.length === 0 || views.length < VIEWS_JUDGED) return "New blocks become final.";
+  if (weights.length === 0 || views.length < VIEWS_CHECKED) return "New blocks become final.";
   if (silent.length === 0) return weights.length === 1 ? "The only validator votes." : `All ${weights.length} validators vote.`;
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const present = weights.filter((_, index) => !silent.includes(index));
@@ -78,7 +78,7 @@ function describeVoters({ views, weights }: VerdictInput): string {
 /** Validators of which nothing came lately. */
 export function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
   // The newest ones are still being voted on.
-  const judged = views.slice(-VIEWS_JUDGED - 2, -2);
+  const judged = views.slice(-VIEWS_CHECKED - 2, -2);
   return Array.from({ length: validators }, (_, index) => index).filter((index) =>
     judged.every(({ votesMs, gaveUp }) => votesMs[index] === undefined && !gaveUp.includes(index)),
   );

@@ -25,10 +25,17 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
   const peerOf = (validator: number) => witness?.peers.find((peer) => peer.validator === validator && peer.isLinked);
   const asked = nodes.map(({ name, status, cpuShare }, index): Seen => {
     const validator = status?.validator ?? index;
-    const told = testnet?.states[index];
+    const reported = testnet?.states[index];
     return {
       ...{ name, isUp: status !== undefined, finalHeight: status?.finalHeight, roundTripMs: peerOf(validator)?.roundTripMs },
-      state: told !== undefined && told !== "up" ? told : status === undefined ? "no answer" : status.hasStopped ? "does not sign" : "up",
+      state:
+        reported !== undefined && reported !== "up"
+          ? reported
+          : status === undefined
+            ? "no answer"
+            : status.hasStopped
+              ? "does not sign"
+              : "up",
       own: status && { cpuShare, memoryBytes: status.memoryBytes, uptimeMs: status.uptimeMs, runtime: status.runtime },
     };
   });

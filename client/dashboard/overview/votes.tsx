@@ -12,7 +12,7 @@ import { type Column, columnsIn, columnWidth, DELAYS_MS, type Palette, paintVote
 import { countShown, eachFrame } from "./playout.ts";
 
 const DELAY_COLOURS = ["delay-1", "delay-2", "delay-3", "delay-4", "delay-5", "delay-6"] as const;
-const VIEWS_JUDGED = 100;
+const VIEWS_CHECKED = 100;
 const LOST_SHOWN = 3;
 
 export function Votes({ feed }: { readonly feed: Feed }) {
@@ -20,7 +20,7 @@ export function Votes({ feed }: { readonly feed: Feed }) {
   const { views, weights, nodes, viewpoint } = state;
   const [scaleMs, setScaleMs] = useState(0);
   const rowHeight = rowHeightFor(weights.length);
-  const recent = views.slice(-VIEWS_JUDGED - 2, -2);
+  const recent = views.slice(-VIEWS_CHECKED - 2, -2);
   return (
     <section class="panel votes" aria-labelledby="votes-title">
       <header>
@@ -71,10 +71,10 @@ function Row({
   const delays = views.flatMap((view) => voteDelayMs(view, validator) ?? []);
   const missed = views.length === 0 ? 0 : 1 - delays.length / views.length;
   const median = medianOf(delays);
-  const told = views.length === 0 ? "" : median === undefined ? "no vote" : msText(median);
+  const reported = views.length === 0 ? "" : median === undefined ? "no vote" : msText(median);
   return (
     <li class={isNarrow ? "narrow" : ""}>
-      <b>v{validator}</b> <span>{told}</span>
+      <b>v{validator}</b> <span>{reported}</span>
       {missed >= 0.01 && median !== undefined && <small> {Math.round(100 * missed)} % missing</small>}
     </li>
   );
@@ -171,7 +171,7 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
     event.preventDefault();
     step(by);
   };
-  const told = selected === undefined ? undefined : (feed.state.value.views.find(({ view }) => view === selected.view) ?? selected);
+  const reported = selected === undefined ? undefined : (feed.state.value.views.find(({ view }) => view === selected.view) ?? selected);
   return (
     <div class="picture" ref={frame}>
       <div
@@ -180,8 +180,8 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
         aria-label="Views, the newest last; arrow keys choose one"
         aria-valuemin={feed.state.value.views[0]?.view ?? 0}
         aria-valuemax={feed.state.value.views.at(-1)?.view ?? 0}
-        aria-valuenow={told?.view ?? feed.state.value.views.at(-1)?.view ?? 0}
-        aria-valuetext={told?.why ?? "none chosen"}
+        aria-valuenow={reported?.view ?? feed.state.value.views.at(-1)?.view ?? 0}
+        aria-valuetext={reported?.why ?? "none chosen"}
         onKeyDown={onKeyDown}
         onPointerMove={(event) => event.pointerType === "mouse" && select(viewAt(event.clientX))}
         onPointerDown={(event) => select(viewAt(event.clientX))}
@@ -190,8 +190,10 @@ function Picture({ feed, rowHeight, validators, onScale }: PictureProps) {
         <canvas ref={canvas} style={{ width: `${width}px`, height: `${height}px` }} />
       </div>
       <p class="told">
-        {told === undefined ? "Point at a view, or go there with the arrow keys, to read what became of it." : upper(told.why)}
-        {told?.executed !== undefined && told.height !== undefined && <a href={`#/block/${told.height}`}>Block {told.height}</a>}
+        {reported === undefined ? "Point at a view, or go there with the arrow keys, to read what became of it." : upper(reported.why)}
+        {reported?.executed !== undefined && reported.height !== undefined && (
+          <a href={`#/block/${reported.height}`}>Block {reported.height}</a>
+        )}
       </p>
     </div>
   );

@@ -17,7 +17,7 @@ import { perform } from "./trading.ts";
 /** What a worker has; the types of pages know it not. */
 const own = globalThis as unknown as {
   onmessage: (event: MessageEvent<Asked>) => void;
-  postMessage(told: unknown): void;
+  postMessage(reported: unknown): void;
 };
 
 interface Node {
@@ -122,8 +122,8 @@ async function verified<Value>(
 }
 
 own.onmessage = ({ data }) => {
-  const told = (answered: Told["answer"]): void => own.postMessage({ id: data.id, answer: answered } satisfies Told);
+  const reported = (answered: Told["answer"]): void => own.postMessage({ id: data.id, answer: answered } satisfies Told);
   // Whoever waits on the page hears of a fault of ours, too.
-  const failed = (error: unknown): void => told({ ok: false, reason: "unanswered", isDone: false, text: String(error) });
-  answer(data).then(told, failed);
+  const failed = (error: unknown): void => reported({ ok: false, reason: "unanswered", isDone: false, text: String(error) });
+  answer(data).then(reported, failed);
 };

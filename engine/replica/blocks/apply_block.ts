@@ -5,7 +5,7 @@
 import type {
   Application,
   BuilderChange,
-  EpochNews,
+  EpochUpdate,
   GroupResult,
   ParsedTransaction,
   TransactionReceipt,
@@ -25,7 +25,7 @@ import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { orderOfExecution } from "../../sealing/lane_draw.ts";
 import { type OpenedBundle, readBundle } from "../builders/bundle.ts";
 import { isBeforeMembers } from "../epochs/before_members.ts";
-import { seatOf } from "../epochs/choose_set.ts";
+import { validatorIndexOf } from "../epochs/choose_set.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
@@ -107,14 +107,15 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   const receipts = [...result.receipts];
   for (const [turn, position] of order.entries()) receipts[position] = result.receipts[turn] as TransactionReceipt;
   const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
-  const told = bundle === undefined ? undefined : tellGroups(bundle, result.bundle ?? []);
+  const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
   return {
     stateRoot: result.stateRoot,
     receipts: ledgerTransactions.length === transactions.length ? receipts : mergeReceipts(transactions, receipts, verdicts),
-    bundleReceipts: told === undefined ? [] : told.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
+    bundleReceipts:
+      reported === undefined ? [] : reported.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
     bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
     built: built && { ...built, value: result.paid ?? built.value },
-    bundle: told,
+    bundle: reported,
     changes: result.builders ?? [],
   };
 }
@@ -123,7 +124,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
 function applyToEpochs(
   { epochs, application }: ExecutionParts,
   { header, transactions }: ApplicableBlock,
-): { readonly verdicts: readonly string[]; readonly news: EpochNews } | undefined {
+): { readonly verdicts: readonly string[]; readonly news: EpochUpdate } | undefined {
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
   const before = epochs.validators;
@@ -166,13 +167,13 @@ function builtOf(
   assert(proposer !== undefined, "a final block's proposer is in the set");
   const { builder, value, share } = bid;
   // L19: keys are rotated and lost, so the owner is paid.
-  const { member } = seatOf(proposer);
+  const { member } = validatorIndexOf(proposer);
   const payee = application.members?.all.find(({ id }) => id === member)?.owner ?? member;
   return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
 }
 
 /** The results of the groups that ran, among those that could not. */
-function tellGroups({ groups }: OpenedBundle, results: readonly GroupResult[]): readonly BundleGroup[] {
+function reportGroups({ groups }: OpenedBundle, results: readonly GroupResult[]): readonly BundleGroup[] {
   let next = 0;
   return groups.map(({ hashes, transactions }) => ({
     hashes,

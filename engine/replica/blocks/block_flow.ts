@@ -207,7 +207,7 @@ export function connectAncestry(context: Context): void {
   if (proposals.length === 0) return;
   catchUp.ancestry = catchUp.ancestry.slice(proposals.length);
   // A quorum has checked their transactions.
-  context.blocks.atHand.keepFetched(arrived.flatMap((block) => parseBody(context.parse, block) ?? []));
+  context.blocks.transactionCache.keepFetched(arrived.flatMap((block) => parseBody(context.parse, block) ?? []));
   context.feed({ type: "ancestors", proposals });
 }
 

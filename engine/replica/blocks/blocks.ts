@@ -4,13 +4,13 @@ import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { RecentSet } from "../../../types/collections/recent_set.ts";
 import type { BlockHash, TransactionHash, View } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
-import type { AtHand } from "./at_hand.ts";
 import type { Bodies, Body } from "./bodies.ts";
 import type { CatchUp } from "./catch_up_state.ts";
 import type { CheckpointWalk } from "./checkpoint.ts";
 import type { Execution } from "./execution.ts";
 import type { PendingWork } from "./pending_work.ts";
 import type { SyncPeers } from "./sync_peers.ts";
+import type { TransactionCache } from "./transaction_cache.ts";
 
 /** A block that is final but not yet executed, since its body or an earlier one is missing. */
 export interface QueuedFinal {
@@ -23,7 +23,7 @@ export interface QueuedFinal {
 
 export interface Blocks {
   readonly bodies: Bodies;
-  readonly atHand: AtHand;
+  readonly transactionCache: TransactionCache;
   /** Complete bodies that rest on earlier blocks: on a state root that we have not reached, or on what is not here yet. */
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];

@@ -165,7 +165,7 @@ function gather(source: {
     body.transactions[index] = held;
     if (held === undefined) body.missing.set(hash, index);
   }
-  if (body.missing.size === 0) body.state = judge(body);
+  if (body.missing.size === 0) body.state = validate(body);
   return body;
 }
 
@@ -174,12 +174,12 @@ function fill(body: Body, transaction: ParsedTransaction): boolean {
   if (index === undefined) return false;
   body.transactions[index] = transaction;
   body.missing.delete(transaction.hash);
-  if (body.missing.size === 0) body.state = judge(body);
+  if (body.missing.size === 0) body.state = validate(body);
   return true;
 }
 
 /** The verdict rests on nothing but the block itself: honest validators must never differ about a body. */
-function judge(body: Body): "valid" | "invalid" {
+function validate(body: Body): "valid" | "invalid" {
   const { header } = body.proposal;
   let bytes = 0;
   const transactions = heldTransactions(body);

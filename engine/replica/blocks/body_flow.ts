@@ -8,7 +8,7 @@ import type { Proposal } from "../../../types/blocks/block.ts";
 import { type BlockHash, View } from "../../../types/ids.ts";
 import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import { judgeBid, tellBuildable } from "../builders/bid_flow.ts";
+import { notifyBuildable, validateBid } from "../builders/bid_flow.ts";
 import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
@@ -20,7 +20,7 @@ import { findListed, isBranchKnown } from "./held.ts";
 
 export function checkBody(context: Context, effect: Extract<ConsensusEffect, { type: "checkBody" }>): void {
   const { blockHash, proposal, from } = effect;
-  const find = (hash: ParsedTransaction["hash"]) => context.blocks.atHand.find(hash) ?? findListed(context, hash);
+  const find = (hash: ParsedTransaction["hash"]) => context.blocks.transactionCache.find(hash) ?? findListed(context, hash);
   noteContent(context, blockHash, proposal);
   const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
   if (body.state !== "incomplete") return settle(context, body);
@@ -95,7 +95,7 @@ function settle(context: Context, body: Body): void {
     return;
   }
   if (isAnyTooEarly(context.application, body.transactions, body.proposal.header.height)) body.state = "invalid";
-  const verdict = body.state === "invalid" ? "invalid" : judgeRoot(context, body);
+  const verdict = body.state === "invalid" ? "invalid" : validateRoot(context, body);
   if (verdict === "skipped") return;
   if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
     context.blocks.awaitingEarlier.add(body);
@@ -103,7 +103,7 @@ function settle(context: Context, body: Body): void {
   }
   // SL1, SL2 and B2 rest on the state at the header's executed height, which is reached here.
   const isRight = verdict === "valid" && isEndRight(context, body.proposal.header) && isLaneRight(context.sealing, body);
-  const built = isRight ? judgeBid(context, body) : "invalid";
+  const built = isRight ? validateBid(context, body) : "invalid";
   // A state that we have forgotten is no state to judge by: others vote.
   if (built === "unknown") return;
   const isValid = built === "valid";
@@ -120,7 +120,7 @@ function settle(context: Context, body: Body): void {
   context.feed({ type: "bodyChecked", blockHash, isValid });
   if (!isValid || body.proposal.header.view < context.blocks.tipView) return;
   const { height: parentHeight, view } = body.proposal.header;
-  tellBuildable(context, { parentHash: blockHash, parentHeight, view: View.next(view) });
+  notifyBuildable(context, { parentHash: blockHash, parentHeight, view: View.next(view) });
 }
 
 /** SL2 and B2 rest on what the blocks below hold. */
@@ -137,7 +137,7 @@ export function storeBody(context: Context, body: Body): void {
 
 /** unknown: the root is of a height that we have not executed yet. skipped: of one that we never will, since we began with a snapshot above it (E31); others
  *  vote. An unchanged claim is judged against the parent's. */
-function judgeRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
+function validateRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
   const { header } = body.proposal;
   const ours = context.blocks.execution.rootAt(header.executedHeight);
   if (ours !== undefined) return ours === header.executedRoot ? "valid" : "invalid";

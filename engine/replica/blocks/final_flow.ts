@@ -9,12 +9,12 @@ import type { Certificate } from "../../../types/votes/vote.ts";
 import { noteBuilt } from "../builders/bid_flow.ts";
 import { leavePools } from "../builders/promises.ts";
 import { type Context, finalHeadOf, penalizePeer, recountWork } from "../context.ts";
-import { tendAnswers } from "../epochs/answer_flow.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
+import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
-import { forgetOpened, judgeServedOpenings, openAhead, openFinalBlock } from "../sealing/opening_flow.ts";
+import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import type { QueuedFinal } from "./blocks.ts";
 import { heldTransactions } from "./bodies.ts";
@@ -109,7 +109,7 @@ function executeServed(context: Context, next: QueuedFinal, { block, openings, f
     return undefined;
   }
   const { bid, lists } = block;
-  const opened = judgeServedOpenings(context, { header, bid, transactions }, openings);
+  const opened = validateServedOpenings(context, { header, bid, transactions }, openings);
   if (opened === undefined) {
     penalizePeer(context, from, "wrongResponse");
     context.blocks.syncPeers.noteFailure(from, context.nowMs);
@@ -154,12 +154,12 @@ function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
   sealing?.lanes.execute(next.blockHash);
   const transactions = [...next.transactions, ...applied.bundleTransactions];
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
-    for (const rival of pool.rivals(transactions)) {
-      const checked = application.check(rival);
+    for (const conflicting of pool.rivals(transactions)) {
+      const checked = application.check(conflicting);
       if (checked.ok) continue;
-      pool.remove([rival.hash]);
-      keepDropped(context, rival);
-      context.outbox.effects.push({ type: "dropped", hash: rival.hash, refusal: checked.refusal });
+      pool.remove([conflicting.hash]);
+      keepDropped(context, conflicting);
+      context.outbox.effects.push({ type: "dropped", hash: conflicting.hash, refusal: checked.refusal });
     }
   }
   leavePools(context, transactions);
@@ -218,7 +218,7 @@ function afterExecution(context: Context, executed: readonly FinalizedBlock[]): 
     context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });
   }
   afterSealedExecution(context, executed);
-  tendAnswers(context);
+  advanceReadinessProofs(context);
   recountWork(context);
   settleAwaiting(context);
 }

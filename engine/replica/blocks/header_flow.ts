@@ -75,7 +75,7 @@ export function acceptHeaders(
     : [catchUp.final, catchUp.certified].find((each) => each !== undefined && nextOf(each) === request.last);
   // What was asked for may have become final meanwhile.
   if (climb === undefined && !isProof) return seekHeaders(context);
-  const page = climb === undefined ? undefined : judgePage(response.headers, nextOf(climb));
+  const page = climb === undefined ? undefined : validatePage(response.headers, nextOf(climb));
   if (climb === undefined || page === undefined || page.length === 0) {
     // A peer that claims heights and has nothing to show for them may be honest: it catches up itself. And one that began with a snapshot has one
     // certificate for all blocks below it, which may be of a later epoch than ours (E11).
@@ -106,7 +106,7 @@ export function failHeaders(context: Context, request: HeadersRequest): void {
 }
 
 /** A page as it is kept, descending: each header by its hash, the first by `last`. Undefined: it is not what was asked for. */
-export function judgePage(headers: readonly BlockHeader[], last: BlockHash): readonly HashedHeader[] | undefined {
+export function validatePage(headers: readonly BlockHeader[], last: BlockHash): readonly HashedHeader[] | undefined {
   const page: HashedHeader[] = [];
   let expected = last;
   for (const header of headers.toReversed()) {
@@ -172,7 +172,7 @@ function acceptBelowCheckpoint(
   { request, headers, peer }: { readonly request: HeadersRequest; readonly headers: readonly BlockHeader[]; readonly peer: PeerKey },
 ): void {
   const { catchUp, checkpoint, syncPeers } = context.blocks;
-  const page = request.last === undefined ? undefined : judgePage(headers, request.last);
+  const page = request.last === undefined ? undefined : validatePage(headers, request.last);
   // Nobody is blamed: the checkpoint may be mistyped, and nodes of release 35ac78c show other headers than were named.
   if (page === undefined || !checkpoint.follow(page)) {
     syncPeers.noteFailure(peer, context.nowMs);

@@ -6,7 +6,7 @@ import { fromHex } from "../../../types/bytes.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { type HandoverMessage, handoverMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
-import { parseSeatAnswer } from "../epochs/answer_flow.ts";
+import { parseReadinessProof } from "../epochs/readiness_flow.ts";
 
 export type ParseTransaction = (bytes: Uint8Array) => ParseResult;
 
@@ -26,7 +26,7 @@ export function createParser(options: {
   const hasMembers = application.members !== undefined;
   return (bytes) => {
     const kind = bytes[0];
-    if (hasMembers && kind === TRANSACTION_KINDS.seatAnswer) return parseSeatAnswer(bytes, chainId);
+    if (hasMembers && kind === TRANSACTION_KINDS.seatAnswer) return parseReadinessProof(bytes, chainId);
     const isKeygen = kind === TRANSACTION_KINDS.keygen || (hasMembers && kind === TRANSACTION_KINDS.handover);
     return isKeygen && keygen !== undefined ? parseKeygenMessage(bytes, keygen, chainId) : application.parse(bytes);
   };

@@ -16,7 +16,7 @@ import type { SigningStop } from "../../../types/votes/signing_stop.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { RECENT_BLOCKS_MAX } from "../../sealing/opening/interface.ts";
-import { resultOf } from "../../sealing/opening/judge.ts";
+import { resultOf } from "../../sealing/opening/validate.ts";
 import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/builder_history.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import { restoreEpochPart } from "../epochs/snapshot_part.ts";

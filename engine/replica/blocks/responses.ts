@@ -65,7 +65,7 @@ function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "
   const transactions = hashHeader(block.header) === wanted && isBodyUnderRoot(block) ? parseBody(context.parse, block) : undefined;
   if (transactions === undefined) return penalizePeer(context, peer, "wrongResponse");
   // Only certified blocks are asked for by hash: a quorum has checked their transactions' signatures.
-  context.blocks.atHand.keepFetched(transactions);
+  context.blocks.transactionCache.keepFetched(transactions);
   if (context.blocks.bodies.get(wanted) !== undefined) offerToBodies(context, transactions);
   // A block that consensus wants gets its body when consensus has accepted the proposal; any other leaves nothing behind.
   context.feed({ type: "fetchedBlock", from: { type: "relay", peer }, proposal: proposalOf(block) });

@@ -28,8 +28,8 @@ import { areMessagesFew, type Body } from "../blocks/bodies.ts";
 import { findHeld } from "../blocks/held.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { type Context, penalizePeer } from "../context.ts";
-import { answersFor } from "../epochs/answer_flow.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
+import { answersFor } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock } from "../interface.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
@@ -56,7 +56,7 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
   auction.noteTry(bid);
   const isTailNamed = tailHashes.length === bid.tailCount && bodyRootOf(tailHashes) === bid.tailRoot;
   if (!isTailNamed) return penalizePeer(context, from.peer, "invalidBid");
-  const bundle = judgeBundle(context, builders, bid, keyIdAt(context.sealing, context.blocks.execution.final.height));
+  const bundle = validateBundle(context, builders, bid, keyIdAt(context.sealing, context.blocks.execution.final.height));
   if (bundle === "valid") auction.offer(offered, isParentHeld);
   else if (bundle === "invalid") penalizePeer(context, from.peer, "invalidBid");
 }
@@ -111,7 +111,7 @@ function isBidSigned({ domain, verifyEd25519 }: Builders, bid: Bid): boolean {
 }
 
 /** B3. otherKey: sealed to a key that was or will be live, which is nobody's fault before the block is built. */
-function judgeBundle({ sealing }: Context, { domain }: Builders, bid: Bid, keyId: KeyId): "valid" | "invalid" | "otherKey" {
+function validateBundle({ sealing }: Context, { domain }: Builders, bid: Bid, keyId: KeyId): "valid" | "invalid" | "otherKey" {
   const check = sealCheckOf(domain.chainId, bid);
   if (check === undefined) return "valid";
   const live = sealing?.keygen.live;
@@ -197,12 +197,12 @@ function tailOf(
 
 /** B2 for a block above this executed height; false as well where we cannot tell. */
 function isCovered(builders: Builders, bid: Bid, block: Pick<BlockHeader, "height" | "parentHash" | "executedHeight">): boolean {
-  return judgeCover(builders, bid, block) === "valid";
+  return validateCover(builders, bid, block) === "valid";
 }
 
 type Verdict = "valid" | "invalid" | "unknown";
 
-function judgeCover(
+function validateCover(
   { history }: Builders,
   bid: Bid,
   { height, parentHash, executedHeight }: Pick<BlockHeader, "height" | "parentHash" | "executedHeight">,
@@ -219,7 +219,7 @@ function isBundleInTime(bid: Bid, { height, executedHeight, keyId }: Pick<BlockH
 }
 
 /** B1 to B6 of a complete body whose executed height we have reached. unknown: it rests on a state that a restart forgot. */
-export function judgeBid(context: Context, body: Body): Verdict {
+export function validateBid(context: Context, body: Body): Verdict {
   const { header, bid } = body.proposal;
   if (faultOfBid(bid, header) !== undefined) return "invalid";
   if (bid === undefined) return "valid";
@@ -230,15 +230,15 @@ export function judgeBid(context: Context, body: Body): Verdict {
     return transaction;
   });
   if (faultOfTail(bid, tail) !== undefined) return "invalid";
-  const cover = judgeCover(builders, bid, header);
+  const cover = validateCover(builders, bid, header);
   if (cover !== "valid") return cover;
   // What we built ourselves is made of a bid that was verified when it came.
   if (body.from.type === "self") return "valid";
-  return isBidSigned(builders, bid) && judgeBundle(context, builders, bid, header.keyId) === "valid" ? "valid" : "invalid";
+  return isBidSigned(builders, bid) && validateBundle(context, builders, bid, header.keyId) === "valid" ? "valid" : "invalid";
 }
 
 /** Tells a builder that runs this machine where a block may come next, each once. */
-export function tellBuildable(
+export function notifyBuildable(
   context: Context,
   at: { readonly parentHash: BlockHash; readonly parentHeight: Height; readonly view: View },
 ): void {

@@ -19,8 +19,8 @@ import type { SigningDomain } from "../../../types/votes/signing.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import { findListed, isBranchKnown } from "../blocks/held.ts";
 import type { Context } from "../context.ts";
-import { answersFor } from "../epochs/answer_flow.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
+import { answersFor } from "../epochs/readiness_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
@@ -35,7 +35,7 @@ interface SealedLane {
 }
 
 /** So many times the transactions that a block may hold are judged for it: those that have to wait must not keep others out. */
-const JUDGED_SHARE = 4;
+const CHECKED_SHARE = 4;
 
 /** Of a builder's tail so many bytes, or one part in so many, may be of transactions that cannot pay. */
 const UNPAID_TAIL_BYTES_MAX = 16 * 1024;
@@ -86,7 +86,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
     bidHash: bidHashOf(bid),
     bundleCount: hasBundle(bid) ? 1 : 0,
   };
-  context.blocks.atHand.keepDraft(transactions);
+  context.blocks.transactionCache.keepDraft(transactions);
   context.feed({ type: "built", view: effect.view, header, transactionHashes, lists: lane.lists, bid });
 }
 
@@ -95,13 +95,13 @@ export function resumeBuild(context: Context, author: Author | undefined): void 
   const { sealing } = context;
   const waiting = sealing?.waitingBuild;
   if (sealing === undefined || waiting === undefined || author === undefined) return;
-  if (sealing.triedAt === newsOf(context, sealing)) return;
+  if (sealing.triedAt === updateOf(context, sealing)) return;
   sealing.waitingBuild = undefined;
   buildBlock(context, waiting, author);
 }
 
 /** Grows with the lists, the transactions and the executed blocks that a waiting build may have lacked. */
-function newsOf(context: Context, { inclusion, pool, listed }: Sealing): number {
+function updateOf(context: Context, { inclusion, pool, listed }: Sealing): number {
   return inclusion.addedCount + pool.firstSeenCount + listed.keptCount + context.blocks.execution.final.height;
 }
 
@@ -145,11 +145,11 @@ function sealedLane(context: Context, effect: BuildEffect): SealedLane | undefin
   const { view, height, rules, parentHash } = effect;
   const isHeld = (entry: ListEntry): boolean =>
     entry.expiryHeight < height || sealing.lanes.isOrdered(parentHash, entry.id) || isDescribed(context, sealing, entry);
-  const isTold = isBranchKnown(context, parentHash);
-  const lists = isTold ? sealing.inclusion.choose({ view, quorumCount: sealing.quorumCount, isHeld }) : undefined;
+  const isReported = isBranchKnown(context, parentHash);
+  const lists = isReported ? sealing.inclusion.choose({ view, quorumCount: sealing.quorumCount, isHeld }) : undefined;
   if (lists === undefined) {
     sealing.waitingBuild = effect;
-    sealing.triedAt = newsOf(context, sealing);
+    sealing.triedAt = updateOf(context, sealing);
     askForMissing(context, sealing, view);
     return undefined;
   }
@@ -177,14 +177,14 @@ function selectTransactions(context: Context, effect: BuildEffect, lane: readonl
   const dropped: TransactionHash[] = [];
   let keygenCount = 0;
   let memberCount = answers.length;
-  let judgedCount = 0;
+  let checkedCount = 0;
 
   function isWorthy(transaction: ParsedTransaction): boolean {
     const { hash, keygen } = transaction;
-    if (carried.has(hash) || judgedCount === JUDGED_SHARE * countMax) return false;
+    if (carried.has(hash) || checkedCount === CHECKED_SHARE * countMax) return false;
     if (transaction.member !== undefined && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
-    judgedCount++;
-    const verdict = keygen === undefined ? purses.judge(transaction) : judgeKeygen(context, transaction, keygen);
+    checkedCount++;
+    const verdict = keygen === undefined ? purses.judge(transaction) : validateKeygen(context, transaction, keygen);
     if (verdict === "pays") return keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX;
     if (verdict === "later" || verdict === "unclear") return false;
     dropped.push(hash);
@@ -203,7 +203,7 @@ function selectTransactions(context: Context, effect: BuildEffect, lane: readonl
 }
 
 /** later: its phase has not begun. */
-function judgeKeygen(context: Context, transaction: ParsedTransaction, message: SignedKeygenMessage): "pays" | "later" | Refusal {
+function validateKeygen(context: Context, transaction: ParsedTransaction, message: SignedKeygenMessage): "pays" | "later" | Refusal {
   const refusal = refusalOfKeygen(context, transaction, message);
   if (refusal !== undefined) return refusal;
   return context.sealing?.keygen.check(message) === "counted" ? "pays" : "later";

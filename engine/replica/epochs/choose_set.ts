@@ -4,13 +4,13 @@
  *  are new that it works without all of them, if so few have gone that the old one did, and if it does not shrink below four. */
 
 import type { AccountId } from "../../../types/ids.ts";
-import { isBarred, type Member, type MembersParameters, type Voice } from "../../../types/members/members.ts";
-import { isQuorum, seatOf, type Validator } from "../../../types/votes/validator_set.ts";
+import { type AdmissionVote, isBarred, type Member, type MembersParameters } from "../../../types/members/members.ts";
+import { isQuorum, type Validator, validatorIndexOf } from "../../../types/votes/validator_set.ts";
 
-export { seatOf };
+export { validatorIndexOf };
 
 /** E16. */
-export const SEATS_MIN = 4;
+export const ACTIVE_VALIDATORS_MIN = 4;
 
 export interface Choice {
   readonly present: readonly Validator[];
@@ -54,12 +54,12 @@ export function newcomersOf(next: readonly Validator[], present: readonly Valida
 }
 
 /** Undefined: the present set stays. */
-export function chooseSeats(choice: Choice): readonly Validator[] | undefined {
+export function chooseValidators(choice: Choice): readonly Validator[] | undefined {
   const worth = new Map(choice.members.map(({ id, weight }) => [id, weight]));
   const chosen = chooseByWorth(choice, worth);
   if (chosen !== undefined || choice.observed === undefined) return chosen;
   // E43: new weights apply to every set, and may be what leaves each of them without a quorum.
-  for (const validator of choice.present) worth.set(seatOf(validator).member, validator.weight);
+  for (const validator of choice.present) worth.set(validatorIndexOf(validator).member, validator.weight);
   return chooseByWorth(choice, worth);
 }
 
@@ -90,10 +90,10 @@ function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): r
 }
 
 /** E1: a conviction does not wait until the epoch is old enough. Undefined: no seat of a convicted member can go now. */
-export function chooseSeatsEarly(choice: Choice): readonly Validator[] | undefined {
+export function chooseValidatorsEarly(choice: Choice): readonly Validator[] | undefined {
   const convicted = choice.members.filter((member) => member.isSeated && isBarred(member));
-  const seats = convicted.length === 0 ? undefined : chooseSeats(choice);
-  return convicted.some(({ id }) => seats?.every((validator) => seatOf(validator).member !== id)) ? seats : undefined;
+  const seats = convicted.length === 0 ? undefined : chooseValidators(choice);
+  return convicted.some(({ id }) => seats?.every((validator) => validatorIndexOf(validator).member !== id)) ? seats : undefined;
 }
 
 interface Change {
@@ -106,8 +106,8 @@ interface Change {
 }
 
 function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed }: Choice): readonly Change[] {
-  const byMember = new Map(present.map((validator) => [seatOf(validator).member, validator]));
-  const quorum = (voices: readonly Voice[]): number | undefined => {
+  const byMember = new Map(present.map((validator) => [validatorIndexOf(validator).member, validator]));
+  const quorum = (voices: readonly AdmissionVote[]): number | undefined => {
     const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
     // E14: more than two thirds, as of the last voice that was needed.
     return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];
@@ -142,11 +142,15 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
 
 /** E14: what their bonds are worth, cut so that nobody has a third. Who only waits for a successor has 1. */
 function weighed(seats: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
-  const weights = seats.map((validator) => Math.max(1, worth.get(seatOf(validator).member) ?? 0));
+  const weights = seats.map((validator) => Math.max(1, worth.get(validatorIndexOf(validator).member) ?? 0));
   const totalUnder = (most: number): number => weights.reduce((sum, weight) => sum + Math.min(weight, most), 0);
   let cap = Math.max(...weights);
   while (cap > 1 && 3 * cap >= totalUnder(cap)) cap--;
-  return seats.map((validator, place) => ({ ...validator, weight: Math.min(weights[place] as number, cap), seat: seatOf(validator) }));
+  return seats.map((validator, place) => ({
+    ...validator,
+    weight: Math.min(weights[place] as number, cap),
+    seat: validatorIndexOf(validator),
+  }));
 }
 
 /** Each set can do without the weight that the other one lacks. */
@@ -163,7 +167,7 @@ function hasQuorumWithoutSilent(next: readonly Validator[], { observed }: Choice
 }
 
 function isFit(next: readonly Validator[], { present, parameters }: Choice): boolean {
-  const countMin = Math.min(SEATS_MIN, present.length);
+  const countMin = Math.min(ACTIVE_VALIDATORS_MIN, present.length);
   if (next.length < countMin || next.length > Math.max(parameters.seatsMax, present.length)) return false;
   const keys = new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey));
   return keys.size === next.length;
@@ -174,5 +178,5 @@ const seatFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 
 /** Keys and store together. */
 function nameOf(validator: Validator): string {
   const { blsPublicKey, ed25519PublicKey, sealingPublicKey } = validator;
-  return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${seatOf(validator).store}`;
+  return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${validatorIndexOf(validator).store}`;
 }

@@ -36,7 +36,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   blocks.work.setTip(blockHash);
   Object.assign(blocks.catchUp, createCatchUp(proof.closing.height));
   for (const [id, { request }] of requests) if (request.type !== "transactions") requests.delete(id);
-  tellEpoch(context);
+  notifyEpoch(context);
   outbox.effects.push({ type: "spreadBoundary", proof });
   context.feed({ type: "start" });
   // R16: the others have asked while we were not here yet.
@@ -46,7 +46,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
 }
 
 /** Whoever drives the machine signs for this epoch from here on. */
-export function tellEpoch({ place: { domain, validators, self }, outbox }: Context): void {
+export function notifyEpoch({ place: { domain, validators, self }, outbox }: Context): void {
   outbox.effects.push({ type: "epochBegan", domain, validators, self });
 }
 
@@ -58,7 +58,7 @@ export function isOfOtherEpoch(context: Context, input: ReplicaInput): boolean {
   const { from } = input;
   if (from.type === "self") return true;
   if (epoch > own) askForBoundary(context, from.peer);
-  else if (from.type === "validator") tellBoundary(context, { to: from.validator, peer: from.peer, epoch });
+  else if (from.type === "validator") notifyBoundary(context, { to: from.validator, peer: from.peer, epoch });
   return true;
 }
 
@@ -88,12 +88,12 @@ export function askForBoundary(context: Context, peer: PeerKey): void {
   sendRequest(context, { request, candidates: [peer], blockHash: undefined });
 }
 
-function tellBoundary(context: Context, told: { readonly to: ValidatorIndex; readonly peer: PeerKey; readonly epoch: Epoch }): void {
+function notifyBoundary(context: Context, reported: { readonly to: ValidatorIndex; readonly peer: PeerKey; readonly epoch: Epoch }): void {
   const { epochs, nowMs, config, outbox } = context;
-  const { to, peer, epoch } = told;
-  if (epochs === undefined || nowMs - (epochs.toldMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
-  epochs.toldMs.set(peer, nowMs);
-  outbox.effects.push({ type: "tellBoundary", to, epoch });
+  const { to, peer, epoch } = reported;
+  if (epochs === undefined || nowMs - (epochs.reportedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
+  epochs.reportedMs.set(peer, nowMs);
+  outbox.effects.push({ type: "notifyBoundary", to, epoch });
 }
 
 /** E6, E11: what is final by it, however far we are. Blocks that we lack are caught up with. */

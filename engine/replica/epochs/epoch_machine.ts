@@ -19,12 +19,12 @@ import type { Member, MembersParameters } from "../../../types/members/members.t
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { Custody } from "../../sealing/keygen/interface.ts";
 import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../sealing/keygen/key_holders.ts";
-import { chooseSeats, chooseSeatsEarly, haveQuorum, newcomersOf, type Readiness, seatOf } from "./choose_set.ts";
+import { chooseValidators, chooseValidatorsEarly, haveQuorum, newcomersOf, type Readiness, validatorIndexOf } from "./choose_set.ts";
 import { type EpochRules2, isAsConfigured, rules2At } from "./epoch_rules.ts";
 import { epochStateCodec } from "./epoch_state.ts";
 
 /** N, from the cut on. */
-export interface Cut {
+export interface SetSelection {
   readonly timeMs: TimestampMs;
   readonly nextSet: ValidatorSet;
   /** Keys of those who have proven readiness: newcomers, and under epoch rules 2 the others of N as well. */
@@ -43,7 +43,7 @@ export interface EpochState {
   readonly startMs: TimestampMs;
   /** Places in `set` that the one before did not have. */
   readonly newcomers: readonly ValidatorIndex[];
-  readonly cut: Cut | undefined;
+  readonly cut: SetSelection | undefined;
   /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
   readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
   /** E19: after a handover that failed there is no cut before this time. */
@@ -103,8 +103,8 @@ export function createEpochMachine(options: {
   }
 
   function isAwaited({ answer }: SignedSeatAnswer): boolean {
-    const isOfCut = answer.epoch === state.cut?.nextSet.epoch && answer.nextSetHash === next?.hash;
-    return isOfCut && answer.cutMs === state.cut?.timeMs && awaitedKeysOf(state).includes(answer.key);
+    const isOfSelection = answer.epoch === state.cut?.nextSet.epoch && answer.nextSetHash === next?.hash;
+    return isOfSelection && answer.cutMs === state.cut?.timeMs && awaitedKeysOf(state).includes(answer.key);
   }
 
   function count(answers: readonly SignedSeatAnswer[]): readonly boolean[] {
@@ -147,7 +147,7 @@ export function createEpochMachine(options: {
   }
 
   /** E44: is the sealing key not to be dealt to this set? */
-  function isKeySpent({ nextSet }: Cut): boolean {
+  function isKeySpent({ nextSet }: SetSelection): boolean {
     const { rules2 } = state;
     if (rules2 === undefined) return false;
     return rules2.keyHolders === undefined || needsFreshKey(withSharing(rules2.keyHolders, custody?.sharing), nextSet.validators);
@@ -174,7 +174,7 @@ export function createEpochMachine(options: {
   }
 
   /** E2, E43: the selection has failed for the validators that have these keys. The newcomers among them are passed over. */
-  function makeVoid(cut: Cut, silent: ReadonlySet<string>, block: EpochBlock): void {
+  function makeVoid(cut: SetSelection, silent: ReadonlySet<string>, block: EpochBlock): void {
     const { absent, set, rules2 } = state;
     const nowMs = block.header.timeMs;
     const isUnproven = !isProven(cut, state);
@@ -182,7 +182,7 @@ export function createEpochMachine(options: {
     const down = new Set([...silent].filter((key) => !newcomers.includes(key)));
     const passed = cut.nextSet.validators
       .filter(({ ed25519PublicKey }) => silent.has(ed25519PublicKey) && newcomers.includes(ed25519PublicKey))
-      .map((each) => seatOf(each).member);
+      .map((each) => validatorIndexOf(each).member);
     // A newcomer sends no proof while it reaches no quorum (E2), so it is not to blame where the others have left the set without one.
     const isExcused = rules2 !== undefined && !haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => !down.has(ed25519PublicKey));
     const untilMs = TimestampMs.of(isExcused ? nowMs : nowMs + parameters.absentMs);
@@ -192,14 +192,14 @@ export function createEpochMachine(options: {
     enter({ ...state, cut: undefined, absent: kept.sort((left, right) => (left.member < right.member ? -1 : 1)) });
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
-    cutIfDue(block, { ready, silent: new Set([...(cut.down ?? []), ...down]) });
+    selectSetIfDue(block, { ready, silent: new Set([...(cut.down ?? []), ...down]) });
     if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
   }
 
   /** E1: is another set asked for, and is it time? */
-  function cutIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
+  function selectSetIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
     if (state.cut !== undefined || timeMs < state.retryMs) return;
-    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseSeatsEarly : chooseSeats;
+    const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
     const seats = choose({
       present: set.validators,
@@ -227,7 +227,7 @@ export function createEpochMachine(options: {
     noteDeparted();
     custody?.takeOver(height);
     noteCustody();
-    return nextSet.validators.map((validator) => seatOf(validator).member);
+    return nextSet.validators.map((validator) => validatorIndexOf(validator).member);
   }
 
   return {
@@ -252,7 +252,7 @@ export function createEpochMachine(options: {
       const verdicts = count(answers);
       if (isClosing(header)) return { verdicts, seated: close(header) };
       giveUp(block);
-      cutIfDue(block, undefined);
+      selectSetIfDue(block, undefined);
       getReady(block);
       noteCustody();
       return { verdicts, seated: undefined };
@@ -278,12 +278,22 @@ function removalOfConvicted(
   set: ValidatorSet,
   { header: { timeMs }, members }: EpochBlock,
   parameters: MembersParameters,
-): Cut | undefined {
+): SetSelection | undefined {
   const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
-  const silent = new Set(set.validators.filter((each) => losing.has(seatOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey));
+  const silent = new Set(
+    set.validators.filter((each) => losing.has(validatorIndexOf(each).member)).map(({ ed25519PublicKey }) => ed25519PublicKey),
+  );
   const observed = { ready: new Set<string>(), silent };
   const present = set.validators;
-  const validators = chooseSeatsEarly({ present, members, nowMs: timeMs, absent: new Map(), parameters, observed, isConvictedOnly: true });
+  const validators = chooseValidatorsEarly({
+    present,
+    members,
+    nowMs: timeMs,
+    absent: new Map(),
+    parameters,
+    observed,
+    isConvictedOnly: true,
+  });
   if (validators === undefined) return undefined;
   const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators };
   const answered = keysOf(nextSet).filter((key) => !silent.has(key));
@@ -298,7 +308,7 @@ function awaitedKeysOf({ cut, set, rules2 }: EpochState): readonly string[] {
 }
 
 /** E2, E42: are enough readiness proofs in? */
-function isProven(cut: Cut, state: EpochState): boolean {
+function isProven(cut: SetSelection, state: EpochState): boolean {
   const hasProven = (key: string): boolean => cut.answered.includes(key);
   if (!newcomerKeysOf(cut, state.set).every(hasProven)) return false;
   return state.rules2 === undefined || haveQuorum(cut.nextSet.validators, ({ ed25519PublicKey }) => hasProven(ed25519PublicKey));
@@ -306,7 +316,7 @@ function isProven(cut: Cut, state: EpochState): boolean {
 
 const keysOf = ({ validators }: ValidatorSet): readonly string[] => validators.map(({ ed25519PublicKey }) => ed25519PublicKey);
 
-function newcomerKeysOf({ nextSet }: Cut, present: ValidatorSet): readonly string[] {
+function newcomerKeysOf({ nextSet }: SetSelection, present: ValidatorSet): readonly string[] {
   const keys = keysOf(nextSet);
   return newcomersOf(nextSet.validators, present.validators).map((index) => keys[index] as string);
 }

@@ -8,7 +8,7 @@ import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../../ty
 import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../../types/limits.ts";
 import { MEMBERS_MAX } from "../../../types/members/members.ts";
 import { validatorSetCodec } from "../../../types/votes/validator_set.ts";
-import type { Cut, EpochState } from "./epoch_machine.ts";
+import type { EpochState, SetSelection } from "./epoch_machine.ts";
 
 const CUSTODY_BYTES_MAX = KEYGEN_STATE_BYTES_MAX / 2;
 
@@ -41,16 +41,16 @@ const stateType = ssz.container(
   "EpochState",
 );
 
-type CutSsz = ReturnType<typeof stateType.defaultValue>["cuts"][number];
+type SelectionSsz = ReturnType<typeof stateType.defaultValue>["cuts"][number];
 
-const cutToSsz = ({ timeMs, nextSet, answered, readyHeight }: Cut): CutSsz => ({
+const selectionToSsz = ({ timeMs, nextSet, answered, readyHeight }: SetSelection): SelectionSsz => ({
   timeMs,
   nextSet: validatorSetCodec.encode(nextSet),
   answered: answered.map(hashToBytes),
   readyHeight: readyHeight ?? 0,
 });
 
-function cutFromSsz({ timeMs, nextSet, answered, readyHeight }: CutSsz): Cut | undefined {
+function selectionFromSsz({ timeMs, nextSet, answered, readyHeight }: SelectionSsz): SetSelection | undefined {
   const decoded = validatorSetCodec.decode(nextSet);
   if (!decoded.ok) return undefined;
   return {
@@ -70,13 +70,13 @@ const firstCodec: Codec<EpochState> = defineCodec({
     ...state,
     set: validatorSetCodec.encode(set),
     newcomers: [...newcomers],
-    cuts: cut === undefined ? [] : [cutToSsz(cut)],
+    cuts: cut === undefined ? [] : [selectionToSsz(cut)],
     absent: absent.map(({ member, untilMs }) => ({ member: hashToBytes(member), untilMs })),
   }),
   fromSsz: (value) => {
     const set = validatorSetCodec.decode(value.set);
     const [first] = value.cuts;
-    const cut = first === undefined ? undefined : cutFromSsz(first);
+    const cut = first === undefined ? undefined : selectionFromSsz(first);
     if (!set.ok || (first !== undefined && cut === undefined)) return undefined;
     return {
       set: set.value,

@@ -12,8 +12,8 @@ import { ANY_STORE } from "../../../types/members/members.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
-import type { Place, Seating } from "../epoch_context.ts";
-import { seatOf } from "./choose_set.ts";
+import type { EpochContext, EpochMembership } from "../epoch_context.ts";
+import { validatorIndexOf } from "./choose_set.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
 import type { Reports } from "./report_flow.ts";
 
@@ -45,7 +45,7 @@ export interface EpochOptions {
 
 export interface Epochs extends EpochOptions {
   /** The present epoch's core was made with it. */
-  readonly placeOf: (seating: Seating, before: Place) => Place;
+  readonly placeOf: (seating: EpochMembership, before: EpochContext) => EpochContext;
   readonly reports: Reports;
   /** Answers of newcomers, and reports, that wait to be ordered. */
   readonly answers: Map<TransactionHash, ParsedTransaction>;
@@ -55,7 +55,7 @@ export interface Epochs extends EpochOptions {
   ended: BoundaryProof | undefined;
   /** E10: when a peer was asked how an epoch ended, and when it was told. */
   readonly askedMs: BoundedMap<PeerKey, number>;
-  readonly toldMs: BoundedMap<PeerKey, number>;
+  readonly reportedMs: BoundedMap<PeerKey, number>;
 }
 
 const PEERS_MAX = 256;
@@ -69,21 +69,21 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], 
     linked: new Set(),
     ended: undefined,
     askedMs: createBoundedMap(PEERS_MAX),
-    toldMs: createBoundedMap(PEERS_MAX),
+    reportedMs: createBoundedMap(PEERS_MAX),
   };
 }
 
 /** E24: is it the seat of both these keys, and may this store sign for it? */
-export function isOwnSeat(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
-  const { store } = seatOf(validator);
+export function isOwnValidator(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
+  const { store } = validatorIndexOf(validator);
   const hasKeys = validator.ed25519PublicKey === own?.ed25519PublicKey && bytesEqual(validator.blsPublicKey, own.blsPublicKey);
   return hasKeys && (store === ANY_STORE || store === own.store);
 }
 
 /** E9: where we are in the epoch that the machine stands in. */
-export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): Seating {
+export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): EpochMembership {
   const { validators, state } = machine;
-  const self = validators.set.validators.findIndex((validator) => isOwnSeat(own, validator));
+  const self = validators.set.validators.findIndex((validator) => isOwnValidator(own, validator));
   const { startHeight: height, startView, newcomers } = state;
   const start: EpochStart | undefined = height === 0 ? undefined : { height, view: View.of(startView), newcomers };
   return {
@@ -95,7 +95,7 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
 }
 
 /** E24: does this epoch give the seat to our store by name, which the one before did not? Then nothing that our key has signed so far counts in it. */
-export function isNewlyNamed({ self, validators, start }: Seating): boolean {
+export function isNewlyNamed({ self, validators, start }: EpochMembership): boolean {
   if (self === undefined || start?.newcomers.includes(self) !== true) return false;
-  return seatOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
+  return validatorIndexOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
 }

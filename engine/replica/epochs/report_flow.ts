@@ -2,7 +2,7 @@
  *  answers of newcomers: only what would count, and one about each key. Checking evidence is costly, so it is taken from validators alone, and from none that
  *  has brought a wrong one in this epoch. */
 
-import { type EvidenceContext, judgeEvidence } from "../../../crypto/evidence.ts";
+import { type EvidenceContext, validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
@@ -71,10 +71,12 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
   const { key, content } = report;
   if (content.type === "accusation") {
     const { reports } = epochs;
-    const isValidator = [...place.validators.set.validators, ...content.set.validators].some((seat) => seat.ed25519PublicKey === key);
+    const isValidator = [...place.validators.set.validators, ...content.set.validators].some(
+      (validatorIndex) => validatorIndex.ed25519PublicKey === key,
+    );
     if (!isValidator || reports.liars.get(key) === place.domain.epoch) return NOT_TAKEN;
     const validators = validatorSetContext(content.set);
-    if (judgeEvidence(content.evidence, { ...reports, validators, domain: domainOf(application.chainId, validators) }) === undefined) {
+    if (validateEvidence(content.evidence, { ...reports, validators, domain: domainOf(application.chainId, validators) }) === undefined) {
       reports.liars.set(key, place.domain.epoch);
       return NOT_TAKEN;
     }
@@ -90,7 +92,7 @@ export function reportsFor({ epochs }: Context, carried: Carried): readonly Pars
 }
 
 /** After each executed block. */
-export function tendReports(context: Context, { isInStep }: { readonly isInStep: boolean }): void {
+export function advanceReports(context: Context, { isInStep }: { readonly isInStep: boolean }): void {
   const { epochs, application } = context;
   if (epochs === undefined || isBeforeMembers(application, application.height)) return;
   const { answers, reports, own } = epochs;

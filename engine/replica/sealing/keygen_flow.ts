@@ -41,7 +41,7 @@ export function dropReplacedKey(context: Context): void {
 }
 
 /** Changes nothing; undefined says that the message may count. */
-export function flawOfKeygen({ sealing }: Context, message: SignedKeygenMessage): Refusal | undefined {
+export function findKeygenError({ sealing }: Context, message: SignedKeygenMessage): Refusal | undefined {
   if (sealing === undefined) return refusalFor("keygenOff");
   const verdict = sealing.keygen.check(message);
   if (verdict === "counted") return undefined;
@@ -53,7 +53,7 @@ export function flawOfKeygen({ sealing }: Context, message: SignedKeygenMessage)
 
 /** undefined: pooled. A message of a phase that others have reached before us waits. */
 export function refusalOfKeygen(context: Context, transaction: ParsedTransaction, message: SignedKeygenMessage): Refusal | undefined {
-  return flawOfKeygen(context, message) ?? noteWaiting(context, transaction, message);
+  return findKeygenError(context, message) ?? noteWaiting(context, transaction, message);
 }
 
 /** E17: is this of a handover, and of a try or phase that its author may have reached before us? Only who has a seat or is about to get one is believed. */
@@ -100,11 +100,11 @@ export function dropLateMessages(context: Context): void {
   for (const [validator, waiting] of keygenWaiting) {
     for (const hash of waiting) {
       const message = context.pool.get(hash)?.keygen;
-      const flaw = message === undefined ? undefined : flawOfKeygen(context, message);
-      if (message !== undefined && flaw === undefined) continue;
+      const error = message === undefined ? undefined : findKeygenError(context, message);
+      if (message !== undefined && error === undefined) continue;
       waiting.delete(hash);
       context.pool.remove([hash]);
-      if (flaw !== undefined) context.outbox.effects.push({ type: "dropped", hash, refusal: flaw });
+      if (error !== undefined) context.outbox.effects.push({ type: "dropped", hash, refusal: error });
     }
     if (waiting.size === 0) keygenWaiting.delete(validator);
   }

@@ -25,8 +25,8 @@ export function sendListOnEntry(context: Context, view: View): void {
   sealing.inclusion.advance(view);
   if (sealing.waitingBuild !== undefined && sealing.waitingBuild.view !== view) sealing.waitingBuild = undefined;
   const { sentList } = sealing;
-  const isToldAlready = sentList?.view === view && sentList.leader === context.consensus.leaderOf(view);
-  if (!isToldAlready) sendList(context, view);
+  const isReportedAlready = sentList?.view === view && sentList.leader === context.consensus.leaderOf(view);
+  if (!isReportedAlready) sendList(context, view);
 }
 
 /** A validator has been linked with us, or has started again: if it leads the view that our list was for, the list may be lost, and it waits for it. */

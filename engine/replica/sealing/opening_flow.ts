@@ -13,7 +13,7 @@ import type { OpeningMessage } from "../../../types/sealing/opening_message.ts";
 import { type Opening, type OpenResult, RETURNED } from "../../../types/sealing/sealing.ts";
 import type { Sender } from "../../../types/sender.ts";
 import type { OpeningEffect, SealedItem } from "../../sealing/opening/interface.ts";
-import { judgeOpenings, resultOf } from "../../sealing/opening/judge.ts";
+import { resultOf, validateOpenings } from "../../sealing/opening/validate.ts";
 import { type Body, heldTransactions } from "../blocks/bodies.ts";
 import type { Context } from "../context.ts";
 import type { Sealing } from "./sealing.ts";
@@ -104,7 +104,7 @@ function returnedLaneOf(header: BlockHeader): { readonly opened: readonly OpenRe
 }
 
 /** Openings that came with a final block: undefined when they are not right. */
-export function judgeServedOpenings(
+export function validateServedOpenings(
   context: Context,
   block: OpenableBlock,
   openings: readonly Opening[],
@@ -122,7 +122,7 @@ export function judgeServedOpenings(
   if (sealing === undefined || key === undefined || key.keyId !== header.keyId) return undefined;
   const { suite } = sealing;
   const items = itemsOf(block, sealing.domain.chainId);
-  if (!judgeOpenings({ suite, key, items, openings })) return undefined;
+  if (!validateOpenings({ suite, key, items, openings })) return undefined;
   return items.map((item, position) => resultOf({ suite, key, item, opening: openings[position] as Opening }));
 }
 
@@ -146,7 +146,7 @@ export function onOpeningTimer(context: Context): void {
 }
 
 /** The end of each step: the openings' own timer, and blocks that found no room. */
-export function tendOpenings(context: Context): void {
+export function advanceOpenings(context: Context): void {
   const { sealing } = context;
   if (sealing === undefined) return;
   const { dueMs } = sealing.openings;
@@ -193,7 +193,7 @@ function carryOut(
         break;
       case "opened":
         outbox.effects.push({ type: "opened", blockHash: effect.blockHash });
-        sealing.isOpeningNews = true;
+        sealing.isNewOpening = true;
         break;
       case "penalize":
         blame(context, sealing, effect.validator);

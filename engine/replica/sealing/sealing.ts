@@ -22,7 +22,7 @@ import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts"
 import { createListedStore, type ListedStore } from "../../mempool/listed_store.ts";
 import type { OpenPoolLimits } from "../../mempool/open_pool.ts";
 import { createSealedPool, type SealedPool } from "../../mempool/sealed_pool.ts";
-import { createInclusionKeeper, type InclusionKeeper, judgeLists } from "../../sealing/inclusion_lists.ts";
+import { createInclusionKeeper, type InclusionKeeper, validateLists } from "../../sealing/inclusion_lists.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import type { OpeningConfig, Openings } from "../../sealing/opening/interface.ts";
 import { createOpenings } from "../../sealing/opening/openings.ts";
@@ -90,9 +90,9 @@ export interface Sealing extends SealingOptions {
   /** When the timer of the openings fires, if it is armed. */
   openingDueMs: number | undefined;
   /** A block was opened in this step: final ones may be executable now. */
-  isOpeningNews: boolean;
+  isNewOpening: boolean;
   /** A view was entered in this step. */
-  isEntryNews: boolean;
+  isNewEntry: boolean;
   /** Key generation messages that wait in the open pool, by validator. */
   readonly keygenWaiting: Map<ValidatorIndex, Set<TransactionHash>>;
   /** Messages of a handover from validators that have executed more than we have: the last of each, by its key. */
@@ -113,7 +113,7 @@ export function createSealing(
   },
 ): Sealing {
   const { suite, keygen, sign, config, domain, verifyEd25519 } = options;
-  const seated = seatedPartOf(options, options);
+  const seated = activePartOf(options, options);
   return {
     ...{ suite, keygen, sign, config, verifyEd25519 },
     ...seated,
@@ -125,8 +125,8 @@ export function createSealing(
     unheld: new Set(),
     storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
     openingDueMs: undefined,
-    isOpeningNews: false,
-    isEntryNews: false,
+    isNewOpening: false,
+    isNewEntry: false,
     keygenWaiting: new Map(),
     earlyMessages: new Map(),
   };
@@ -134,14 +134,14 @@ export function createSealing(
 
 /** E17: the next epoch begins. What waits in the pool stays, and so does the memory of lanes; nothing is left to open (E3). */
 export function reseatSealing(sealing: Sealing, seats: Seats): void {
-  Object.assign(sealing, seatedPartOf(sealing, seats));
+  Object.assign(sealing, activePartOf(sealing, seats));
   sealing.lanes.setThreshold(laneThresholdOf(sealing));
 }
 
 type Seats = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
 
 /** E12: all that knows validators by their seats, or is kept by view. */
-function seatedPartOf(
+function activePartOf(
   { suite, config, verifyEd25519 }: Pick<Sealing, "suite" | "config" | "verifyEd25519">,
   { domain, validators, self }: Seats,
 ) {
@@ -211,7 +211,7 @@ export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
   const { view, height, rules, parentHash, keyId } = header;
   // What we built ourselves is made of lists that were verified when they came.
   const verify = body.from.type === "self" ? () => true : verifyList;
-  if (judgeLists({ lists, view, epoch: domain.epoch, quorumCount, validatorCount, verify }) !== undefined) return false;
+  if (validateLists({ lists, view, epoch: domain.epoch, quorumCount, validatorCount, verify }) !== undefined) return false;
   const { lane } = lanes.laneOver(parentHash, { height, rules, lists });
   if (lane.length !== header.sealedCount) return false;
   return lane.every((entry, index) => transactionHashes[index] === entry.id && isEntryTrue(body, index, { entry, keyId }));

@@ -26,7 +26,7 @@ export interface OwnChain extends ReachedSet {
   readonly timeMs: number;
 }
 
-export type JoinerInput =
+export type StateSyncInput =
   /** At intervals. */
   | { readonly type: "tick"; readonly own: OwnChain }
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
@@ -37,7 +37,7 @@ export type JoinerInput =
   /** What a `keep` of so many bytes brought is on disk. */
   | { readonly type: "kept"; readonly bytes: number };
 
-export type JoinerEffect =
+export type StateSyncEffect =
   | Extract<ReplicaEffect, { readonly type: "request" | "penalize" }>
   /** What an earlier attempt has left; answered by `found`. */
   | { readonly type: "find"; readonly names: readonly string[] }
@@ -71,7 +71,7 @@ export interface LoadedSnapshot {
 
 export interface LoadedHistory {
   readonly snapshot: LoadedSnapshot;
-  /** The last JOINING_BLOCKS up to the snapshot, ascending. */
+  /** The last STATE_SYNC_BLOCKS up to the snapshot, ascending. */
   readonly blocks: readonly BlockHash[];
   /** A CC that proves the last of them. */
   readonly certificate: Certificate;
@@ -96,15 +96,15 @@ export interface TwoEnds {
 export type Obstacle = "checkpointNeeded" | "otherChain" | TwoEnds;
 
 /** For people. `parts`: of the state, and blocks. */
-export type JoiningProgress =
+export type StateSyncProgress =
   | { readonly phase: "following" }
   | { readonly phase: "seeking" }
   | { readonly phase: "refusing"; readonly obstacle: Obstacle }
   | { readonly phase: "loading"; readonly height: Height; readonly partsLoaded: number; readonly parts: number };
 
-export interface Joiner {
-  step(input: JoinerInput, nowMs: number): readonly JoinerEffect[];
-  readonly progress: JoiningProgress;
+export interface StateSync {
+  step(input: StateSyncInput, nowMs: number): readonly StateSyncEffect[];
+  readonly progress: StateSyncProgress;
   /** Is this still what the joiner would adopt? More may have been proved since its `adopt`. */
   standsBy(history: LoadedHistory): boolean;
   /** The replica is not to fetch blocks now: a snapshot far above them is proved, and is being loaded. */

@@ -7,11 +7,11 @@ import { blockCodec } from "../../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
-import { JOINING_BLOCKS, RANGE_BLOCKS_MAX } from "../../../types/limits.ts";
+import { RANGE_BLOCKS_MAX, STATE_SYNC_BLOCKS } from "../../../types/limits.ts";
 import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
 import { isBodyUnderRoot } from "../blocks/block_flow.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
-import { judgePage } from "../blocks/header_flow.ts";
+import { validatePage } from "../blocks/header_flow.ts";
 import type { KeptPart, LoadedHistory } from "./interface.ts";
 import type { KnownBlocks } from "./known_blocks.ts";
 import type { Offer } from "./offers.ts";
@@ -48,7 +48,7 @@ export function createLoading(
   { snapshot, plan, certificate, last, lastHeight }: Offer,
   { known, ends }: { readonly known: KnownBlocks; readonly ends: readonly BoundaryProof[] },
 ): Loading {
-  const firstHeight = Height.of(Math.max(1, snapshot.height - JOINING_BLOCKS + 1));
+  const firstHeight = Height.of(Math.max(1, snapshot.height - STATE_SYNC_BLOCKS + 1));
   /** Headers come from the highest of what is known by hash, down to the lowest that is needed. */
   let next = known.highest.hash;
   let lowest = Number.POSITIVE_INFINITY;
@@ -96,7 +96,7 @@ export function createLoading(
   }
 
   function acceptHeaders(response: Extract<SyncResponse, { readonly type: "headers" }>): "wrong" | "foreign" | readonly [] {
-    const page = judgePage(response.headers, next);
+    const page = validatePage(response.headers, next);
     if (page === undefined) return "wrong";
     for (const entry of page) {
       const { height, parentHash } = entry.header;

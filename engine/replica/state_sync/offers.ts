@@ -8,7 +8,7 @@ import { isCommon } from "../../../types/sync/common_heights.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
-import { judgePage } from "../blocks/header_flow.ts";
+import { validatePage } from "../blocks/header_flow.ts";
 import type { LoadedSnapshot } from "./interface.ts";
 
 export interface Offer {
@@ -31,13 +31,13 @@ export interface OfferRules {
 type Offered = Extract<SyncResponse, { readonly type: "snapshot" }>;
 
 /** Undefined: it proves nothing. */
-export function judgeOffer({ headers, certificate, manifest: pieces }: Offered, rules: OfferRules): Offer | undefined {
+export function validateOffer({ headers, certificate, manifest: pieces }: Offered, rules: OfferRules): Offer | undefined {
   const [naming] = headers;
   const [keygen, ...manifestPieces] = pieces;
   if (naming === undefined || certificate === undefined || keygen?.length !== 32) return undefined;
   const { executedHeight: height, executedRoot: root, parentHash: last } = naming;
   const { ballot } = certificate;
-  const page = judgePage(headers, ballot.blockHash);
+  const page = validatePage(headers, ballot.blockHash);
   if (page === undefined || !isCommon(height, rules.commonHeightsApart) || height >= naming.height) return undefined;
   if (ballot.kind !== "commit" || ballot.height !== headers.at(-1)?.height || !rules.isCertificateValid(certificate)) return undefined;
   const manifest = concatBytes(manifestPieces);

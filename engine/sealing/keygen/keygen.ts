@@ -236,7 +236,7 @@ class ChainKeygen implements Keygen {
     const recipientKey = this.#session.recipients[recipient];
     if (deal === undefined || recipientKey === undefined) return false;
     const context = this.#session.contextOf({ round: dealtRound, validator: dealer });
-    return this.#session.options.suite.judgeDisclosure({ deal, recipient, recipientKey, disclosure, context }) === "dealerCheated";
+    return this.#session.options.suite.validateDisclosure({ deal, recipient, recipientKey, disclosure, context }) === "dealerCheated";
   }
 
   /** At most one change of phase per block. */

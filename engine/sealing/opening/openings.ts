@@ -24,7 +24,6 @@ import {
   RECENT_BLOCKS_MAX,
   STEP_WORK_MAX,
 } from "./interface.ts";
-import { isOpeningRight, resultOf } from "./judge.ts";
 import {
   type Allowance,
   type BlockState,
@@ -36,6 +35,7 @@ import {
   type PositionState,
   type Shop,
 } from "./state.ts";
+import { isOpeningRight, resultOf } from "./validate.ts";
 import { penalize, queueCombination, runCheck, runCombine, settle, takeClaims, takeShares } from "./work.ts";
 
 export function createOpenings(options: OpeningsOptions): Openings {

@@ -9,8 +9,8 @@ import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedOpening, PositionedShare } from "../../../types/sealing/opening_message.ts";
 import type { Opening, ProvenShare, Share } from "../../../types/sealing/sealing.ts";
 import type { OpeningOffence } from "./interface.ts";
-import { isSeedRight, judgeFailure } from "./judge.ts";
 import { type BlockState, chooseShares, claimKeyOf, isComplete, isGathering, type PositionState, type Shop } from "./state.ts";
+import { isSeedRight, validateFailure } from "./validate.ts";
 
 export function penalize(shop: Shop, validator: ValidatorIndex, offence: OpeningOffence): void {
   shop.effects.push({ type: "penalize", validator, offence });
@@ -152,7 +152,7 @@ export function runCheck(shop: Shop, state: BlockState, from: ValidatorIndex, { 
     else catchLiar(shop, state, from, opening);
     return;
   }
-  const judgement = judgeFailure({ ...judged, shares: opening.shares });
+  const judgement = validateFailure({ ...judged, shares: opening.shares });
   if (judgement.type === "failed") settle(shop, state, position, opening);
   else catchLiar(shop, state, from, opening);
   if (judgement.type === "seed") announce(shop, state, position, judgement);

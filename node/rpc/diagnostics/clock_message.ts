@@ -11,7 +11,7 @@ export interface ClockView {
 
 /** A sentence when clocks are further apart than blocks may be dated (R14). The middle one of all clocks counts as right: less than a third of
  *  the validators can lie, and most machines ask a time server. */
-export function clockSentence({ self, clocks }: ClockView): string | undefined {
+export function clockMessage({ self, clocks }: ClockView): string | undefined {
   const readings = new Map(clocks);
   if (self !== undefined) readings.set(self, 0);
   const sorted = [...readings.values()].sort((left, right) => left - right);

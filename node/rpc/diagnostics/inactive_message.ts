@@ -1,7 +1,7 @@
 /** Why a node with a validator's keys does not sign on a chain with members, and the way back (E22 to E24). */
 
-import { seatOf } from "../../../engine/replica/epochs/choose_set.ts";
-import { isOwnSeat } from "../../../engine/replica/epochs/epochs.ts";
+import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
+import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { ANY_STORE, isBarred } from "../../../types/members/members.ts";
@@ -10,7 +10,7 @@ import type { MembersCore } from "../routes/members.ts";
 const ROTATE = "`sealstone validator rotate`, with the owner's key";
 
 /** Undefined: it signs, or is not meant to, or R17 has more to say. */
-export function seatSentence(
+export function inactiveMessage(
   { machine, members, own }: Pick<MembersCore, "machine" | "members" | "own">,
   { hasStoppedSigning, isResuming, isCatchingUp }: Pick<ReplicaStatus, "hasStoppedSigning" | "isResuming" | "isCatchingUp">,
 ): string | undefined {
@@ -34,8 +34,8 @@ export function seatSentence(
       member !== undefined && bytesEqual(member.keys.blsPublicKey, own.blsPublicKey) ? "Its owner has named this one" : `Run ${ROTATE}`;
     return `Validator v${place} may not sign with this key file: its seat has another BLS key. ${way}. It signs from the next epoch.`;
   }
-  const { store } = seatOf(validator);
-  if (isOwnSeat(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
+  const { store } = validatorIndexOf(validator);
+  if (isOwnValidator(own, validator) && (store !== ANY_STORE || !hasStoppedSigning || isResuming)) return undefined;
   const refusal = `Validator v${place} may not sign with this store (${short(own.store)})`;
   if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;
   const why = store === ANY_STORE ? "its key has signed with another one" : `the chain names store ${short(store)}`;
@@ -43,7 +43,7 @@ export function seatSentence(
 }
 
 /** E2: a request that names our Ed25519 key and a BLS key that we lack is never answered, and each try holds other changes up. */
-export function strangeKeySentence({ members, own }: Pick<MembersCore, "members" | "own">): string | undefined {
+export function strangeKeyMessage({ members, own }: Pick<MembersCore, "members" | "own">): string | undefined {
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own?.ed25519PublicKey);
   if (own === undefined || member === undefined || bytesEqual(member.keys.blsPublicKey, own.blsPublicKey)) return undefined;
   return `This validator's owner has named a BLS key that the key file lacks, and this node will not answer for it. To take that back: ${ROTATE}.`;

@@ -10,7 +10,7 @@ const SIGNED: Readonly<Record<Exclude<SigningStop["kind"], "store">, string>> = 
   proposal: "a proposal",
 };
 
-export function stopSentence({ stop, resumesAbove, isResuming }: Pick<ReplicaStatus, "stop" | "resumesAbove" | "isResuming">): string {
+export function stopMessage({ stop, resumesAbove, isResuming }: Pick<ReplicaStatus, "stop" | "resumesAbove" | "isResuming">): string {
   const reason = reasonOf(stop);
   if (resumesAbove !== undefined) return `${reason}; it follows, and signs again when the chain is final beyond view ${resumesAbove}`;
   if (isResuming)

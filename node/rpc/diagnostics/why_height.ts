@@ -57,7 +57,7 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
     views: records.map((record) => ({
       ...viewJson(record, { startMs: record.startMs, validators }),
       startTimeMs: record.startWallMs,
-      why: sentenceOf(record, { startMs: record.startMs, validators }),
+      why: messageFor(record, { startMs: record.startMs, validators }),
     })),
   };
 }
@@ -74,7 +74,7 @@ export function explainViews(views: readonly ViewRecord[], validators: Validator
   return {
     startTimeMs: views[0]?.startWallMs ?? null,
     tookMs: finalMs === undefined ? null : rounded(finalMs - startMs),
-    why: views.map((record) => sentenceOf(record, { startMs, validators })),
+    why: views.map((record) => messageFor(record, { startMs, validators })),
     views: views.map((record) => viewJson(record, { startMs, validators })),
   };
 }
@@ -99,7 +99,7 @@ interface Telling {
   readonly validators: Validators;
 }
 
-function sentenceOf(record: ViewRecord, telling: Telling): string {
+function messageFor(record: ViewRecord, telling: Telling): string {
   const { view, proposal, arrivals } = record;
   const { startMs, validators } = telling;
   const place = `view ${view}:`;

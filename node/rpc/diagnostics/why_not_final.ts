@@ -1,15 +1,15 @@
 /** Why nothing becomes final right now, in one plain sentence that names whose move it is; null when all is well. */
 
-import { isOwnSeat } from "../../../engine/replica/epochs/epochs.ts";
+import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 import { isQuorum } from "../../../types/votes/validator_set.ts";
 import { OTHER_CHAIN } from "../../config/checkpoint.ts";
 import type { NodeCore } from "../core.ts";
-import { type ClockView, clockSentence, describeSpan } from "./clock_message.ts";
-import { seatSentence } from "./inactive_message.ts";
-import { stopSentence } from "./stop_message.ts";
+import { type ClockView, clockMessage, describeSpan } from "./clock_message.ts";
+import { inactiveMessage } from "./inactive_message.ts";
+import { stopMessage } from "./stop_message.ts";
 
 export interface FinalityView extends ClockView {
   readonly replica: ReplicaStatus;
@@ -23,17 +23,17 @@ export interface FinalityView extends ClockView {
 type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "members">;
 
 /** Our seat in the present epoch. */
-export function seatIn({ identity, members }: Pick<NodeCore, "identity" | "members">): number | undefined {
+export function indexIn({ identity, members }: Pick<NodeCore, "identity" | "members">): number | undefined {
   if (members === undefined) return identity.validator;
-  const seat = members.machine.state.set.validators.findIndex((validator) => isOwnSeat(members.own, validator));
-  return seat < 0 ? undefined : seat;
+  const validatorIndex = members.machine.state.set.validators.findIndex((validator) => isOwnValidator(members.own, validator));
+  return validatorIndex < 0 ? undefined : validatorIndex;
 }
 
 export const whyNotFinalOf = (core: Asked) => {
   const { replica, genesis, peers, members } = core;
-  const refusal = members === undefined || replica.hasDiverged ? undefined : seatSentence(members, replica);
+  const refusal = members === undefined || replica.hasDiverged ? undefined : inactiveMessage(members, replica);
   if (refusal !== undefined) return refusal;
-  return whyNotFinalAt({ replica, self: seatIn(core), validators: members?.machine.state.set.validators ?? genesis.validators, peers });
+  return whyNotFinalAt({ replica, self: indexIn(core), validators: members?.machine.state.set.validators ?? genesis.validators, peers });
 };
 
 /** The same from what a node has at hand. */
@@ -69,13 +69,13 @@ export function whyNotFinal(view: FinalityView): string | null {
   const { replica, self } = view;
   if (replica.hasDiverged) return DIVERGED;
   if (replica.obstacle !== undefined) return OBSTACLES[replica.obstacle];
-  if (replica.hasStoppedSigning) return stopSentence(replica);
+  if (replica.hasStoppedSigning) return stopMessage(replica);
   if (replica.isCatchingUp) return `catching up: executed height ${replica.executedHeight}, asking peers for final blocks`;
   if (replica.waitingFor === "idle") return null;
-  const unreachable = quorumSentence(view);
+  const unreachable = quorumMessage(view);
   if (unreachable !== undefined) return unreachable;
-  const clocks = clockSentence(view);
-  if (replica.waitingFor === "genesisTime") return genesisSentence(view, clocks);
+  const clocks = clockMessage(view);
+  if (replica.waitingFor === "genesisTime") return genesisMessage(view, clocks);
   if (clocks !== undefined && STUCK_BY_CLOCKS.has(replica.waitingFor)) return `view ${replica.view}: ${clocks}`;
   const place = `view ${replica.view}`;
   const leader = replica.leader === self ? "this node" : `v${replica.leader}`;
@@ -90,14 +90,14 @@ export function whyNotFinal(view: FinalityView): string | null {
       return `${place}: waiting for transactions of ${leader}'s proposal that have not arrived yet`;
     case "votes":
       return replica.awaitedVotes?.kind === "commit"
-        ? `${place}: ${heardSentence(view)}`
-        : `${place}: ${leader} proposed; ${heardSentence(view)}`;
+        ? `${place}: ${heardMessage(view)}`
+        : `${place}: ${leader} proposed; ${heardMessage(view)}`;
     case "timeouts":
-      return `${place}: leader ${leader} is silent or failed; ${heardSentence(view)}`;
+      return `${place}: leader ${leader} is silent or failed; ${heardMessage(view)}`;
     case "lists":
       return `${place}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
     case "openings":
-      return openingSentence(replica);
+      return openingMessage(replica);
     case "certificates":
       return `${place}: waiting for certificates of skipped views from peers`;
     case "catchUp":
@@ -117,14 +117,14 @@ const DRIFT_SECONDS = BLOCK_TIME_DRIFT_MS_MAX / 1_000;
 
 const aheadOf = ({ replica, wallMs }: FinalityView): string => describeSpan(Math.max(0, (replica.awaitedTimeMs ?? wallMs) - wallMs));
 
-function genesisSentence(view: FinalityView, clocks: string | undefined): string {
+function genesisMessage(view: FinalityView, clocks: string | undefined): string {
   const at = new Date(view.replica.awaitedTimeMs ?? 0).toISOString();
   const rest = clocks ?? "if that is not meant, compare this node's clock and the time in genesis";
   return `the chain begins at its genesis time, ${at}, which is ${aheadOf(view)} ahead of this node's clock; ${rest}`;
 }
 
 /** Final blocks whose sealed transactions nobody can read yet: whose shares or seeds are awaited. */
-function openingSentence({ sealing }: ReplicaStatus): string {
+function openingMessage({ sealing }: ReplicaStatus): string {
   const final = (sealing?.openings ?? []).filter(({ isFinal }) => isFinal);
   const [first] = final;
   if (first === undefined) return "final blocks wait to be opened";
@@ -135,7 +135,7 @@ function openingSentence({ sealing }: ReplicaStatus): string {
 }
 
 /** A sentence when the connected validators are no quorum; undefined when they are. */
-function quorumSentence({ self, weights, connected }: FinalityView): string | undefined {
+function quorumMessage({ self, weights, connected }: FinalityView): string | undefined {
   const present = weights.map((_, index) => index === self || connected.has(index));
   const total = sum(weights);
   const weight = sum(weights.filter((_, index) => present[index]));
@@ -145,11 +145,11 @@ function quorumSentence({ self, weights, connected }: FinalityView): string | un
   return `${count} of ${weights.length} validators connected (weight ${weight} of ${total}); a quorum needs weight ${quorumWeight(total)}: waiting for ${missing}`;
 }
 
-function heardSentence({ replica, weights }: FinalityView): string {
+function heardMessage({ replica, weights }: FinalityView): string {
   const { kind, view, from } = replica.awaitedVotes ?? { kind: "vote", view: replica.view, from: [] };
   const weight = sum(from.map((index) => weights[index] ?? 0));
-  const heard = new Set<number>(from);
-  const silent = weights.flatMap((_, index) => (heard.has(index) ? [] : [index]));
+  const observed = new Set<number>(from);
+  const silent = weights.flatMap((_, index) => (observed.has(index) ? [] : [index]));
   const rest = silent.length === 0 ? "" : `, not yet ${names(silent)}`;
   const did = { vote: "voted", commit: `made the certified block of view ${view} final`, timeout: "gave up the view" }[kind];
   return `weight ${weight} of the ${quorumWeight(sum(weights))} needed ${did}${rest}`;

@@ -1,6 +1,6 @@
 /** Why a validator, or a node that is to become one, lacks links with a quorum, and what its operator can do (E2). */
 
-import { isOwnSeat } from "../../../engine/replica/epochs/epochs.ts";
+import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import { hasLinkedQuorum } from "../../../engine/replica/epochs/linked_quorum.ts";
 import type { Member } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
@@ -19,7 +19,7 @@ const LISTED = '"unreachable" in GET /v1/status lists the validators that it can
 /** Undefined: the node is no validator of the present set, or has links with a quorum of it. */
 export function whyValidatorNotLinked({ linkedKeys, genesis, identity, members }: LinkView): string | undefined {
   const validators = members?.machine.state.set.validators ?? genesis.validators;
-  const own = members === undefined ? validators[identity.validator ?? -1] : validators.find((each) => isOwnSeat(members.own, each));
+  const own = members === undefined ? validators[identity.validator ?? -1] : validators.find((each) => isOwnValidator(members.own, each));
   const lack = own && describeLack(validators, { ownKey: own.ed25519PublicKey, linked: new Set(linkedKeys) });
   if (lack === undefined) return undefined;
   const member = members?.members.find(({ id }) => id === (own?.seat?.member ?? own?.ed25519PublicKey));
@@ -32,7 +32,7 @@ export function whyNotLinked(view: LinkView): string | undefined {
   if (present !== undefined || view.members?.own === undefined) return present;
   const { machine, members, own } = view.members;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
-  const isIn = (validators: readonly Validator[]): boolean => validators.some((each) => isOwnSeat(own, each));
+  const isIn = (validators: readonly Validator[]): boolean => validators.some((each) => isOwnValidator(own, each));
   if (member === undefined || isIn(machine.state.set.validators)) return undefined;
   const next = machine.next?.set.validators ?? [];
   if (isIn(next)) {

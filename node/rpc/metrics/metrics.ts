@@ -4,7 +4,7 @@
 import { collectDefaultMetrics, Registry } from "prom-client";
 import { otherPlansOf } from "../../markets/other_plans.ts";
 import type { NodeCore } from "../core.ts";
-import { seatSentence } from "../diagnostics/inactive_message.ts";
+import { inactiveMessage } from "../diagnostics/inactive_message.ts";
 import { metricKindsOf, type Reading } from "./metric_kinds.ts";
 import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
@@ -41,7 +41,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const { replica } = core;
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);
-  const isRefused = (): boolean => core.members !== undefined && seatSentence(core.members, now()) !== undefined;
+  const isRefused = (): boolean => core.members !== undefined && inactiveMessage(core.members, now()) !== undefined;
   const medianMs = (times: readonly number[]): number | undefined => times[times.length >> 1];
   const readings = [
     ["uptime_seconds", "Since the node's start.", () => secondsSince(core.identity.startedAtMs)],

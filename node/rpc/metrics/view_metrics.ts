@@ -5,7 +5,7 @@ import type { ViewRecord } from "../../driver/view_log.ts";
 import type { NodeCore } from "../core.ts";
 import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
 
-const VIEWS_JUDGED = 100;
+const VIEWS_CHECKED = 100;
 /** The newest ones are still being voted on. */
 const VIEWS_OPEN = 2;
 
@@ -18,7 +18,7 @@ export interface Voter {
 }
 
 export function votersLately(core: NodeCore): readonly Voter[] {
-  const views = core.views.latestFrom(0, VIEWS_JUDGED + VIEWS_OPEN).slice(0, -VIEWS_OPEN);
+  const views = core.views.latestFrom(0, VIEWS_CHECKED + VIEWS_OPEN).slice(0, -VIEWS_OPEN);
   if (views.length === 0) return [];
   return votersOf(core).map((_, validator) => {
     const delays = views.flatMap((view) => delayMsOf(view, validator as ValidatorIndex) ?? []).sort(ascending);
@@ -36,7 +36,7 @@ export function blockTimesMs(core: NodeCore): readonly number[] {
   const validators = votersOf(core);
   const times: number[] = [];
   let beganMs: number | undefined;
-  for (const view of core.views.latestFrom(0, VIEWS_JUDGED)) {
+  for (const view of core.views.latestFrom(0, VIEWS_CHECKED)) {
     const { executed, proposal, startMs } = view;
     beganMs ??= executed === undefined ? startMs : (proposal?.atMs ?? startMs);
     if (executed === undefined) continue;

@@ -6,7 +6,7 @@ import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import type { LanePlace } from "../core.ts";
 
-export interface LanePlaces {
+export interface LanePositions {
   /** Undefined when the block is not here. */
   placeOf(location: TransactionLocation): LanePlace | undefined;
 }
@@ -20,7 +20,7 @@ interface Shape {
 
 const SHAPES_MAX = 256;
 
-export function createLanePlaces(store: Pick<Store, "blockAt">): LanePlaces {
+export function createLanePositions(store: Pick<Store, "blockAt">): LanePositions {
   const shapes = createBoundedMap<Height, Shape>(SHAPES_MAX);
 
   function shapeAt(height: Height): Shape | undefined {

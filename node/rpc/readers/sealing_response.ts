@@ -33,7 +33,7 @@ interface Proof {
 /** Final heights that are looked through for a header with a certificate of its own. */
 const HEIGHTS_SEARCHED_MAX = 256;
 
-export function createSealingAnswer(parts: {
+export function createSealingResponse(parts: {
   readonly replica: Pick<Replica, "sealingKey" | "status">;
   readonly store: Pick<Store, "finalHeight" | "finality" | "blockAt">;
   /** Number of the suite that genesis names. */

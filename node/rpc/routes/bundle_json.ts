@@ -22,7 +22,7 @@ export function bundleStatusJson(status: BundleStatus, describeCode: DescribeCod
 }
 
 function reasonJson(reason: NotIncludedReason, describeCode: DescribeCode): Json {
-  const message = sentenceOf(reason, describeCode);
+  const message = messageFor(reason, describeCode);
   if (reason.type === "simulationFailed" || reason.type === "executionFailed") {
     const operations = reason.operations.map((each) => ({ ...each, codeName: describeCode(each.code) }));
     return { ...reason, message, codeName: describeCode(reason.code), operations };
@@ -32,7 +32,7 @@ function reasonJson(reason: NotIncludedReason, describeCode: DescribeCode): Json
   return { type, message, ...Object.fromEntries(shown) };
 }
 
-function sentenceOf(reason: NotIncludedReason, describeCode: DescribeCode): string {
+function messageFor(reason: NotIncludedReason, describeCode: DescribeCode): string {
   switch (reason.type) {
     case "expired":
       return "its last height has passed";

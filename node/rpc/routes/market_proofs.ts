@@ -5,7 +5,7 @@ import { toHex } from "../../../types/bytes.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { eventJson } from "../../markets/event_json.ts";
-import type { EventPlace } from "../../markets/market_history.ts";
+import type { EventPosition } from "../../markets/market_history.ts";
 import type { OrderName } from "../../markets/order_index.ts";
 import type { MarketsCore, NodeCore } from "../core.ts";
 import { busy, failureResponse, notFound } from "../http/errors.ts";
@@ -45,15 +45,16 @@ export function addMarketProofRoutes(app: Hono, core: NodeCore): void {
   });
 }
 
-function proveEvent(place: EventPlace, { history, certified }: MarketsCore): Proving {
+function proveEvent(place: EventPosition, { history, certified }: MarketsCore): Proving {
   if (history === undefined) return failureResponse(NO_HISTORY);
-  const told = history.eventAt(place);
-  if (told === undefined) return failureResponse(notFound("this node knows no such event", `it knows heights from ${history.first} on`));
+  const reported = history.eventAt(place);
+  if (reported === undefined)
+    return failureResponse(notFound("this node knows no such event", `it knows heights from ${history.first} on`));
   if (certified === undefined || certified.frozen.height < place.height) return failureResponse(NOT_YET);
   const { historySiblings: stateSiblings, height } = certified.frozen;
   const proof = history.prove(place, height + 1);
   if (proof === undefined) return failureResponse(NO_HISTORY);
-  return { event: { type: told.event.type, ...eventJson(told) }, proof: marketEventProofCodec.encode({ ...proof, stateSiblings }) };
+  return { event: { type: reported.event.type, ...eventJson(reported) }, proof: marketEventProofCodec.encode({ ...proof, stateSiblings }) };
 }
 
 function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certified }: MarketsCore): Proving {

@@ -8,7 +8,7 @@ import { Height } from "../../../types/ids.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ALL_MARKETS, type Market, type MarketAsset, type MarketsReader } from "../../../types/markets/markets.ts";
 import { eventJson } from "../../markets/event_json.ts";
-import type { EventPlace, MarketHistory } from "../../markets/market_history.ts";
+import type { EventPosition, MarketHistory } from "../../markets/market_history.ts";
 import type { MarketsCore, NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { accountText, HEIGHT_MAX, readParameters, wholeNumber } from "../http/parameters.ts";
@@ -142,8 +142,8 @@ export function addMarketRoutes(app: Hono, core: NodeCore): void {
       withHistory(markets, (history) => {
         if (markets.reader.market(asked.market) === undefined) return failureResponse(NO_MARKET);
         const fromHeight = Height.of(Math.max(0, asked.from, toHeight - HEIGHTS_MAX + 1));
-        const told = history.latestFills({ market: asked.market, fromHeight, toHeight, count: LATEST_FILLS_MAX });
-        return { toHeight, fills: told.map(eventJson) };
+        const reported = history.latestFills({ market: asked.market, fromHeight, toHeight, count: LATEST_FILLS_MAX });
+        return { toHeight, fills: reported.map(eventJson) };
       }),
     );
   });
@@ -201,10 +201,10 @@ function addAccountRoutes(app: Hono, { respond, withHistory }: Answering): void 
     const before = asked.before === undefined ? undefined : placeOf(asked.before);
     return respond(context, (markets) =>
       withHistory(markets, (history) => {
-        const told = history.trades(asked.id, { before, count: asked.count });
-        const last = told.length < asked.count ? undefined : told.at(-1);
+        const reported = history.trades(asked.id, { before, count: asked.count });
+        const last = reported.length < asked.count ? undefined : reported.at(-1);
         const next = last === undefined ? null : `${last.block.height}.${last.index}`;
-        return { account: asked.id, toHeight: history.indexedHeight, fills: told.map(eventJson), next };
+        return { account: asked.id, toHeight: history.indexedHeight, fills: reported.map(eventJson), next };
       }),
     );
   });
@@ -217,7 +217,7 @@ function bestOf(reader: MarketsCore["reader"], market: number): { readonly bid: 
   return { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
 }
 
-export function placeOf(text: string): EventPlace {
+export function placeOf(text: string): EventPosition {
   const [height, index] = text.split(".").map(Number);
   return { height: Height.of(height as number), index: index as number };
 }

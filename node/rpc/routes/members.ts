@@ -2,13 +2,13 @@
 
 import type { Hono } from "hono";
 import * as z from "zod";
-import { seatOf } from "../../../engine/replica/epochs/choose_set.ts";
+import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
 import type { EpochMachine } from "../../../engine/replica/epochs/epoch_machine.ts";
-import { isOwnSeat, type OwnKeys } from "../../../engine/replica/epochs/epochs.ts";
+import { isOwnValidator, type OwnKeys } from "../../../engine/replica/epochs/epochs.ts";
 import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../../../types/blocks/boundary.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { Epoch } from "../../../types/ids.ts";
-import type { Conviction } from "../../../types/members/member_table.ts";
+import type { SlashRecord } from "../../../types/members/member_table.ts";
 import type { Member, Standing } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 import type { NodeCore } from "../core.ts";
@@ -19,7 +19,7 @@ export interface MembersCore {
   readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
   /** After the last executed block. */
   readonly members: readonly Member[];
-  readonly convictions: readonly Conviction[];
+  readonly convictions: readonly SlashRecord[];
   /** Undefined: this node follows the chain and never signs. */
   readonly own: Omit<OwnKeys, "sign"> | undefined;
   boundary(epoch: Epoch): BoundaryProof | undefined;
@@ -54,9 +54,9 @@ export function addMemberRoutes(app: Hono, core: NodeCore): void {
 }
 
 export function membersJson({ machine: { state, next, validators }, members, convictions, own }: MembersCore, replica: Progress) {
-  const seats = state.set.validators.map(seatJson);
-  const seat = state.set.validators.findIndex((validator) => isOwnSeat(own, validator));
-  const isNeeded = seat >= 0 || next?.set.validators.some((validator) => isOwnSeat(own, validator)) === true;
+  const seats = state.set.validators.map(validatorJson);
+  const seat = state.set.validators.findIndex((validator) => isOwnValidator(own, validator));
+  const isNeeded = seat >= 0 || next?.set.validators.some((validator) => isOwnValidator(own, validator)) === true;
   // E9: until a block of this epoch is final, it may be the only one that can prove how the last one ended.
   const mayStop = !isNeeded && replica.executedHeight > state.startHeight && !replica.isCatchingUp;
   return {
@@ -65,7 +65,7 @@ export function membersJson({ machine: { state, next, validators }, members, con
     startHeight: state.startHeight,
     startTimeMs: state.startMs,
     seats,
-    next: next === undefined ? null : { seats: next.set.validators.map(seatJson), readyHeight: state.cut?.readyHeight ?? null },
+    next: next === undefined ? null : { seats: next.set.validators.map(validatorJson), readyHeight: state.cut?.readyHeight ?? null },
     members: members.map(({ id, owner, address, keys, store, requestedMs, leavingMs, isSeated, admitting, expelling, ...standing }) => ({
       ...{ member: id, owner, address, key: keys.ed25519PublicKey, store, isSeated, requestedMs },
       leavingMs: leavingMs === 0 ? null : leavingMs,
@@ -80,8 +80,8 @@ export function membersJson({ machine: { state, next, validators }, members, con
   };
 }
 
-function seatJson(validator: Validator) {
-  const { member, store } = seatOf(validator);
+function validatorJson(validator: Validator) {
+  const { member, store } = validatorIndexOf(validator);
   return { member, key: validator.ed25519PublicKey, store, weight: validator.weight };
 }
 

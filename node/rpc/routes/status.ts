@@ -4,7 +4,7 @@ import process from "node:process";
 import type { Hono } from "hono";
 import { otherPlansOf } from "../../markets/other_plans.ts";
 import type { NodeCore } from "../core.ts";
-import { seatIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
+import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
 import { sealingStatusJson } from "./sealing.ts";
 
@@ -35,7 +35,7 @@ export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
     name: genesis.name,
     application: identity.applicationName,
     runtime: identity.runtime,
-    validator: seatIn(core) ?? null,
+    validator: indexIn(core) ?? null,
     epoch: replica.epoch,
     validators: members?.machine.state.set.validators.length ?? genesis.validators.length,
     height: replica.finalHeight,

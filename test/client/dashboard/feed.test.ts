@@ -59,7 +59,7 @@ t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follo
 t.test("verdictOf: the answer, and why", async (t) => {
   const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
   const input: VerdictInput = {
-    ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, toldWhy: undefined },
+    ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, reportedWhy: undefined },
     ...{ views: viewsOf(RANGE), weights: [1, 1, 1, 1] },
   };
   t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
@@ -72,7 +72,7 @@ t.test("verdictOf: the answer, and why", async (t) => {
     state: "stopped",
     sentence: "View 9: waiting for v0 to propose.",
   });
-  t.match(verdictOf({ ...input, lastFinalMs: NOW - 9_000, toldWhy: "only 1, 2 are up" }), {
+  t.match(verdictOf({ ...input, lastFinalMs: NOW - 9_000, reportedWhy: "only 1, 2 are up" }), {
     state: "stopped",
     sentence: "Only 1, 2 are up.",
   });

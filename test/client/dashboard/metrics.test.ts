@@ -42,7 +42,7 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
   const executed = height - SINCE_START.height;
   // Each view that is over has brought a block, or was lost.
   const lost = metric("view") - 1 - SINCE_START.view - executed;
-  const told = metric(of("peer_final_height", 1));
+  const reported = metric(of("peer_final_height", 1));
   const bids = `${metric('peers{role="builder"}')} builders linked, ${metric("bids_total")} bids, ${metric("builders_paid_total")} paid`;
   const own = "tbody tr:nth-child(1) td";
   return new Map([
@@ -63,7 +63,7 @@ function expectedBy(samples: Scrape, first: Scrape): ReadonlyMap<string, string>
     [`${own}:nth-child(6)`, `${Math.round(metric("process_resident_memory_bytes") / 1e6)} MB`],
     [`${own}:nth-child(7)`, `${Math.round(metric("uptime_seconds") / 3_600)} h`],
     // Blocks of the last two seconds do not count: nodes are asked at different moments.
-    ["tbody tr:nth-child(2) td:nth-child(3)", `${told} ${height - executed - told} blocks behind`],
+    ["tbody tr:nth-child(2) td:nth-child(3)", `${reported} ${height - executed - reported} blocks behind`],
     ["tbody tr:nth-child(2) td:nth-child(4)", ms(of("round_trip_seconds", 1))],
   ]);
 }

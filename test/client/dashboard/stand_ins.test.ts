@@ -17,7 +17,7 @@ t.test("LRUCache of the page: the same entries in the same order after any calls
         new LRUCache<number, number>({ maxSize: 4, sizeCalculation: () => 1 }),
         new StandIn<number, number>({ maxSize: 4 }),
       ];
-      const told = (cache: typeof first | typeof second) =>
+      const reported = (cache: typeof first | typeof second) =>
         calls.map((call, value) => (call.act === "set" ? void cache.set(call.key, value) : cache[call.act as "get"](call.key)));
       const stateOf = (cache: typeof first | typeof second) => [
         [...cache],
@@ -26,7 +26,7 @@ t.test("LRUCache of the page: the same entries in the same order after any calls
         [...cache.values()],
         cache.size,
       ];
-      return JSON.stringify([told(first), stateOf(first)]) === JSON.stringify([told(second), stateOf(second)]);
+      return JSON.stringify([reported(first), stateOf(first)]) === JSON.stringify([reported(second), stateOf(second)]);
     }),
   );
 });

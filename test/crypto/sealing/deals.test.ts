@@ -118,11 +118,11 @@ t.test("complaint: a cheating dealer is found, a groundless one is found out, a 
     const honest = ValidatorIndex.of(1);
     t.not(suite.receiveShare({ ...of, deal: cheating, recipient: honest, secretKey: recipients.secretKeys[1] as Uint8Array }), undefined);
     const disclosure = suite.discloseShare({ deal: cheating, ...of });
-    t.equal(suite.judgeDisclosure({ deal: cheating, disclosure, ...judged }), "dealerCheated", tested.name);
+    t.equal(suite.validateDisclosure({ deal: cheating, disclosure, ...judged }), "dealerCheated", tested.name);
     const groundless = suite.discloseShare({ deal, ...of });
-    t.equal(suite.judgeDisclosure({ deal, disclosure: groundless, ...judged }), "groundless");
-    const invalid = (given: Partial<Parameters<typeof suite.judgeDisclosure>[0]>): void => {
-      t.equal(suite.judgeDisclosure({ deal: cheating, disclosure, ...judged, ...given }), "invalid", tested.name);
+    t.equal(suite.validateDisclosure({ deal, disclosure: groundless, ...judged }), "groundless");
+    const invalid = (given: Partial<Parameters<typeof suite.validateDisclosure>[0]>): void => {
+      t.equal(suite.validateDisclosure({ deal: cheating, disclosure, ...judged, ...given }), "invalid", tested.name);
     };
     invalid({ disclosure: groundless });
     invalid({ recipientKey: recipients.publicKeys[0] as Uint8Array });
@@ -222,7 +222,7 @@ t.test("bytes from outside: any deal and disclosure, judged without a throw", as
     (commitments, sealedShares, ephemeral, proof, point) => {
       const deal = { commitments, sealedShares, ephemeral, proof };
       const { of, judged, context } = dealt(fast);
-      const verdict = suite.judgeDisclosure({ deal, disclosure: { sharedPoint: point, proof }, ...judged });
+      const verdict = suite.validateDisclosure({ deal, disclosure: { sharedPoint: point, proof }, ...judged });
       const isWellFormed = suite.isDealWellFormed({ deal, threshold: commitments.length, recipients: sealedShares.length, context });
       return verdict === "invalid" && !isWellFormed && suite.receiveShare({ deal, ...of }) === undefined;
     },

@@ -148,7 +148,7 @@ t.test("T3: consider: what is in our bid in an ancestor is in no bid above it, b
   const world = createWorld();
   const group = [world.tx({ sender: "s", nonce: 1 }, { pays: 30n }), world.tx({ sender: "u" })];
   const id = world.submit(group, { tip: 20 });
-  const rival = world.submit([world.tx({ sender: "u", variant: 1 })]);
+  const conflicting = world.submit([world.tx({ sender: "u", variant: 1 })]);
   const below = must(world.consider({ height: 1 }));
   t.equal(openedOf(below)?.length, 1);
   const same = world.tx({ sender: "s", nonce: 1, variant: 2 });
@@ -158,7 +158,7 @@ t.test("T3: consider: what is in our bid in an ancestor is in no bid above it, b
   const elsewhere = must(world.consider({ height: 2, parent: "theirs", ancestorBids: [named<BidHash>("their bid")] }));
   t.equal(openedOf(elsewhere)?.length, 1);
   t.equal(typeOf(world.builder, id), "offered");
-  t.equal(typeOf(world.builder, rival), "pending");
+  t.equal(typeOf(world.builder, conflicting), "pending");
 });
 
 t.test("T4: resend: the bid that stands goes to each new leader once, while expiry and key allow", async (t) => {
@@ -213,7 +213,7 @@ t.test("onFinal: our bundle ran: its group's place is told, rivals for its nonce
   const world = createWorld();
   const [a, b] = [world.tx({ sender: "a" }, { pays: 90n }), world.tx({ sender: "b" }, { pays: 30n })];
   const ids = [world.submit([a]), world.submit([b])];
-  const rival = world.submit([world.tx({ sender: "b", variant: 1 }), world.tx({ sender: "c" })], { tip: 1 });
+  const conflicting = world.submit([world.tx({ sender: "b", variant: 1 }), world.tx({ sender: "c" })], { tip: 1 });
   const { bid } = must(world.consider());
   const failed: BundleGroup = { hashes: [b.hash], result: { isIncluded: false, failed: receipt(b, TOY_CODES.failed), position: 0 } };
   world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid), bundle: [ran([a]), failed] }));
@@ -222,7 +222,7 @@ t.test("onFinal: our bundle ran: its group's place is told, rivals for its nonce
     type: "pending",
     last: { type: "executionFailed", height: 1, position: 0, code: TOY_CODES.failed, operations: [{ index: 0, code: TOY_CODES.failed }] },
   });
-  t.equal(typeOf(world.builder, rival), "pending");
+  t.equal(typeOf(world.builder, conflicting), "pending");
   const { won, lost, paid, open, failed: failures } = world.builder.status;
   t.same({ won, lost, paid, open, failures }, { won: 1, lost: 0, paid: 1n, open: 0, failures: 0 });
   world.builder.onFinal(finalOf({ bidHash: bidHashOf(bid) }));
@@ -230,16 +230,16 @@ t.test("onFinal: our bundle ran: its group's place is told, rivals for its nonce
   const again = must(world.consider({ height: 2 }));
   t.equal(openedOf(again)?.length, 1, "what failed is tried again while it can stand");
   world.builder.onFinal(finalOf({ height: 2, bidHash: bidHashOf(again.bid), bundle: [ran([b])] }));
-  t.same(reasonOf(world.builder, rival), { type: "conflict", with: { type: "bundle", id: ids[1] } });
+  t.same(reasonOf(world.builder, conflicting), { type: "conflict", with: { type: "bundle", id: ids[1] } });
 });
 
 t.test("onFinal: somebody else built: bundles wait on, or end with the lost auction; losses are told to the strategy", async (t) => {
-  const told: number[] = [];
+  const reported: number[] = [];
   const world = createWorld({
     strategy: {
       name: "listening",
       valueOf: ({ losses }) => {
-        told.push(losses);
+        reported.push(losses);
         return 1n;
       },
     },
@@ -252,7 +252,7 @@ t.test("onFinal: somebody else built: bundles wait on, or end with the lost auct
   world.consider({ height: 2 });
   world.builder.onFinal(finalOf({ height: 2 }));
   world.builder.onFinal(finalOf({ height: 3 }));
-  t.same(told, [0, 1]);
+  t.same(reported, [0, 1]);
   t.equal(world.builder.status.lost, 2, "a block that we did not bid for is nobody's loss");
   for (let height = 4; height < 40; height++) {
     world.consider({ height });
@@ -339,14 +339,14 @@ t.test("T5: consider: bundles are measured by themselves, also those for later h
 
 t.test("onFinal: a public transaction that took a bundle's nonce is named, where it was seen to wait", async (t) => {
   const world = createWorld();
-  const rival = world.tx({ sender: "a", variant: 1 }, { pays: 1n });
+  const conflicting = world.tx({ sender: "a", variant: 1 }, { pays: 1n });
   const [seen, other] = [world.submit([world.tx({ sender: "a" })]), world.submit([world.tx({ sender: "b" })])];
-  world.consider({ transactions: [rival] });
-  const refused = { hash: rival.hash, code: TOY_CODES.needsOther, operationCodes: [] };
+  world.consider({ transactions: [conflicting] });
+  const refused = { hash: conflicting.hash, code: TOY_CODES.needsOther, operationCodes: [] };
   world.builder.onFinal(finalOf({ height: 1, receipts: [refused] }));
   t.equal(typeOf(world.builder, seen), "pending", "refused, it used no nonce");
-  world.builder.onFinal(finalOf({ height: 2, receipts: [receipt(rival)] }));
-  t.same(reasonOf(world.builder, seen), { type: "conflict", with: { type: "transaction", hash: rival.hash } });
+  world.builder.onFinal(finalOf({ height: 2, receipts: [receipt(conflicting)] }));
+  t.same(reasonOf(world.builder, seen), { type: "conflict", with: { type: "transaction", hash: conflicting.hash } });
   t.equal(typeOf(world.builder, other), "pending");
 });
 

@@ -188,18 +188,18 @@ t.test("P3: nextToMeasure: new ones first, of those what may stand now, then the
   t.same(next(3, 1), [later], "its measure is the oldest");
 });
 
-t.test("P4: finishRivals: a public transaction that was ordered ends what wanted its nonce; only what was noted is known", async (t) => {
-  const pool = small({ rivalsMax: 2 });
+t.test("P4: finishConflicts: a public transaction that was ordered ends what wanted its nonce; only what was noted is known", async (t) => {
+  const pool = small({ conflictsMax: 2 });
   const [a, b] = [idOf(pool, { transactions: [by("a")] }), idOf(pool, { transactions: [by("b")] })];
   const rivals = ["a", "b", "c"].map((sender) => transaction({ sender, variant: 1 }));
   pool.notePublic(rivals);
   const [first, second, third] = rivals.map(({ hash }) => hash) as [TransactionHash, TransactionHash, TransactionHash];
-  pool.finishRivals(third);
-  pool.finishRivals(first);
+  pool.finishConflicts(third);
+  pool.finishConflicts(first);
   t.same(pool.statusOf(a), { type: "notIncluded", reason: { type: "conflict", with: { type: "transaction", hash: first } } });
   t.equal(pool.statusOf(b)?.type, "pending");
   pool.notePublic([2, 3].map((variant) => transaction({ sender: "b", variant })));
-  pool.finishRivals(second);
+  pool.finishConflicts(second);
   t.equal(pool.statusOf(b)?.type, "pending", "the latest are remembered");
 });
 
@@ -247,12 +247,12 @@ t.test("P4: advance: a bid that is not final lost, and what can stand no higher 
 t.test("P4: finishIncluded: whoever wanted one of its nonces is over, and says to whom it went", async (t) => {
   const pool = small();
   const winner = idOf(pool, { transactions: [by("a", 1), by("b", 2)] });
-  const rival = idOf(pool, { transactions: [by("c", 0), { ...by("b", 2), variant: 1 }] });
+  const conflicting = idOf(pool, { transactions: [by("c", 0), { ...by("b", 2), variant: 1 }] });
   const free = idOf(pool, { transactions: [by("b", 3)] });
   const place = { height: Height.of(3), blockHash: named<BlockHash>("block"), group: 1 };
   pool.finishIncluded(winner, place);
   t.same(pool.statusOf(winner), { type: "included", ...place });
-  t.same(pool.statusOf(rival), { type: "notIncluded", reason: { type: "conflict", with: { type: "bundle", id: winner } } });
+  t.same(pool.statusOf(conflicting), { type: "notIncluded", reason: { type: "conflict", with: { type: "bundle", id: winner } } });
   t.same(pool.statusOf(free), { type: "pending", last: undefined });
   t.same(pool.holding(transaction(by("a", 1)).hash), []);
   t.same(
@@ -302,7 +302,7 @@ t.test("P1: under random use: count, bytes and searchers stay within bounds and 
     transactionsMax: 2,
     horizonHeights: 8,
     finishedMax: 1_000,
-    rivalsMax: 2,
+    conflictsMax: 2,
   };
   const arbitraryStep = fc.record({
     action: fc.constantFrom("add", "add", "add", "measure", "offer", "include", "fail", "advance"),

@@ -5,10 +5,10 @@ import t from "tap";
 import {
   createInclusionKeeper,
   type InclusionKeeper,
-  type JudgeListsInput,
-  judgeLists,
   LIST_VIEWS_AHEAD,
   type ListsRefusal,
+  type ValidateListsInput,
+  validateLists,
 } from "../../../engine/sealing/inclusion_lists.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
@@ -150,13 +150,13 @@ t.test("N4: choose: our own first, then those that name most, then by validator;
   t.equal(late.choose({ ...all, quorumCount: 1 }), undefined, "lists of a view that is over are gone");
 });
 
-t.test("judgeLists: each reason by itself; signatures last, and none when the form is wrong", async (t) => {
+t.test("validateLists: each reason by itself; signatures last, and none when the form is wrong", async (t) => {
   const good = [list(0, { entries: entries(2) }), list(1), list(3, { entries: entries(1) })];
   const asked: number[] = [];
-  const judge = (lists: readonly InclusionList[], fields: Partial<JudgeListsInput> = {}): ListsRefusal | undefined => {
+  const judge = (lists: readonly InclusionList[], fields: Partial<ValidateListsInput> = {}): ListsRefusal | undefined => {
     asked.length = 0;
     const verify = ({ validator }: InclusionList): boolean => asked.push(validator) > 0;
-    return judgeLists({ lists, view: View.of(10), epoch: EPOCH, quorumCount: QUORUM, validatorCount: VALIDATORS, verify, ...fields });
+    return validateLists({ lists, view: View.of(10), epoch: EPOCH, quorumCount: QUORUM, validatorCount: VALIDATORS, verify, ...fields });
   };
   t.equal(judge(good), undefined);
   t.same(asked, [0, 1, 3]);

@@ -60,14 +60,14 @@ t.test("LN1: ordered, expired and too far ahead: not in the lane, also at the bo
 });
 
 t.test("LN2, LN3: f + 1 lists before fewer, then fee class, then age, then id", async (t) => {
-  const [cheap, dear, old, plain] = [entry(1, { feeClass: 1 }), entry(2, { feeClass: 9 }), entry(4), entry(3)];
+  const [cheap, highFee, old, plain] = [entry(1, { feeClass: 1 }), entry(2, { feeClass: 9 }), entry(4), entry(3)];
   const firstListed = new Map([[old.id, Height.of(98)]]);
   t.same(
     numbers(
       laneOf(
         [
           [plain, old, cheap],
-          [cheap, dear, old, plain],
+          [cheap, highFee, old, plain],
         ],
         { firstListed },
       ).lane,
@@ -79,7 +79,7 @@ t.test("LN2, LN3: f + 1 lists before fewer, then fee class, then age, then id", 
       laneOf(
         [
           [cheap, old],
-          [plain, dear],
+          [plain, highFee],
         ],
         { firstListed },
       ).lane,
@@ -92,7 +92,7 @@ t.test("LN2, LN3: f + 1 lists before fewer, then fee class, then age, then id", 
       laneOf(
         [
           [cheap, old],
-          [plain, dear],
+          [plain, highFee],
         ],
         { firstListed, threshold: 1 },
       ).lane,

@@ -65,9 +65,9 @@ t.test("LN8: one seed that a sender does not know, and its own choice of id does
 });
 
 t.test("LN8: what f + 1 lists describe truly runs first, then dearer ones; nothing runs twice or not at all", async (t) => {
-  const [few, lied, cheap, dear] = [entry(1, { feeClass: 9 }), entry(2, { feeClass: 9 }), entry(3, { feeClass: 1 }), entry(4)];
-  const lane = [few, lied, cheap, dear];
-  const lists = [{ entries: lane }, { entries: [cheap, dear, { ...lied, sizeClass: 3 }] }, { entries: [] }];
+  const [few, lied, cheap, highFee] = [entry(1, { feeClass: 9 }), entry(2, { feeClass: 9 }), entry(3, { feeClass: 1 }), entry(4)];
+  const lane = [few, lied, cheap, highFee];
+  const lists = [{ entries: lane }, { entries: [cheap, highFee, { ...lied, sizeClass: 3 }] }, { entries: [] }];
   const prng = createPrng(9);
   const order = orderOfExecution({ lane, lists, openings: lane.map(() => seedOf(prng)), threshold: 2 });
   t.same(order.slice(0, 2), [3, 2]);

@@ -162,19 +162,35 @@ export function describe(result: ExecutionResult): Outcome {
 
 const encoded = (operation: MarketOperation | Operation): Operation => ("type" in operation ? encodeMarketOperation(operation) : operation);
 
-type Place = Extract<MarketOperation, { type: "place" }>;
+type PlaceOperation = Extract<MarketOperation, { type: "place" }>;
 type Quote = Extract<MarketOperation, { type: "quote" }>;
 
 /** A limit order unless `fields` say otherwise. */
-export function order(id: number, side: Place["side"], price: number, size: number, fields: Partial<Place> = {}): Place {
+export function order(
+  id: number,
+  side: PlaceOperation["side"],
+  price: number,
+  size: number,
+  fields: Partial<PlaceOperation> = {},
+): PlaceOperation {
   return { type: "place", subaccount: 0, market: MARKET, side, mode: "limit", price, size, tillMs: 0, id, ...fields };
 }
 
-export const rests = (id: number, side: Place["side"], price: number, size: number, fields: Partial<Place> = {}): Place =>
-  order(id, side, price, size, { mode: "postOnly", ...fields });
+export const rests = (
+  id: number,
+  side: PlaceOperation["side"],
+  price: number,
+  size: number,
+  fields: Partial<PlaceOperation> = {},
+): PlaceOperation => order(id, side, price, size, { mode: "postOnly", ...fields });
 
-export const takes = (id: number, side: Place["side"], price: number, size: number, fields: Partial<Place> = {}): Place =>
-  order(id, side, price, size, { mode: "immediateOrCancel", ...fields });
+export const takes = (
+  id: number,
+  side: PlaceOperation["side"],
+  price: number,
+  size: number,
+  fields: Partial<PlaceOperation> = {},
+): PlaceOperation => order(id, side, price, size, { mode: "immediateOrCancel", ...fields });
 
 export const cancel = (id: number, openSize = 0): MarketOperation => ({ type: "cancel", subaccount: 0, market: MARKET, id, openSize });
 

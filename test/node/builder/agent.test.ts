@@ -7,7 +7,7 @@ import type { FinalizedBlock, Opportunity } from "../../../engine/replica/interf
 import { type BuilderAgentOptions, createBuilderAgent } from "../../../node/builder/agent.ts";
 import { createBuiltBlocks } from "../../../node/builder/built_blocks.ts";
 import { BUILDER_AGENT_LIMITS } from "../../../node/limits.ts";
-import { createLanePlaces } from "../../../node/rpc/readers/lane_positions.ts";
+import { createLanePositions } from "../../../node/rpc/readers/lane_positions.ts";
 import { NETWORK_LIMITS } from "../../../p2p/limits.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";
 import type { Block } from "../../../types/blocks/block.ts";
@@ -71,9 +71,9 @@ function fixture(change: Partial<BuilderAgentOptions> = {}) {
   return { agent, state, asked, sent, finals };
 }
 
-async function until(what: string, isTrue: () => boolean): Promise<void> {
+async function until(what: string, verifyHeldSignatures: () => boolean): Promise<void> {
   const endMs = performance.now() + 10_000;
-  while (!isTrue()) {
+  while (!verifyHeldSignatures()) {
     if (performance.now() > endMs) throw new Error(`waited in vain: ${what}`);
     await pause(5);
   }
@@ -239,9 +239,9 @@ t.test("createBuiltBlocks: totals by who built, what was paid, the last block, a
   t.equal(built.totals.bidToProposal.count, 1, "one that never came counts for nothing");
 });
 
-t.test("createLanePlaces: sealed lane, open lane and bundle are told apart; a block is read once", async (t) => {
+t.test("createLanePositions: sealed lane, open lane and bundle are told apart; a block is read once", async (t) => {
   let reads = 0;
-  const places = createLanePlaces({
+  const places = createLanePositions({
     blockAt(height) {
       reads++;
       if (height > 400) return undefined;

@@ -9,14 +9,14 @@ import {
   findPrebuilt,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
+  prebuildDirectory,
   prebuildNameOf,
-  prebuildPlace,
   runProgram,
 } from "../../../node/command/prebuild.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { makePrebuild, PREBUILDS_MAX, providePrebuild } from "../../../scripts/package/prebuild.ts";
 
-const ONLY_WITH_PREBUILDS = { skip: prebuildPlace() === undefined };
+const ONLY_WITH_PREBUILDS = { skip: prebuildDirectory() === undefined };
 
 function makeCheckout(root: string): string {
   for (const folder of [...PREBUILT_FOLDERS, "node_modules", "node/rpc", "docs"]) mkdirSync(join(root, folder), { recursive: true });
@@ -93,7 +93,7 @@ t.test("providePrebuild: where none can be made, there is none and no error", as
 t.test("commandLineOf: validators of a testnet run the prebuild, unless the sources are asked for", ONLY_WITH_PREBUILDS, async (t) => {
   await providePrebuild();
   const fileOf = (checkout?: string) => commandLineOf(OWN_RUNTIME, "testnet/launcher.ts", [], checkout).args.at(-1);
-  t.equal(fileOf(), join(prebuildPlace() ?? "", "testnet_launcher.mjs"));
+  t.equal(fileOf(), join(prebuildDirectory() ?? "", "testnet_launcher.mjs"));
   t.equal(fileOf("/other"), join("/other", "testnet/launcher.ts"), "another release");
   process.env.SEALSTONE_SOURCES = "1";
   t.teardown(() => void Reflect.deleteProperty(process.env, "SEALSTONE_SOURCES"));

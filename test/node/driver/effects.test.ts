@@ -3,23 +3,28 @@
 import t from "tap";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createEffects, type EffectsOptions } from "../../../node/driver/effects.ts";
-import { createDoor } from "../../../node/ingress/door.ts";
-import { DOOR_LIMITS } from "../../../node/limits.ts";
+import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
+import { ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 
 t.test("W1: what a builder's bundle has executed of our clients' transactions is no longer ahead of anybody", async (t) => {
-  const door = createDoor({
-    ...{ lane: "open", limits: DOOR_LIMITS, validatorCount: 4, waiting: () => ({ count: 0, bytes: 0 }) },
+  const admissionControl = createAdmissionControl({
+    ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, waiting: () => ({ count: 0, bytes: 0 }) },
     ...{ deltaMs: () => 100, whyNotFinal: () => null, nowMs: () => 0, random: () => 0.5 },
   });
   const deaf = { noteFinal: () => undefined };
-  const perform = createEffects({ door, tracker: deaf, sealed: deaf, onFinalized: () => undefined } as unknown as EffectsOptions);
-  const entrant = { client: "a", work: 1, offer: 1 };
-  const full = (DOOR_LIMITS.waitMsMax * DOOR_LIMITS.workPerSecondMin) / 1_000;
+  const perform = createEffects({
+    admissionControl,
+    tracker: deaf,
+    sealed: deaf,
+    onFinalized: () => undefined,
+  } as unknown as EffectsOptions);
+  const submission = { client: "a", work: 1, offer: 1 };
+  const full = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;
   let taken = 0;
-  while (taken < 2 * full && door.visit().enter(entrant) === undefined) {
+  while (taken < 2 * full && admissionControl.admissionRequest().enter(submission) === undefined) {
     const hash = `${taken++}` as TransactionHash;
-    door.leave(entrant, hash);
+    admissionControl.leave(submission, hash);
     const bundle = [{ hashes: [hash], result: { isIncluded: true, receipts: [{ hash, code: 0, operationCodes: [] }] } }];
     const block = { header: { transactionCount: 0, sealedCount: 0, bodyBytes: 0 }, receipts: [], bundle };
     perform({ type: "finalized", blocks: [block as unknown as FinalizedBlock] });

@@ -31,14 +31,14 @@ const CREATIONS_AT_ONCE = 2;
 // Some seventy processes are started one after the other: seconds on a quiet machine, minutes on a busy one.
 t.setTimeout(600_000);
 
-interface Place {
+interface Fixture {
   /** What the entry script gets: a configuration, or a data directory. */
   readonly target: string;
   readonly records: string;
 }
 
 /** Genesis, key file and configuration of a chain with one validator, in directories of its own. */
-async function makePlace(base: string): Promise<Place> {
+async function makePlace(base: string): Promise<Fixture> {
   mkdirSync(join(base, "records"), { recursive: true });
   const bls = createBlstSuite();
   const keys = {
@@ -89,7 +89,7 @@ interface Ended {
 
 /** Starts the crashing validator on the runtime of this test. `onReady` gets its RPC address. */
 function start(
-  place: Place,
+  place: Fixture,
   kill: string,
   onReady: (rpc: string) => void,
 ): { readonly child: ChildProcess; readonly ended: Promise<Ended> } {
@@ -121,7 +121,7 @@ function start(
   return { child, ended };
 }
 
-const linesOf = (place: Place, file: string): string[] => readFileSync(join(place.records, file), "utf8").split("\n").slice(0, -1);
+const linesOf = (place: Fixture, file: string): string[] => readFileSync(join(place.records, file), "utf8").split("\n").slice(0, -1);
 
 async function temporary(t: Test): Promise<string> {
   const base = await mkdtemp(join(tmpdir(), "sealstone-kill-"));
@@ -201,8 +201,8 @@ t.test(
     }
     const served = await serveOnce(place);
     t.ok(accepted > 0, `${accepted} transactions were accepted between the kills`);
-    judgeSigned(t, linesOf(place, "signed"));
-    judgeFinal(t, linesOf(place, "final"), served);
+    validateSigned(t, linesOf(place, "signed"));
+    validateFinal(t, linesOf(place, "final"), served);
   },
 );
 
@@ -214,7 +214,7 @@ interface ServedBlock {
 }
 
 /** One more life without a kill: what does the node serve? It is stopped cleanly. */
-async function serveOnce(place: Place): Promise<ServedBlock[]> {
+async function serveOnce(place: Fixture): Promise<ServedBlock[]> {
   const ready = Promise.withResolvers<string>();
   const run = start(place, "", ready.resolve);
   const rpc = await Promise.race([ready.promise, run.ended.then(({ errors }) => Promise.reject(new Error(`did not start: ${errors}`)))]);
@@ -233,7 +233,7 @@ async function serveOnce(place: Place): Promise<ServedBlock[]> {
 }
 
 /** Over all lives: one block for each kind and view, vote and commit vote agree, never a commit vote and a timeout. */
-function judgeSigned(t: Test, lines: readonly string[]): void {
+function validateSigned(t: Test, lines: readonly string[]): void {
   const blocks = new Map<string, string>();
   let conflicts = 0;
   const note = (key: string, blockHash: string): void => {
@@ -251,7 +251,7 @@ function judgeSigned(t: Test, lines: readonly string[]): void {
 }
 
 /** Every acknowledgement of every life is still served, with the same state root. */
-function judgeFinal(t: Test, lines: readonly string[], served: readonly ServedBlock[]): void {
+function validateFinal(t: Test, lines: readonly string[], served: readonly ServedBlock[]): void {
   const byHeight = new Map(served.map((block) => [block.height, block]));
   const lost = lines.filter((line) => {
     const [height, blockHash, stateRoot] = line.split(" ");

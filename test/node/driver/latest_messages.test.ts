@@ -18,21 +18,21 @@ t.test("createLatestMessages: keeps the newest, oldest first", async (t) => {
 });
 
 t.test("onValidatorLink: a link that comes up is told, one that goes down is not", async (t) => {
-  const told: ValidatorIndex[] = [];
+  const reported: ValidatorIndex[] = [];
   const handlers = createNetworkHandlers({
     submit: () => t.fail("a link is no input of the machine"),
     fromBatch: async () => true,
     ingress: { fromGossip: () => Promise.reject(new Error("no gossip here")) },
     answer: () => Promise.reject(new Error("no request here")),
     activity: { onNetworkEvent: () => undefined, onUnreadable: () => undefined },
-    onLinkUp: (validator) => told.push(validator),
+    onLinkUp: (validator) => reported.push(validator),
     onLinksChanged: () => undefined,
-    onKeyRival: () => undefined,
+    onDuplicateNode: () => undefined,
     onBid: () => t.fail("no bid here"),
     wantsGossip: () => true,
     busyShare: () => 0,
   });
   handlers.onValidatorLink(ValidatorIndex.of(2), true);
   handlers.onValidatorLink(ValidatorIndex.of(2), false);
-  t.same(told, [2]);
+  t.same(reported, [2]);
 });

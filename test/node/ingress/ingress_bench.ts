@@ -52,8 +52,8 @@ export function bench(change: Partial<TransactionIngressOptions> = {}) {
         return true;
       },
     },
-    door: { visit: () => ({ enter: () => undefined }), leave: () => undefined },
-    entrantOf: ({ sender }) => ({ client: sender, work: 1, offer: 1 }),
+    admissionControl: { admissionRequest: () => ({ enter: () => undefined }), leave: () => undefined },
+    submissionOf: ({ sender }) => ({ client: sender, work: 1, offer: 1 }),
     isPending: () => false,
     isFinal: () => false,
     submit: (input) => {

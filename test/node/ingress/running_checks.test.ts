@@ -8,12 +8,12 @@ const hash = "a" as TransactionHash;
 
 t.test("createRunningChecks: joined while it runs, each gets the verdict once; beyond the bound nobody waits", async (t) => {
   const running = createRunningChecks<string>(5_000);
-  const heard: string[] = [];
-  const join = (name: string) => running.join(hash, 1_000, (verdict) => heard.push(`${name} ${verdict}`));
+  const observed: string[] = [];
+  const join = (name: string) => running.join(hash, 1_000, (verdict) => observed.push(`${name} ${verdict}`));
   running.begin(hash);
   t.same([join("first"), join("second"), join("third")], [true, true, false]);
   running.end(hash, "valid");
-  t.same(heard, ["first valid", "second valid"]);
+  t.same(observed, ["first valid", "second valid"]);
   t.notOk(running.isRunning(hash));
   running.begin(hash);
   t.ok(join("fourth"), "room again");

@@ -5,7 +5,7 @@ import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/m
 import { createRpc } from "../../../client/rpc.ts";
 import { createEventSource, type Wish } from "../../../node/events/source.ts";
 import type { ExecutionListener } from "../../../node/machine/application.ts";
-import { eventJson, toldEvents } from "../../../node/markets/event_json.ts";
+import { eventJson, streamedEvents } from "../../../node/markets/event_json.ts";
 import { siblingsOfEntry } from "../../../node/markets/event_trees.ts";
 import { createMarketRecorder } from "../../../node/markets/recorder.ts";
 import { startMarkets } from "../../../node/markets/setup.ts";
@@ -15,11 +15,11 @@ import { type MarketBlock, MarketEvents } from "../../../storage/market_events.t
 import { Height } from "../../../types/ids.ts";
 import { ALICE, BOB, CAROL } from "../../ledger/ledger_world.ts";
 import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "../../ledger/markets/market_world.ts";
-import { flawOf } from "../rpc/described.ts";
+import { findError } from "../rpc/described.ts";
 import { appOf, call, fakeCore, isFailure, judges } from "../rpc/fake_core.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
-judges.push(flawOf);
+judges.push(findError);
 
 /** Bob waits with two orders, Alice takes both and a part of nothing; Carol quotes. */
 async function tradedNode(test: Test): Promise<TradedNode> {
@@ -137,13 +137,13 @@ t.test("X60: verifyHoldings, verifyMarketEvent: the client believes what a certi
   t.match(verifyFill(fill, event.value, node.trust), { ok: true });
   const other = fills.ok ? fills.value.fills[1] : undefined;
   if (other === undefined) throw new Error("Alice has traded twice");
-  const told = [
+  const reported = [
     other,
     { ...fill, price: fill.price - 1 },
     { ...fill, buyer: { ...fill.buyer, fee: fill.buyer.fee + 1 } },
     { ...fill, index: 9 },
   ];
-  for (const lie of told) t.match(verifyFill(lie, event.value, node.trust), { ok: false, reason: "otherEvent" });
+  for (const lie of reported) t.match(verifyFill(lie, event.value, node.trust), { ok: false, reason: "otherEvent" });
   for (const at of [40, 200, 1_500, event.value.proof.length - 1]) {
     const proof = event.value.proof.slice();
     proof[at] = (proof[at] as number) ^ 1;
@@ -160,12 +160,12 @@ t.test(
     const stored = { ...first, block: { ...first.block, header: { ...first.block.header, height: Height.of(4) } } };
     const source = createEventSource(fakeCore({ ...coreOf(node), blockAt: () => stored }));
     const all: Wish = { types: ["fill", "rested", "gone", "block"], account: undefined, market: undefined, after: undefined };
-    const told = (wish: Partial<Wish>): readonly string[] =>
+    const reported = (wish: Partial<Wish>): readonly string[] =>
       source.eventsAt(Height.of(4), { ...all, ...wish })?.map(({ type, id }) => `${type} ${id ?? ""}`) ?? [];
-    t.same(told({}), ["rested 4.0", "rested 4.1", "fill 4.2", "fill 4.3", "block "]);
-    t.same(told({ after: { height: Height.of(4), index: 2 } }), ["fill 4.3", "block "]);
-    t.same(told({ account: CAROL }), ["rested 4.0", "rested 4.1", "block "]);
-    t.same(told({ market: 2 }), ["block "]);
+    t.same(reported({}), ["rested 4.0", "rested 4.1", "fill 4.2", "fill 4.3", "block "]);
+    t.same(reported({ after: { height: Height.of(4), index: 2 } }), ["fill 4.3", "block "]);
+    t.same(reported({ account: CAROL }), ["rested 4.0", "rested 4.1", "block "]);
+    t.same(reported({ market: 2 }), ["block "]);
     node.stop();
   },
 );
@@ -237,7 +237,7 @@ t.test(
     runTo(61);
     recorder.flush();
     t.same([events.first, events.height, recorder.first], [first, 61, first]);
-    const [rested] = toldEvents(events.blockAt(Height.of(61)) as MarketBlock, (slot) => recorder.nameOf(slot, Height.of(61)));
+    const [rested] = streamedEvents(events.blockAt(Height.of(61)) as MarketBlock, (slot) => recorder.nameOf(slot, Height.of(61)));
     t.match(rested && eventJson(rested), { owner: BOB });
     t.ok(siblingsOfEntry(events, { height: 61, count: 62 }), "trades behind the gap can be proven");
     recorder.stop();
@@ -267,7 +267,9 @@ t.test("createMarketRecorder: what was written is there after a restart, and blo
 t.test("X8: startMarkets: with other markets in the configuration, nothing is kept of what happened with the old ones", async (t) => {
   const dataDirectory = t.testdir();
   const world = new MarketWorld().open();
-  const log = { warn: (...told: unknown[]) => t.fail(JSON.stringify(told)) } as unknown as Parameters<typeof startMarkets>[0]["log"];
+  const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) } as unknown as Parameters<
+    typeof startMarkets
+  >[0]["log"];
   const start = (bandPpm: number) => {
     const listeners: ExecutionListener[] = [];
     const markets = startMarkets({

@@ -3,11 +3,11 @@
 import t from "tap";
 import { otherPlansOf } from "../../../node/markets/other_plans.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type ToldMarketsPlan } from "../../../types/markets/markets_plan.ts";
+import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type ReportedMarketsPlan } from "../../../types/markets/markets_plan.ts";
 
 const OWN = { fromHeight: 100, parametersHash: "ab".repeat(32) };
 /** By validator. */
-const TOLD: readonly (ToldMarketsPlan | undefined)[] = [
+const TOLD: readonly (ReportedMarketsPlan | undefined)[] = [
   { ...OWN },
   { ...OWN, fromHeight: 101 },
   { ...OWN, parametersHash: "cd".repeat(32) },

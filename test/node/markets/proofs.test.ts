@@ -8,11 +8,11 @@ import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ALICE, BOB, CAROL, operation } from "../../ledger/ledger_world.ts";
 import { cancel, DAVE } from "../../ledger/markets/market_world.ts";
-import { flawOf } from "../rpc/described.ts";
+import { findError } from "../rpc/described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges } from "../rpc/fake_core.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
-judges.push(flawOf);
+judges.push(findError);
 
 function rpcOf(core: Partial<NodeCore>) {
   const app = appOf(core);

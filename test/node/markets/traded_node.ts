@@ -37,7 +37,7 @@ export class TradedNode {
     this.world = world ?? new MarketWorld({ genesis });
     const { chainId } = this.world.ledger;
     this.trust = { chainId, validators: validatorsOf(genesis) };
-    const log = { warn: (...told: unknown[]) => t.fail(JSON.stringify(told)) };
+    const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
     const blockHashAt = (height: Height) => height.toString(16).padStart(64, "0") as BlockHash;
     const events = MarketEvents.open({ file: `${folder}/markets.sqlite`, chainId });
     this.#events = events;

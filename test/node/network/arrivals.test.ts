@@ -30,7 +30,7 @@ function receiver(): { readonly told: string[]; readonly handlers: ArrivalHandle
       onPeerGone: note("gone"),
       onValidatorLink: note("link"),
       onOldRelease: note("old release"),
-      onKeyRival: note("rival"),
+      onDuplicateNode: note("rival"),
       onEvent: note("event"),
       wantsGossip: () => false,
       busyShare: () => 0.5,

@@ -5,11 +5,11 @@ import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import { createActivityLog } from "../../../node/operator/activity_log.ts";
 import { standingOf } from "../../../node/operator/activity_state.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
-import type { Conviction } from "../../../types/members/member_table.ts";
+import type { SlashRecord } from "../../../types/members/member_table.ts";
 import { ANY_STORE, type Member } from "../../../types/members/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";
 
-function fixture(standing: () => readonly string[] = () => [], convictions: readonly Conviction[] = []) {
+function fixture(standing: () => readonly string[] = () => [], convictions: readonly SlashRecord[] = []) {
   const shown: [level: string, text: string][] = [];
   const level = (name: string) => (fields: unknown, text?: string) => shown.push([name, text ?? String(fields)]);
   const log = { error: level("error"), warn: level("warn"), info: level("info"), debug: level("debug") } as unknown as Logger;
@@ -93,24 +93,24 @@ t.test("E17: standingOf: a handover long after the key became live, the next set
   const machine = { keygen: { status }, epochs, application: { application: { members: table } } };
   const { activity, shown } = fixture(() => standingOf(machine as unknown as Parameters<typeof standingOf>[0]));
   t.teardown(activity.stop);
-  function news(): readonly string[] {
+  function update(): readonly string[] {
     activity.onFinalized([]);
     activity.onFinalized([]);
     return shown.splice(0).map(([, text]) => text);
   }
-  t.same(news(), ["the sealing key is live", "epoch 0 has 1 seats, and this node is v0"]);
+  t.same(update(), ["the sealing key is live", "epoch 0 has 1 seats, and this node is v0"]);
   const next = { set: { epoch: 1, validators: [{ ...keys, ed25519PublicKey: "other" }] } };
   [status.handover, sets.next] = [{ phase: "live", missing: [] }, next];
-  t.match(news(), [/being handed to the next validators/, /about to change: epoch 1 has 1 seats, and this node has none/]);
+  t.match(update(), [/being handed to the next validators/, /about to change: epoch 1 has 1 seats, and this node has none/]);
   [status.handover, sets.next, sets.state] = [undefined, undefined, next];
-  t.same(news(), ["the sealing key is live", "epoch 1 has 1 seats, and this node has none"]);
+  t.same(update(), ["the sealing key is live", "epoch 1 has 1 seats, and this node has none"]);
   table.all = [{ keys: { ...keys, blsPublicKey: new Uint8Array(48) } }];
-  t.match(news(), [/named a BLS key that the key file lacks.*rotate/]);
+  t.match(update(), [/named a BLS key that the key file lacks.*rotate/]);
 });
 
 t.test("E22: createActivityLog: a conviction is a warning when its block is executed, and not after a start that finds it", async (t) => {
   const offence = { member: "ab".repeat(32), ed25519PublicKey: "cd".repeat(32), epoch: 2, view: 40 };
-  const convictions = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as Conviction);
+  const convictions = [7, 11, 12].map((height) => ({ ...offence, height, fine: height === 11 ? 50n : 0n }) as SlashRecord);
   const { activity, shown } = fixture(undefined, convictions);
   t.teardown(activity.stop);
   function saidAt(...heights: readonly number[]): typeof shown {
@@ -118,10 +118,10 @@ t.test("E22: createActivityLog: a conviction is a warning when its block is exec
     return shown.splice(0);
   }
   t.same(saidAt(8, 9), []);
-  const sentence =
+  const message =
     "member abababab (key cdcdcdcd) is convicted of contradicting signatures in view 40 of epoch 2, and is fined 50. " +
     'Its seat goes as soon as the set can do without it; after "jailMs" its owner may ask for one with new keys';
-  t.same(saidAt(10, 11), [["warn", sentence]]);
-  t.same(saidAt(12, 13), [["warn", sentence.replace("is fined 50", "pays no fine")]]);
+  t.same(saidAt(10, 11), [["warn", message]]);
+  t.same(saidAt(12, 13), [["warn", message.replace("is fined 50", "pays no fine")]]);
   t.same(saidAt(14), []);
 });

@@ -31,7 +31,7 @@ import {
 } from "../../../types/ids.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import { createFakeNode } from "../../client/fake_node.ts";
-import { flawOf } from "./described.ts";
+import { findError } from "./described.ts";
 import { appOf, BUSY, call, EXPIRED, HASH, hex, isFailure, judges } from "./fake_core.ts";
 
 const ACCOUNT = hex("0b") as AccountId;
@@ -69,7 +69,7 @@ const post = (body: unknown): RequestInit => ({
 });
 const BUNDLE = { transactions: ["00ff", "01"], fromHeight: 3, toHeight: 5, tip: "12" };
 
-judges.push(flawOf);
+judges.push(findError);
 
 t.test("POST /v1/bundles: taken with its id; hex and heights reach the builder as they were sent", async (t) => {
   const requests: BundleRequest[] = [];

@@ -23,7 +23,7 @@ const judges = new Map<string, ValidateFunction>();
 const escaped = (key: string): string => key.replaceAll("~", "~0").replaceAll("/", "~1");
 
 /** What is wrong with it; undefined: nothing. */
-export function flawOf(
+export function findError(
   asked: { readonly method: string; readonly path: string },
   answer: { readonly status: number; readonly body: unknown },
 ) {

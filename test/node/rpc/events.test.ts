@@ -25,12 +25,12 @@ t.test("GET /v1/events: each final block once and in order, with its receipts be
   const texts = textsOf(response);
   t.match(await take(texts), /^event: receipt\ndata: \{"height":1,.*"code":7.*\}\n\nid: 1\nevent: block\ndata: \{.*\}\n\n$/);
   grow(3);
-  let told = "";
-  while (!told.includes("\nid: 3\n")) told += await take(texts);
+  let reported = "";
+  while (!reported.includes("\nid: 3\n")) reported += await take(texts);
   const waiting = take(texts);
   grow(4);
-  told += await waiting;
-  t.same(told.match(/(?<=\nid: )\d+/g), ["2", "3", "4"]);
+  reported += await waiting;
+  t.same(reported.match(/(?<=\nid: )\d+/g), ["2", "3", "4"]);
   await texts.return(undefined);
 });
 
@@ -74,14 +74,14 @@ t.test("GET /v1/events: what cannot be followed, refused with what can", async (
 
 /** What a socket tells until it has told so many events. */
 function listen(url: string, count: number): Promise<readonly { readonly type: string; readonly height: number }[]> {
-  const heard: { readonly type: string; readonly height: number }[] = [];
+  const observed: { readonly type: string; readonly height: number }[] = [];
   const socket = new WebSocket(url.replace("http", "ws"));
   return new Promise((resolve, reject) => {
     socket.onmessage = ({ data }) => {
-      heard.push(...(JSON.parse(String(data)) as typeof heard));
-      if (heard.length < count) return;
+      observed.push(...(JSON.parse(String(data)) as typeof observed));
+      if (observed.length < count) return;
       socket.close();
-      resolve(heard);
+      resolve(observed);
     };
     socket.onclose = ({ code, reason }) => reject(new Error(`${code} ${reason}`));
     socket.onerror = () => reject(new Error("the socket failed"));
@@ -94,9 +94,9 @@ t.test("GET /v1/events over WebSocket: the same events, from any height on, and 
   const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax: 10 });
   t.teardown(() => server.stop());
   const url = `${server.url}/v1/events`;
-  const told = listen(`${url}?from=2`, 6);
+  const reported = listen(`${url}?from=2`, 6);
   setTimeout(() => grow(4), 50);
-  t.match(await told, [
+  t.match(await reported, [
     { type: "receipt", height: 2, sender: sender?.id },
     { type: "block", height: 2 },
     { type: "receipt", height: 3 },

@@ -9,7 +9,7 @@ import type { TransactionLocation } from "../../../storage/interface.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { flawOf } from "./described.ts";
+import { findError } from "./described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, hex, isFailure, judges } from "./fake_core.ts";
 
 const sender = accountFromSeed(new Uint8Array(32).fill(7));
@@ -25,7 +25,7 @@ function block(operations: readonly Operation[] = PAYMENTS): StoredBlock {
   return { ...stored, block: { ...stored.block, transactions: [made.transaction.bytes] } };
 }
 
-judges.push(flawOf);
+judges.push(findError);
 
 t.test("GET /v1/accounts/:id/history: what names the account of each transaction, and where the next page begins", async (t) => {
   const asked: unknown[] = [];

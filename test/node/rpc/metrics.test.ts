@@ -68,14 +68,14 @@ t.test("X8: GET /metrics and /v1/status: name a validator with other markets", a
 });
 
 t.test("alerts and board: ask only for what a node tells", async (t) => {
-  const told = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+/gm));
+  const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+/gm));
   // On chains with sealed transactions.
-  told.add("sealstone_unopened_blocks");
+  reported.add("sealstone_unopened_blocks");
   for (const file of ["alerts.yaml", "board.json"]) {
     const asked = new Set(readFileSync(join(OPERATE, file), "utf8").match(/\b(sealstone|process|nodejs)_[a-z_\d]+/g));
     t.ok(asked.size > 3);
     t.same(
-      [...asked].filter((name) => !told.has(name)),
+      [...asked].filter((name) => !reported.has(name)),
       [],
       file,
     );

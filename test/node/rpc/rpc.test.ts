@@ -13,7 +13,7 @@ import { type AccountId, Height } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
-import { flawOf } from "./described.ts";
+import { findError } from "./described.ts";
 import {
   appOf,
   BLOCK_HASH,
@@ -31,7 +31,7 @@ import {
   ROOT,
 } from "./fake_core.ts";
 
-judges.push(flawOf);
+judges.push(findError);
 
 t.test("POST /v1/transactions: bytes that are taken, 202 with the hash", async (t) => {
   const seen: Uint8Array[] = [];

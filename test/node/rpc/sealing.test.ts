@@ -9,7 +9,7 @@ import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
-import { flawOf } from "./described.ts";
+import { findError } from "./described.ts";
 import { appOf, BLOCK_HASH, call, certificate, fakeCore, HASH, header, hex, isFailure, judges } from "./fake_core.ts";
 
 const KEY_ID = hex("0a") as KeyId;
@@ -35,7 +35,7 @@ const liveKey: SealingAnswer = {
   certificate,
 };
 
-judges.push(flawOf);
+judges.push(findError);
 
 t.test("GET /v1/sealing: the key with header and certificate, as the client reads them", async (t) => {
   const { status, body } = await call(appOf({ sealing: () => liveKey }), "/v1/sealing");

@@ -3,7 +3,7 @@
 import t from "tap";
 import type { FinalityEntry, ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../../../engine/sealing/keygen/interface.ts";
-import { createSealingAnswer, describeKeygen } from "../../../node/rpc/readers/sealing_response.ts";
+import { createSealingResponse, describeKeygen } from "../../../node/rpc/readers/sealing_response.ts";
 import type { Block } from "../../../types/blocks/block.ts";
 import { Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
@@ -31,7 +31,7 @@ const live: LiveSealingKey = {
 /** A node whose blocks from `firstNamed` on name the key; those at `proven` heights have a certificate of their own. */
 function nodeOf(chain: { finalHeight: number; firstNamed: number; proven: readonly number[]; hasKey: boolean; isOff?: boolean }) {
   const reads: number[] = [];
-  const answer = createSealingAnswer({
+  const answer = createSealingResponse({
     suite: 1,
     replica: {
       get sealingKey() {
@@ -56,13 +56,13 @@ function nodeOf(chain: { finalHeight: number; firstNamed: number; proven: readon
   return { answer, reads, chain };
 }
 
-t.test("createSealingAnswer: a chain without sealing, off; no key yet, whose move it is", async (t) => {
+t.test("createSealingResponse: a chain without sealing, off; no key yet, whose move it is", async (t) => {
   t.same(nodeOf({ finalHeight: 3, firstNamed: 9, proven: [], hasKey: false, isOff: true }).answer(), { type: "off" });
   const generating = nodeOf({ finalHeight: 3, firstNamed: 9, proven: [1, 2, 3], hasKey: false }).answer();
   t.match(generating, { type: "generating", detail: "making the sealing key: 2 deals are final, 3 are needed; waiting for v1, v3" });
 });
 
-t.test("createSealingAnswer: the newest header that names the key and has a certificate of its own; looked for once", async (t) => {
+t.test("createSealingResponse: the newest header that names the key and has a certificate of its own; looked for once", async (t) => {
   const node = nodeOf({ finalHeight: 6, firstNamed: 7, proven: [5, 6], hasKey: true });
   t.match(node.answer(), { type: "generating", detail: /first final block that names it/ }, "no header names it yet");
   node.chain.finalHeight = 8;
@@ -95,7 +95,7 @@ t.test("describeKeygen: every phase, one sentence", async (t) => {
   t.match(describeKeygen({ ...dealing, phase: "live", ownShare: "lost" }), /has no share of it/);
 });
 
-t.test("E3, E17: createSealingAnswer: the key as it was made, by a header below the pause, then by one of the new epoch", async (t) => {
+t.test("E3, E17: createSealingResponse: the key as it was made, by a header below the pause, then by one of the new epoch", async (t) => {
   const sealingKey = { ...live, key: { ...live.key, threshold: 5 }, handed: { epoch: Epoch.of(1), origin: live.key } };
   const headerAt = (height: number) => ({ height, epoch: height > 30 ? 1 : 0, keyId: height > 10 && height < 33 ? ZERO_HASH : keyId });
   const store = {
@@ -103,7 +103,7 @@ t.test("E3, E17: createSealingAnswer: the key as it was made, by a header below 
     finality: () => ({ blockHash: "own", certificate: { ballot: { blockHash: "own" } } }) as unknown as FinalityEntry,
     blockAt: (height: Height) => ({ header: headerAt(height) }) as unknown as Block,
   };
-  const answer = createSealingAnswer({
+  const answer = createSealingResponse({
     suite: 1,
     replica: { sealingKey, status: { sealing: { keygen: dealing } } as ReplicaStatus },
     store,

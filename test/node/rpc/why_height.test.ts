@@ -7,10 +7,10 @@ import { explainViews } from "../../../node/rpc/diagnostics/why_height.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { Height, type Moment } from "../../../types/ids.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
-import { flawOf } from "./described.ts";
+import { findError } from "./described.ts";
 import { appOf, call, HASH, isFailure, judges } from "./fake_core.ts";
 
-judges.push(flawOf);
+judges.push(findError);
 
 const EQUAL = [1, 1, 1, 1].map((weight) => ({ weight }));
 const at = (ms: number): Moment => ({ nowMs: ms, wallMs: 1_000_000 + ms }) as Moment;
@@ -38,13 +38,13 @@ t.test("explainViews: a lost view, then a block that one validator did not vote 
     ...[3, 0, 1].map((validator, index) => [111 + index, votes(3, "vote", validator)] as const),
     ...[3, 0, 1].map((validator, index) => [120 + index, votes(3, "commit", validator)] as const),
   );
-  const told = explainViews(views.viewsOf(Height.of(2)) ?? [], EQUAL);
-  t.equal(told.tookMs, 22);
-  t.same(told.why, [
+  const reported = explainViews(views.viewsOf(Height.of(2)) ?? [], EQUAL);
+  t.equal(reported.tookMs, 22);
+  t.same(reported.why, [
     "view 2: no proposal came; v0, v1, v3 gave it up after 3 ms",
     "view 3: v3 proposed height 2 after 10 ms, had its votes after 13 ms and was final after 22 ms; no commit vote came from v2",
   ]);
-  t.match(told.views, [
+  t.match(reported.views, [
     { view: 2, proposal: null, timeoutsMs: { 0: 0, 1: 1, 3: 3 } },
     { view: 3, votesMs: { 3: 11, 0: 12, 1: 13 } },
   ]);

@@ -58,7 +58,7 @@ const opening = (height: number, isFinal: boolean) => ({
   waitingFor: [ValidatorIndex.of(2)],
 });
 const unopened = { openings: [opening(14, false), opening(15, true), opening(16, true)] } as unknown as ReplicaStatus["sealing"];
-const heard = (kind: VoteKind, ...indices: number[]): ReplicaStatus["awaitedVotes"] => ({
+const observed = (kind: VoteKind, ...indices: number[]): ReplicaStatus["awaitedVotes"] => ({
   kind,
   view: View.of(kind === "commit" ? 16 : 17),
   from: indices.map((index) => ValidatorIndex.of(index)),
@@ -88,15 +88,15 @@ t.test("whyNotFinal: each state of a node, one plain sentence that names whose m
     ["own proposal", view({ leader: ValidatorIndex.of(0) }), /waiting for this node to propose/],
     ["lost views", view({ consecutiveTimeouts: 2 }), /v1 to propose, after 2 lost views/],
     ["body", view({ waitingFor: "body" }), /transactions of v1's proposal that have not arrived/],
-    ["votes", view({ waitingFor: "votes", awaitedVotes: heard("vote", 0, 2) }), /weight 2 of the 3 needed voted, not yet v1, v3$/],
+    ["votes", view({ waitingFor: "votes", awaitedVotes: observed("vote", 0, 2) }), /weight 2 of the 3 needed voted, not yet v1, v3$/],
     [
       "timeouts",
-      view({ waitingFor: "timeouts", awaitedVotes: heard("timeout", 0, 2) }),
+      view({ waitingFor: "timeouts", awaitedVotes: observed("timeout", 0, 2) }),
       /leader v1 is silent or failed; weight 2 of the 3 needed gave up the view, not yet v1, v3$/,
     ],
     [
       "commit votes",
-      view({ waitingFor: "votes", awaitedVotes: heard("commit", 0, 2) }),
+      view({ waitingFor: "votes", awaitedVotes: observed("commit", 0, 2) }),
       /^view 17: weight 2 of the 3 needed made the certified block of view 16 final, not yet v1, v3$/,
     ],
     [
@@ -122,9 +122,9 @@ t.test("whyNotFinal: each state of a node, one plain sentence that names whose m
     ["starting", view({ waitingFor: "start" }), /^starting: asks the others what they hold of this validator's signatures$/],
   ];
   for (const [name, state, expected] of cases) {
-    const sentence = whyNotFinal(state);
-    if (expected === null) t.equal(sentence, null, name);
-    else t.match(sentence, expected, name);
+    const message = whyNotFinal(state);
+    if (expected === null) t.equal(message, null, name);
+    else t.match(message, expected, name);
   }
 });
 

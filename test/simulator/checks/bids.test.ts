@@ -50,7 +50,7 @@ function builtBlock({ content: change, bid: spoil, block: alter, label, hasBundl
   return alter?.(block) ?? block;
 }
 
-function flawOf(change: Change, { takesBuilders = true, hasKey = true } = {}): string | undefined {
+function findError(change: Change, { takesBuilders = true, hasKey = true } = {}): string | undefined {
   const checker = createBidsChecker(cluster, { takesBuilders });
   const keyLive: Untimed = {
     type: "keyLive",
@@ -66,9 +66,12 @@ function flawOf(change: Change, { takesBuilders = true, hasKey = true } = {}): s
 }
 
 t.test("bids: a built block as it should be, with a bundle and without, and one that its proposer built: silent", async (t) => {
-  t.equal(flawOf({}), undefined);
-  t.equal(flawOf({ hasBundle: true }), undefined);
-  t.equal(flawOf({ block: ({ header, ...block }) => ({ ...block, header: { ...header, bidHash: NO_BID }, bid: undefined }) }), undefined);
+  t.equal(findError({}), undefined);
+  t.equal(findError({ hasBundle: true }), undefined);
+  t.equal(
+    findError({ block: ({ header, ...block }) => ({ ...block, header: { ...header, bidHash: NO_BID }, bid: undefined }) }),
+    undefined,
+  );
 });
 
 const FLAWS: readonly (readonly [string, Change, RegExp])[] = [
@@ -102,7 +105,7 @@ const FLAWS: readonly (readonly [string, Change, RegExp])[] = [
 ];
 
 t.test("bids: each flaw by itself fires", async (t) => {
-  for (const [name, change, words] of FLAWS) t.match(flawOf(change), words, name);
-  t.match(flawOf({}, { takesBuilders: false }), /on a chain that takes none/);
-  t.match(flawOf({ hasBundle: true }, { hasKey: false }), /a key that nobody has/);
+  for (const [name, change, words] of FLAWS) t.match(findError(change), words, name);
+  t.match(findError({}, { takesBuilders: false }), /on a chain that takes none/);
+  t.match(findError({ hasBundle: true }, { hasKey: false }), /a key that nobody has/);
 });

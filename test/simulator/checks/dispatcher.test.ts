@@ -30,10 +30,10 @@ t.test("createDispatcher: an interest names all facts of a type, or those with o
     ],
   ];
   for (const [interests, expected] of cases) {
-    const heard: number[] = [];
-    const checker: Checker = { invariant: "bounds", interests, observe: (fact) => void heard.push(FACTS.indexOf(fact)) };
+    const observed: number[] = [];
+    const checker: Checker = { invariant: "bounds", interests, observe: (fact) => void observed.push(FACTS.indexOf(fact)) };
     const dispatch = createDispatcher([checker], { validators: 2, report: () => t.fail("nothing is violated") });
     for (const fact of [...FACTS, ...FACTS]) dispatch(fact);
-    t.same(heard, [...expected, ...expected], interests.join(", "));
+    t.same(observed, [...expected, ...expected], interests.join(", "));
   }
 });

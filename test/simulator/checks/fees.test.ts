@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
-import { createFeesChecker, DEAR_MULTIPLE } from "../../../simulator/checks/fees.ts";
+import { createFeesChecker, HIGH_FEE_MULTIPLE } from "../../../simulator/checks/fees.ts";
 import { KEYGEN_PER_VALIDATOR } from "../../../simulator/checks/pool.ts";
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
 import { feeOf } from "../../../simulator/workload/genesis.ts";
@@ -91,17 +91,21 @@ const refuses = (name: string, code = "poolFull"): Untimed => {
 };
 
 t.test("M5 fees: a dear transaction without a place while there are fewer such than places, fires", async (t) => {
-  const dear = submits("a", DEAR_MULTIPLE);
-  t.match(firstViolation(checker(), [dear, refuses("a")]), { invariant: "bounds", validators: [0] });
-  t.equal(firstViolation(checker(), [dear, refuses("a", "senderLimit")]), undefined);
-  t.equal(firstViolation(checker(), [submits("a", DEAR_MULTIPLE - 1), refuses("a")]), undefined, "not dear");
-  t.equal(firstViolation(checker({ places: 1 }), [dear, submits("b", DEAR_MULTIPLE), refuses("a")]), undefined, "all places may be dear");
+  const highFee = submits("a", HIGH_FEE_MULTIPLE);
+  t.match(firstViolation(checker(), [highFee, refuses("a")]), { invariant: "bounds", validators: [0] });
+  t.equal(firstViolation(checker(), [highFee, refuses("a", "senderLimit")]), undefined);
+  t.equal(firstViolation(checker(), [submits("a", HIGH_FEE_MULTIPLE - 1), refuses("a")]), undefined, "not dear");
+  t.equal(
+    firstViolation(checker({ places: 1 }), [highFee, submits("b", HIGH_FEE_MULTIPLE), refuses("a")]),
+    undefined,
+    "all places may be dear",
+  );
 });
 
 t.test(
   "M5 fees: a dear transaction without a place where the key generation may have taken all, silent until there is a key",
   async (t) => {
-    const dear = submits("a", DEAR_MULTIPLE);
+    const highFee = submits("a", HIGH_FEE_MULTIPLE);
     const executes = (keyId: string): Untimed => {
       return {
         type: "finalized",
@@ -111,7 +115,7 @@ t.test(
     };
     const starts: Untimed = { type: "started", validator: 0, life: 2, finalHeight: 0, isSigning: false };
     const judge = (places: number, ...facts: readonly Untimed[]) =>
-      firstViolation(checker({ places, isSealing: true }), [dear, ...facts, refuses("a")]);
+      firstViolation(checker({ places, isSealing: true }), [highFee, ...facts, refuses("a")]);
     const fired = { invariant: "bounds", validators: [0] };
     const places = KEYGEN_PER_VALIDATOR * cluster.weights.length;
     t.equal(judge(places), undefined, "no block yet");

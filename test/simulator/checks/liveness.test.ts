@@ -7,7 +7,7 @@ import type { Checker } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
 import { createGrowthChecker } from "../../../simulator/checks/growth.ts";
 import { createNoCrashChecker } from "../../../simulator/checks/no_crash.ts";
-import { createNoProgressWhenCutChecker } from "../../../simulator/checks/no_progress_when_cut.ts";
+import { createNoProgressWithoutQuorumChecker } from "../../../simulator/checks/no_progress_without_quorum.ts";
 import { createProgressChecker } from "../../../simulator/checks/progress.ts";
 import { createQuorum, isQuorumOf } from "../../../simulator/checks/quorum.ts";
 import { createReach } from "../../../simulator/checks/reach.ts";
@@ -57,7 +57,7 @@ const PARTITION: FaultAction = {
 };
 
 t.test("noProgressWhenCut: final by commit votes that were cast behind the cut, fires; cast before it, silent", async (t) => {
-  const checker = (): Checker => createNoProgressWhenCutChecker(cluster);
+  const checker = (): Checker => createNoProgressWithoutQuorumChecker(cluster);
   const votes = [commits(0, FIRST), commits(1, FIRST), commits(2, FIRST)];
   const cut = fault(0, PARTITION);
   t.match(
@@ -74,19 +74,19 @@ t.test("noProgressWhenCut: final by commit votes that were cast behind the cut, 
 t.test("noProgressWhenCut: a group whose certificate is no quorum, fires even by itself", async (t) => {
   const light = { ...FIRST, commit: fixture.certificate(ballotOf("commit", FIRST.header), [0, 1]) };
   const facts = [...start, fault(0, PARTITION), commits(0, FIRST), commits(1, FIRST), saves(0, light)];
-  t.match(firstViolation(createNoProgressWhenCutChecker(cluster), facts)?.detail, /a weight of 2 of 4 can have reached it\.$/);
+  t.match(firstViolation(createNoProgressWithoutQuorumChecker(cluster), facts)?.detail, /a weight of 2 of 4 can have reached it\.$/);
 });
 
 t.test("reach: what may have been heard over hops, one-way cuts, bridges, crashes, and Byzantine validators", async (t) => {
-  const heard = (facts: readonly Untimed[], world = worldOf()): ((to: number, from: number) => number) => {
+  const observed = (facts: readonly Untimed[], world = worldOf()): ((to: number, from: number) => number) => {
     const reach = createReach(world.cluster);
     for (const fact of timed([...start, ...facts])) reach.observe(fact);
     return reach.heardUntilUs;
   };
   const connected = Number.POSITIVE_INFINITY;
-  const oneWay = heard([fault(0, { type: "cut", from: [0], to: [1, 2, 3] })]);
+  const oneWay = observed([fault(0, { type: "cut", from: [0], to: [1, 2, 3] })]);
   t.same([oneWay(1, 0), oneWay(0, 1)], [5_000, connected]);
-  const bridge = heard([
+  const bridge = observed([
     fault(0, {
       type: "partition",
       groups: [
@@ -96,17 +96,17 @@ t.test("reach: what may have been heard over hops, one-way cuts, bridges, crashe
     }),
   ]);
   t.same([bridge(0, 2), bridge(0, 3)], [connected, 5_000], "over a member of both groups");
-  const later = heard([fault(0, PARTITION), fault(1, { type: "partition", groups: [[0, 1, 2], [3]] }), fault(0, PARTITION, "end")]);
+  const later = observed([fault(0, PARTITION), fault(1, { type: "partition", groups: [[0, 1, 2], [3]] }), fault(0, PARTITION, "end")]);
   t.equal(later(0, 3), 6_000, "2 heard 3 until then, and passes it on");
-  const crashed = heard([stopped(3)]);
+  const crashed = observed([stopped(3)]);
   t.same([crashed(0, 3), crashed(3, 0)], [5_000, 5_000]);
-  t.equal(heard([stopped(3), started(3, { life: 2 })])(0, 3), connected);
-  const byName = heard([
+  t.equal(observed([stopped(3), started(3, { life: 2 })])(0, 3), connected);
+  const byName = observed([
     fault(0, PARTITION),
     fault(1, { type: "message", message: { from: 2, to: 0, kind: "vote", view: 1, nth: 0 }, delaysMs: [1] }),
   ]);
   t.equal(byName(1, 3), connected, "a named message passes");
-  t.equal(heard([fault(0, PARTITION)], worldOf({ byzantineValidators: [1, 2] }))(0, 3), connected, "Byzantine validators conspire");
+  t.equal(observed([fault(0, PARTITION)], worldOf({ byzantineValidators: [1, 2] }))(0, 3), connected, "Byzantine validators conspire");
 });
 
 t.test("progress: the core does not gain its heights within its views, fires; in time, silent", async (t) => {

@@ -3,7 +3,7 @@
 import t from "tap";
 import type { Checker } from "../../../simulator/checks/checker.ts";
 import { createCommitExcludesTimeoutChecker } from "../../../simulator/checks/commit_excludes_timeout.ts";
-import { createHeardFirstChecker } from "../../../simulator/checks/heard_first.ts";
+import { createDoubleSignCheckChecker } from "../../../simulator/checks/double_sign_check.ts";
 import { createNoHonestAccusedChecker } from "../../../simulator/checks/no_honest_accused.ts";
 import { createOneCertificateChecker } from "../../../simulator/checks/one_certificate.ts";
 import { createRecordedFirstChecker } from "../../../simulator/checks/recorded_first.ts";
@@ -309,13 +309,13 @@ t.test(
 
 t.test("R16, R17 heardFirst: a signature that nobody was heard before, or after a stop, each fires; otherwise silent", async (t) => {
   const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
-  const heard = (facts: readonly Untimed[]): string | undefined => firstViolation(createHeardFirstChecker(cluster), facts)?.detail;
+  const observed = (facts: readonly Untimed[]): string | undefined => firstViolation(createDoubleSignCheckChecker(cluster), facts)?.detail;
   const enough = [started(1), tells(0, 1), tells(2, 1)];
-  t.equal(heard([...enough, votes(1, LEFT)]), undefined);
-  t.match(heard([started(1), votes(1, LEFT)]), /signs after its start although nobody told/);
-  t.match(heard([started(1), tells(0, 1), tells(0, 1), timesOut(1, 1)]), /although only 0 told/);
-  t.match(heard([...enough, votes(1, LEFT), started(1, { life: 2 }), commits(1, LEFT)]), /although nobody told/, "in each life");
-  t.match(heard([...enough, saved(1, { stop }), proposes(1, LEFT.proposal)]), /signs although it had stopped/);
-  t.match(heard([saved(1, { stop }), ...enough, votes(1, LEFT)]), /signs although it had stopped/, "over a restart");
-  t.equal(heard([...enough, saved(1, { stop }), saved(1, { stop: { type: "resumed" } }), votes(1, LEFT)]), undefined);
+  t.equal(observed([...enough, votes(1, LEFT)]), undefined);
+  t.match(observed([started(1), votes(1, LEFT)]), /signs after its start although nobody told/);
+  t.match(observed([started(1), tells(0, 1), tells(0, 1), timesOut(1, 1)]), /although only 0 told/);
+  t.match(observed([...enough, votes(1, LEFT), started(1, { life: 2 }), commits(1, LEFT)]), /although nobody told/, "in each life");
+  t.match(observed([...enough, saved(1, { stop }), proposes(1, LEFT.proposal)]), /signs although it had stopped/);
+  t.match(observed([saved(1, { stop }), ...enough, votes(1, LEFT)]), /signs although it had stopped/, "over a restart");
+  t.equal(observed([...enough, saved(1, { stop }), saved(1, { stop: { type: "resumed" } }), votes(1, LEFT)]), undefined);
 });

@@ -119,8 +119,8 @@ t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and cod
   function audit(lie: (block: FinalizedBlock) => Partial<FinalizedBlock>): string | undefined {
     const [outcomes] = createAuditor({ cluster, scenario, genesis, chainId });
     for (const fact of facts) {
-      const told = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
-      const violation = outcomes?.observe(told);
+      const reported = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
+      const violation = outcomes?.observe(reported);
       if (violation !== undefined) return violation.detail;
     }
     return undefined;

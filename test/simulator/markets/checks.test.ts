@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
-import { flawOfMarkets } from "../../../simulator/markets/checks.ts";
+import { findMarketsError } from "../../../simulator/markets/checks.ts";
 import { beginningOfTrade, comparedGenesis, TRADERS } from "../../../simulator/markets/compared_chain.ts";
 import type { MarketsModel } from "../../../simulator/markets/model.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
@@ -34,10 +34,10 @@ function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: Marke
   return { ledger, markets };
 }
 
-t.test("flawOfMarkets: nothing is wrong, nothing is found", async (t) => {
+t.test("findMarketsError: nothing is wrong, nothing is found", async (t) => {
   const { ledger, markets } = tradedLedger();
   t.equal(markets.orders.all().length, 2);
-  t.equal(flawOfMarkets(ledger), undefined);
+  t.equal(findMarketsError(ledger), undefined);
 });
 
 const BROKEN: readonly (readonly [rule: string, breakIt: (markets: MarketsModel) => void])[] = [
@@ -61,9 +61,9 @@ const BROKEN: readonly (readonly [rule: string, breakIt: (markets: MarketsModel)
 ];
 
 for (const [rule, breakIt] of BROKEN) {
-  t.test(`flawOfMarkets: ${rule} is broken, it is named`, async (t) => {
+  t.test(`findMarketsError: ${rule} is broken, it is named`, async (t) => {
     const { ledger, markets } = tradedLedger();
     breakIt(markets);
-    t.match(flawOfMarkets(ledger), new RegExp(`^${rule}:`));
+    t.match(findMarketsError(ledger), new RegExp(`^${rule}:`));
   });
 }

@@ -8,10 +8,10 @@ import t from "tap";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
-import { type HuntResult, huntMutant, replayCommand } from "../../../simulator/mutants/hunting.ts";
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+import { type MutationResult, replayCommand, runMutant } from "../../../simulator/mutants/mutation_run.ts";
 import { MUTANTS_USAGE, type MutantOptions, parseMutantOptions } from "../../../simulator/mutants/options.ts";
-import { parseHuntEvent } from "../../../simulator/mutants/protocol.ts";
+import { parseMutationEvent } from "../../../simulator/mutants/protocol.ts";
 import { describeResult, describeSummary, eventOf, summaryOf } from "../../../simulator/mutants/report.ts";
 import { findMutant, MUTANTS } from "../../../simulator/mutants/table.ts";
 
@@ -29,13 +29,13 @@ function optionsOf(...args: readonly string[]): MutantOptions {
   return parsed.options;
 }
 
-t.test("PB5: huntMutant: the canary, found by a case that passes without it", async (t) => {
-  const result = await huntMutant(mutantOf(CANARY), CANARY_SECONDS);
+t.test("PB5: runMutant: the canary, found by a case that passes without it", async (t) => {
+  const result = await runMutant(mutantOf(CANARY), CANARY_SECONDS);
   t.match(result, { outcome: "killed", found: { finding: { kind: /./, invariant: /./, detail: /./ } } });
   t.ok(result.cases >= 1 && result.seconds > 0);
 });
 
-t.test("huntMutant: a bug that does not fit the sources, an environment failure that names it", async (t) => {
+t.test("runMutant: a bug that does not fit the sources, an environment failure that names it", async (t) => {
   const stranger: Mutant = {
     name: "not-in-the-table",
     rule: "R1",
@@ -45,7 +45,7 @@ t.test("huntMutant: a bug that does not fit the sources, an environment failure 
     replace: "b",
     what: "Nothing.",
   };
-  await t.rejects(huntMutant(stranger, 1), { code: "environment", message: /not-in-the-table/ });
+  await t.rejects(runMutant(stranger, 1), { code: "environment", message: /not-in-the-table/ });
 });
 
 /** What a process with this bug planted, or none, answers. */
@@ -89,13 +89,13 @@ t.test("parseMutantOptions: every mistake is named with what is allowed", async 
   }
 });
 
-t.test("parseHuntEvent: events are read, other lines are not", async (t) => {
+t.test("parseMutationEvent: events are read, other lines are not", async (t) => {
   const event = { type: "case", case: { index: 3, name: "seed 2", replay: ["scripts/simulate.ts", "--seed", "2"] } } as const;
-  t.same(parseHuntEvent(JSON.stringify(event)), event);
-  for (const line of ["", "hello", "{", '{"type":"other"}', "null", "[1]"]) t.equal(parseHuntEvent(line), undefined, line);
+  t.same(parseMutationEvent(JSON.stringify(event)), event);
+  for (const line of ["", "hello", "{", '{"type":"other"}', "null", "[1]"]) t.equal(parseMutationEvent(line), undefined, line);
 });
 
-const found = (name: string, seconds: number): HuntResult => ({
+const found = (name: string, seconds: number): MutationResult => ({
   mutant: mutantOf(name),
   outcome: "killed",
   seconds,
@@ -108,7 +108,7 @@ const found = (name: string, seconds: number): HuntResult => ({
   stuckIn: undefined,
 });
 
-const lost = (name: string): HuntResult => ({ ...found(name, 9), outcome: "survived", found: undefined });
+const lost = (name: string): MutationResult => ({ ...found(name, 9), outcome: "survived", found: undefined });
 
 t.test("summaryOf: killed and survived are counted, the median is of those that were killed", async (t) => {
   const [one, two, three] = ["votes-again", "votes-after-timeout", "votes-without-body"] as const;

@@ -6,7 +6,7 @@ import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { PLAYBILL } from "../../../simulator/epochs/playbill.ts";
+import { PLAYBILL } from "../../../simulator/epochs/catalog.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {
   type Edit,
@@ -53,7 +53,18 @@ t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file sti
   }
 });
 
-const SPECIFIED = ["consensus", "ledger", "mempool", "sealing", "builder", "replica", "node", "storage", "ledger/markets", "client"];
+const SPECIFIED = [
+  "consensus",
+  "ledger",
+  "engine/mempool",
+  "engine/sealing",
+  "engine/builder",
+  "engine/replica",
+  "node",
+  "storage",
+  "ledger/markets",
+  "client",
+];
 
 /** Rules open a heading or a list item with their id. */
 const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ |- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");
@@ -68,7 +79,7 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
   for (const { name, rule, what, needs } of MUTANTS) {
     t.match(name, /^[a-z]+(-[a-z]+)*$/, name);
     t.ok(ruleIds.has(rule), `${name}: ${rule} is a rule of a specification`);
-    for (const sentence of [what, ...(needs === undefined ? [] : [needs])]) t.match(sentence, /^[A-Z].*[^.]\.$/, `${name}: a sentence`);
+    for (const message of [what, ...(needs === undefined ? [] : [needs])]) t.match(message, /^[A-Z].*[^.]\.$/, `${name}: a sentence`);
   }
 });
 

@@ -8,7 +8,7 @@ import { expandSeed } from "../../../simulator/scenario/expand.ts";
 import { SAVE_CONTENTS } from "../../../simulator/scenario/fault_schema.ts";
 import {
   BUILDER_STRATEGIES,
-  DRILL_STRATEGIES,
+  CHAOS_STRATEGIES,
   MESSAGE_KINDS,
   type Scenario,
   STRATEGIES,
@@ -57,7 +57,7 @@ t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are writte
   t.equal(digest.digest("hex").slice(0, 16), DIGEST_OF_FIRST_SEEDS);
 });
 
-const IN_DRILLS_ALONE: ReadonlySet<string> = new Set(DRILL_STRATEGIES);
+const IN_DRILLS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
 /** Sent once per link: they are lost on links whose faults touch all kinds. */
 const ON_START_ALONE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures"]);
 /** Only where validators change, which has stories of its own. */

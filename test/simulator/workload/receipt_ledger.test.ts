@@ -49,8 +49,8 @@ class Counted {
       sealed: model,
     }));
     const open = payloads.map((payload) => ({ hash: world.parse(payload).hash, bytes: world.parse(payload).bytes, payload }));
-    const flaw = this.receipts.take({ header, blockHash: "", transactions: [...sealed, ...open], built: given.built }, receipts);
-    return flaw ?? imbalance(world.model, this.receipts);
+    const error = this.receipts.take({ header, blockHash: "", transactions: [...sealed, ...open], built: given.built }, receipts);
+    return error ?? imbalance(world.model, this.receipts);
   }
 }
 

@@ -207,10 +207,10 @@ export class Sequencer {
       lists: [],
       signature: NO_BYTES,
     };
-    this.#tell(entry, block);
+    this.#notify(entry, block);
   }
 
-  #tell(entry: OperationEntry, block: Block): void {
+  #notify(entry: OperationEntry, block: Block): void {
     const { height, blockHash } = entry;
     const { header } = block;
     const atUs = this.nowUs;

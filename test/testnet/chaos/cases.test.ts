@@ -5,7 +5,7 @@ import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { listLibrary } from "../../../simulator/scenario/library.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
-import { STORIES } from "../../../testnet/chaos/stories/all.ts";
+import { PROCESS_SCENARIOS } from "../../../testnet/chaos/process_scenarios/all.ts";
 
 function casesOf(...args: readonly string[]) {
   const parsed = parseChaosOptions(args, "node");
@@ -39,7 +39,7 @@ t.test("readCases: mistakes, each with what to do", async (t) => {
 });
 
 t.test("STORIES: names of their own, and a sentence each", async (t) => {
-  const names = [...listLibrary(), ...STORIES].map(({ name }) => name);
+  const names = [...listLibrary(), ...PROCESS_SCENARIOS].map(({ name }) => name);
   t.equal(new Set(names).size, names.length);
-  for (const { purpose } of STORIES) t.match(purpose, /^[A-Z].{20,}\.$/);
+  for (const { purpose } of PROCESS_SCENARIOS) t.match(purpose, /^[A-Z].{20,}\.$/);
 });

@@ -1,8 +1,8 @@
 /** The command line of `npm run chaos`, and what a run on real processes is judged by. */
 
 import t from "tap";
-import { createCutCheck } from "../../../testnet/chaos/cut_check.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
+import { createPartitionCheck } from "../../../testnet/chaos/partition_check.ts";
 import { createRecovery } from "../../../testnet/chaos/recovery.ts";
 
 const parse = (...args: readonly string[]) => parseChaosOptions(args, "node");
@@ -79,8 +79,8 @@ t.test("createRecovery: from the end of the last fault in force to the next fina
   t.match(recovery, { isOver: true, longestMs: 300 });
 });
 
-t.test("createCutCheck: a new final block without a quorum, found after the grace, and never where there is a quorum", async (t) => {
-  const check = createCutCheck(1_000);
+t.test("createPartitionCheck: a new final block without a quorum, found after the grace, and never where there is a quorum", async (t) => {
+  const check = createPartitionCheck(1_000);
   const observe = (canDecide: boolean, finalHeight: number, nowMs: number, state: "killed" | "up" = "killed"): void =>
     check.observe({ canDecide, finalHeight, validators: [{ state, finalHeight: null }] }, nowMs);
   observe(false, 5, 0);
@@ -92,7 +92,7 @@ t.test("createCutCheck: a new final block without a quorum, found after the grac
   t.same(check.findings, [], "who comes back may show what was final before");
   observe(false, 10, 4_300);
   t.match(check.findings, [{ invariant: "noProgressWhenCut", kind: "safety", detail: /^height 10 became final 1100 ms after/ }]);
-  const slow = createCutCheck(1_000);
+  const slow = createPartitionCheck(1_000);
   const answer = (finalHeight: number, nowMs: number, shown: number | null): void =>
     slow.observe({ canDecide: false, finalHeight, validators: [{ state: "up", finalHeight: shown }] }, nowMs);
   answer(5, 0, null);

@@ -26,7 +26,7 @@ const directory = await mkdtemp(join(tmpdir(), "ss-"));
 const root = join(directory, `sealstone-testnets-${userInfo().uid}`);
 t.teardown(() => rm(directory, { recursive: true, force: true }));
 
-function tell(...words: readonly string[]): Promise<Answer> {
+function notify(...words: readonly string[]): Promise<Answer> {
   const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", [...words, "--json"]);
   const { NODE_OPTIONS: _, ...own } = process.env;
   const options = { cwd: PROJECT_ROOT, env: { ...own, ...env, TMPDIR: directory }, timeout: COMMAND_MS_MAX };
@@ -38,7 +38,7 @@ function tell(...words: readonly string[]): Promise<Answer> {
   });
 }
 
-const statusNow = async (): Promise<LiveStatus> => (await tell("status")).result as unknown as LiveStatus;
+const statusNow = async (): Promise<LiveStatus> => (await notify("status")).result as unknown as LiveStatus;
 
 async function finalAbove(height: number): Promise<LiveStatus> {
   const untilMs = performance.now() + FINAL_MS_MAX;
@@ -62,30 +62,30 @@ t.test(
   "TN9: up, two against two, nothing final; heal, final again and traders trade; a full node joins, connections break; down, nothing is left",
   async (t) => {
     try {
-      const up = await tell("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
+      const up = await notify("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
       t.match(up, { exitCode: 0, result: { type: "up", name: "halves", isFinal: true, dashboard: /^http:/ } });
-      t.match(await tell("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
+      t.match(await notify("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
       // What was under way when the links were cut may still become final.
       await new Promise((resolve) => setTimeout(resolve, STILL_MS / 3));
       const { finalHeight } = await statusNow();
       await new Promise((resolve) => setTimeout(resolve, STILL_MS));
       const halved = await statusNow();
       t.match(halved, { finalHeight, isFinal: false, faults: [{ fault: "partition 0,1/2,3" }], why: /\{0, 1\} \{2, 3\}/ });
-      t.equal((await tell("heal")).exitCode, 0);
+      t.equal((await notify("heal")).exitCode, 0);
       const healed = await finalAbove(finalHeight);
       t.match(healed, { isFinal: true, faults: { length: 0 }, why: null });
       const { origin } = new URL(String(up.result.dashboard));
       await tradedAbove(origin, healed.finalHeight);
       const lent = await fetch(`${origin}/account`, { method: "POST", headers: { origin } });
       t.match(await lent.json(), { seed: /^[0-9a-f]{64}$/ }, "the page that breaks it trades as well");
-      t.match(await tell("pause", "7"), { exitCode: 1, result: { type: "failed", code: "usage", message: /there are 0 to 3/ } });
-      t.match(await tell("add"), { exitCode: 0, result: { done: /^full node f0 has joined/ } });
-      t.match(await tell("reset", "all"), { exitCode: 0, result: { done: /broken off/ } });
+      t.match(await notify("pause", "7"), { exitCode: 1, result: { type: "failed", code: "usage", message: /there are 0 to 3/ } });
+      t.match(await notify("add"), { exitCode: 0, result: { done: /^full node f0 has joined/ } });
+      t.match(await notify("reset", "all"), { exitCode: 0, result: { done: /broken off/ } });
       t.match(await finalAbove(healed.finalHeight), { guests: [{ guest: "f0", state: "up" }] });
       // A process that stands still ends as well.
-      t.equal((await tell("pause", "3")).exitCode, 0);
+      t.equal((await notify("pause", "3")).exitCode, 0);
     } finally {
-      t.match(await tell("down"), { exitCode: 0, result: { done: /nothing of it is left/ } });
+      t.match(await notify("down"), { exitCode: 0, result: { done: /nothing of it is left/ } });
     }
     t.same(await readdir(root), [], "no file is left");
   },

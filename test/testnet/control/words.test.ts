@@ -52,13 +52,13 @@ t.test("commandOf: every command, the faults of scenario files", async (t) => {
 });
 
 t.test("outcomeOf: what is over is over, but for the distrust that misconduct leaves", async (t) => {
-  const told = (text: string): string => {
+  const reported = (text: string): string => {
     const command = typed(text);
     return command.type === "fault" ? outcomeOf(command) : "";
   };
-  t.match(told("byzantine 3 silent"), /in force$/);
-  t.match(told("byzantine 3 honest"), /is over; validators that it has wronged take little from it for up to 60 s more$/);
-  t.match(told("drop 0-3 0%"), /is over$/);
+  t.match(reported("byzantine 3 silent"), /in force$/);
+  t.match(reported("byzantine 3 honest"), /is over; validators that it has wronged take little from it for up to 60 s more$/);
+  t.match(reported("drop 0-3 0%"), /is over$/);
 });
 
 t.test("commandOf: the same fault on the same link takes the earlier one's place, on others it does not", async (t) => {
@@ -129,17 +129,17 @@ t.test("LIVE_USAGE: every command is in the help, and every one there is a comma
 });
 
 t.test("commandOf: connections, reset for both ends, lost by one, frozen one way", async (t) => {
-  const told = (text: string) => commandOf(text.split(" "), { validators: 4, kinds: [] });
+  const reported = (text: string) => commandOf(text.split(" "), { validators: 4, kinds: [] });
   const both = [
     { from: [0], to: [3] },
     { from: [3], to: [0] },
   ];
-  t.same(told("reset 0-3"), { type: "connections", act: "reset", label: "reset 0-3", ways: both });
-  t.match(told("half-open 0:3"), { act: "halfOpen", ways: [{ from: [0], to: [3] }] });
-  t.match(told("freeze 0:1,2"), { act: "freeze", ways: [{ from: [0], to: [1, 2] }] });
-  t.throws(() => told("reset"), { code: "usage", message: /reset 0-3/ });
-  t.throws(() => told("freeze 0:9"), { code: "usage", message: /there is no validator/ });
-  t.same(checkCommand(told("reset 0-3"), 4), told("reset 0-3"));
+  t.same(reported("reset 0-3"), { type: "connections", act: "reset", label: "reset 0-3", ways: both });
+  t.match(reported("half-open 0:3"), { act: "halfOpen", ways: [{ from: [0], to: [3] }] });
+  t.match(reported("freeze 0:1,2"), { act: "freeze", ways: [{ from: [0], to: [1, 2] }] });
+  t.throws(() => reported("reset"), { code: "usage", message: /reset 0-3/ });
+  t.throws(() => reported("freeze 0:9"), { code: "usage", message: /there is no validator/ });
+  t.same(checkCommand(reported("reset 0-3"), 4), reported("reset 0-3"));
 });
 
 t.test("commandOf: processes that join", async (t) => {

@@ -6,7 +6,7 @@ import t from "tap";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { createAllStatuses } from "../../../testnet/dashboard/all_statuses.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
-import { createSharedAnswers } from "../../../testnet/dashboard/shared_answers.ts";
+import { createSharedResponses } from "../../../testnet/dashboard/shared_responses.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 
 const TOKEN = "ab".repeat(32);
@@ -47,9 +47,9 @@ t.test("TN14: commands are taken from the own page with the token alone", async 
   const { origin, hash, host } = new URL(dashboard.address);
   t.equal(hash, `#token=${TOKEN}`, "it is in the part of the address that browsers send to nobody");
   const own = { origin, authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
-  const tell = (headers: Record<string, string>, body = '{"command":"kill 1"}') => ask(`${origin}/control`, headers, body);
-  t.same(await tell(own), { status: 200, text: '{"done":"killed"}' });
-  t.match(await tell(own, '{"command":"kill 9"}'), { status: 200, text: /there is no validator 9/ });
+  const notify = (headers: Record<string, string>, body = '{"command":"kill 1"}') => ask(`${origin}/control`, headers, body);
+  t.same(await notify(own), { status: 200, text: '{"done":"killed"}' });
+  t.match(await notify(own, '{"command":"kill 9"}'), { status: 200, text: /there is no validator 9/ });
   for (const wrong of [
     { ...own, authorization: `Bearer ${"00".repeat(32)}` },
     { ...own, authorization: "" },
@@ -58,11 +58,11 @@ t.test("TN14: commands are taken from the own page with the token alone", async 
     { authorization: own.authorization, "content-type": own["content-type"] },
     { ...own, host: "venue.example", origin: "http://venue.example" },
   ]) {
-    t.equal((await tell(wrong)).status, 403);
+    t.equal((await notify(wrong)).status, 403);
   }
-  t.equal((await tell(own, "{")).status, 400);
-  t.equal((await tell(own, `{"command":"${"x".repeat(9_000)}"}`)).status, 400);
-  t.equal((await tell(own, `{"command":"${"x".repeat(9_000_000)}"}`)).status, 400, "an answer, however much is sent");
+  t.equal((await notify(own, "{")).status, 400);
+  t.equal((await notify(own, `{"command":"${"x".repeat(9_000)}"}`)).status, 400);
+  t.equal((await notify(own, `{"command":"${"x".repeat(9_000_000)}"}`)).status, 400, "an answer, however much is sent");
   t.same(performed, ["kill 1", "kill 9"]);
   t.equal((await ask(`${origin}/site.json`, { host: "venue.example" })).status, 403, "by no foreign name");
   t.equal(
@@ -112,9 +112,9 @@ t.test("createAllStatuses: a validator that hangs holds up no other, and what it
   t.equal(await late, "[3,null,null]");
 });
 
-t.test("createSharedAnswers: one question for all who ask within a moment, by key, until something is changed", async (t) => {
+t.test("createSharedResponses: one question for all who ask within a moment, by key, until something is changed", async (t) => {
   let [nowMs, asked] = [0, 0];
-  const shared = createSharedAnswers<number>(() => nowMs);
+  const shared = createSharedResponses<number>(() => nowMs);
   const get = (key: string) => shared.get(key, async () => ++asked);
   t.same(await Promise.all([get("a"), get("a"), get("b")]), [1, 1, 2]);
   nowMs = 1_000;

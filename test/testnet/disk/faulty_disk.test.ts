@@ -12,10 +12,10 @@ import { IDENTITY, scriptedSaves } from "../../storage/fixtures.ts";
 
 async function openFaulty(t: Test) {
   const directory = await mkdtemp(join(tmpdir(), "ss-disk-"));
-  let tell: (faults: readonly FaultInForce[]) => void = () => undefined;
+  let notify: (faults: readonly FaultInForce[]) => void = () => undefined;
   const feed: FaultFeed = {
     follow(onFaults) {
-      tell = onFaults;
+      notify = onFaults;
       onFaults([]);
     },
   };
@@ -27,7 +27,7 @@ async function openFaulty(t: Test) {
   });
   const [first, second, third] = scriptedSaves(3);
   if (first === undefined || second === undefined || third === undefined) throw new Error("three heights make three saves");
-  const setFault = (...actions: readonly InsideFault[]): void => tell(actions.map((action, id) => ({ id, action })));
+  const setFault = (...actions: readonly InsideFault[]): void => notify(actions.map((action, id) => ({ id, action })));
   return { store, setFault, saves: [first, second, third] as const };
 }
 

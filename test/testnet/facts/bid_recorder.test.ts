@@ -33,8 +33,8 @@ t.test("TN11: withBidFacts: every bid as it leaves, with what was sealed into it
   for (const bid of bids) network?.send(ValidatorIndex.of(2), bid);
   t.same(sent, bids, "nothing is changed");
 
-  const told = [...createFactReader([directory], { removesFiles: false }).read(Number.POSITIVE_INFINITY)];
-  t.match(told, [
+  const reported = [...createFactReader([directory], { removesFiles: false }).read(Number.POSITIVE_INFINITY)];
+  t.match(reported, [
     { type: "bidMade", validator: 4, leader: 2, inside: { type: "groups", groups } },
     { inside: { type: "none" } },
     { inside: { type: "unreadable" } },

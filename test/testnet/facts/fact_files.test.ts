@@ -22,13 +22,13 @@ t.test("createFactReader: the facts of all validators by time, up to the time th
   const directories = directoriesFor(t);
   const writers = directories.map((directory) => createFactWriter(directory, { fileBytesMax: 200, filesMax: 100 }));
   const reader = createFactReader(directories, { removesFiles: true });
-  const tell = (atUs: number): void => writers[atUs % 2]?.write(factToText(factAt(atUs, atUs % 2)));
-  for (let atUs = 1; atUs <= 20; atUs++) tell(atUs);
+  const notify = (atUs: number): void => writers[atUs % 2]?.write(factToText(factAt(atUs, atUs % 2)));
+  for (let atUs = 1; atUs <= 20; atUs++) notify(atUs);
   t.same(
     [...reader.read(15)].map(({ atUs }) => atUs),
     Array.from({ length: 15 }, (_, index) => index + 1),
   );
-  for (let atUs = 21; atUs <= 40; atUs++) tell(atUs);
+  for (let atUs = 21; atUs <= 40; atUs++) notify(atUs);
   t.same(
     [...reader.read(EVER)].map(({ atUs }) => atUs),
     Array.from({ length: 25 }, (_, index) => index + 16),

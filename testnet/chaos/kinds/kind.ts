@@ -9,7 +9,7 @@ export interface FaultKind<Action extends FaultAction = FaultAction> {
   /** How long the fault lasts where the scenario does not say. Left out: until the heal. */
   readonly lastsMs?: number;
   /** What brings it about, or why that cannot be. */
-  plan(action: Action, fault: FaultPlace): FaultActs | string;
+  plan(action: Action, fault: FaultContext): FaultActs | string;
 }
 
 export type ActionOf<Type extends FaultType> = Extract<FaultAction, { readonly type: Type }>;
@@ -20,7 +20,7 @@ export interface FaultActs {
   readonly end: readonly LiveCommand[];
 }
 
-export interface FaultPlace {
+export interface FaultContext {
   /** Nothing else in the scenario has this name. */
   readonly slot: string;
   /** The fault in words. */

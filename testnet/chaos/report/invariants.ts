@@ -103,7 +103,7 @@ export const PROCESS_INVARIANTS: readonly string[] = [
 ];
 
 /** Judged on every drill of processes of this release. */
-export const STORY_INVARIANTS: readonly string[] = [...PROCESS_INVARIANTS, "outcomes", "conservation", "executedOnce"];
+export const PROCESS_SCENARIO_INVARIANTS: readonly string[] = [...PROCESS_INVARIANTS, "outcomes", "conservation", "executedOnce"];
 
 /** Where agreement has to break, nothing that follows from it is asked for. */
 export const BREAK_INVARIANTS: readonly string[] = ["agreement", ...NEVER_EVEN_IN_A_BREAK];

@@ -3,7 +3,7 @@
 
 import t, { type Test } from "tap";
 import { hashHeader } from "../../../../crypto/hashes.ts";
-import { judgePage } from "../../../../engine/replica/blocks/header_flow.ts";
+import { validatePage } from "../../../../engine/replica/blocks/header_flow.ts";
 import type { Block, BlockHeader } from "../../../../types/blocks/block.ts";
 import { type BlockHash, type Height, TimestampMs, ZERO_HASH } from "../../../../types/ids.ts";
 import type { SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
@@ -13,17 +13,17 @@ import { headerOver } from "../../../support/consensus_fixture.ts";
 
 const COUNT = { count: 4 };
 
-t.test("judgePage: failure 7, a page is a chain that ends with the header asked for, or nothing", async (t) => {
+t.test("validatePage: failure 7, a page is a chain that ends with the header asked for, or nothing", async (t) => {
   const headers: BlockHeader[] = [];
   for (let view = 1; view <= 5; view++) headers.push(headerOver(headers.at(-1), view, COUNT));
   const last = hashHeader(headers[4] as BlockHeader);
   const changed = (index: number, change: Partial<BlockHeader>) =>
     headers.map((header, position) => (position === index ? { ...header, ...change } : header));
   t.same(
-    judgePage(headers, last)?.map(({ header }) => Number(header.height)),
+    validatePage(headers, last)?.map(({ header }) => Number(header.height)),
     [5, 4, 3, 2, 1],
   );
-  t.same(judgePage([], last), []);
+  t.same(validatePage([], last), []);
   const bad: readonly (readonly [string, readonly BlockHeader[]])[] = [
     ["another last one", headers.slice(0, 4)],
     ["a gap", headers.filter((_, index) => index !== 2)],
@@ -33,7 +33,7 @@ t.test("judgePage: failure 7, a page is a chain that ends with the header asked 
     ["another parent", changed(1, { parentHash: ZERO_HASH })],
     ["a height twice", [headers[0] as BlockHeader, ...headers]],
   ];
-  for (const [name, page] of bad) t.equal(judgePage(page, last), undefined, name);
+  for (const [name, page] of bad) t.equal(validatePage(page, last), undefined, name);
 });
 
 type Lie = (response: SyncResponse, request: SyncRequest) => SyncResponse | undefined;

@@ -167,9 +167,9 @@ t.test("catch-up: a validator that was down fetches built blocks with their open
 });
 
 t.test("materialFor: an opportunity that finality has passed by is none", async (t) => {
-  const told: Opportunity[] = [];
+  const reported: Opportunity[] = [];
   const cluster = clusterWithBuilder(7, () => ({ opportunity }) => {
-    told.push(opportunity);
+    reported.push(opportunity);
     return undefined;
   });
   for (let round = 0; round < 6; round++) {
@@ -178,7 +178,7 @@ t.test("materialFor: an opportunity that finality has passed by is none", async 
   }
   const observer = cluster.nodes[4] as ClusterNode;
   const { executedHeight } = observer.replica.status;
-  const passed = told.filter(({ height }) => height <= executedHeight);
+  const passed = reported.filter(({ height }) => height <= executedHeight);
   t.ok(passed.length >= 3);
   for (const opportunity of passed) t.equal(observer.replica.materialFor(userOf(BUILDER), opportunity), undefined);
 });

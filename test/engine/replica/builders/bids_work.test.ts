@@ -149,18 +149,18 @@ t.test("driving on: a lost view with nothing in it, and a bid that brings nothin
   t.ok(proposals - before <= 1);
 });
 
-t.test("tellBuildable: a lost view is told with its successor's leader, on the same parent", async (t) => {
+t.test("notifyBuildable: a lost view is told with its successor's leader, on the same parent", async (t) => {
   const cluster = idleCluster(112, 1);
   const observer = nodeAt(cluster, 4);
   const { opportunity } = cluster.opportunityAt(observer);
   cluster.crash(opportunity.leader);
   for (const node of cluster.nodes) if (node.isUp && node.index !== 4) cluster.hand(node.index, cluster.transfer(1, { nonce: 500 }));
-  const toldAt = (view: View): Buildable | undefined =>
+  const reportedAt = (view: View): Buildable | undefined =>
     observer.effects.find((effect): effect is Buildable => effect.type === "buildable" && effect.opportunity.view === view);
   const next = View.next(opportunity.view);
-  t.ok(cluster.run({ forMs: 3_000, until: () => toldAt(next) !== undefined }));
+  t.ok(cluster.run({ forMs: 3_000, until: () => reportedAt(next) !== undefined }));
   const { parentHash, height } = opportunity;
-  t.same(toldAt(next)?.opportunity, { parentHash, height, view: next, leader: (opportunity.leader + 1) % 4 });
+  t.same(reportedAt(next)?.opportunity, { parentHash, height, view: next, leader: (opportunity.leader + 1) % 4 });
 });
 
 t.test("final bundles: what they ordered is in no pool any more, and late gossip does not bring it back", async (t) => {

@@ -1,7 +1,7 @@
 /** E15, E16: who has a seat next, from hand-made tables of members. */
 
 import t from "tap";
-import { type Choice, chooseSeats, chooseSeatsEarly, seatOf } from "../../../../engine/replica/epochs/choose_set.ts";
+import { type Choice, chooseValidators, chooseValidatorsEarly, validatorIndexOf } from "../../../../engine/replica/epochs/choose_set.ts";
 import { type AccountId, type StoreId, TimestampMs } from "../../../../types/ids.ts";
 import { ANY_STORE, DEFAULT_MEMBERS_PARAMETERS, FIRST_STANDING, type Member } from "../../../../types/members/members.ts";
 import type { Validator } from "../../../../types/votes/validator_set.ts";
@@ -38,8 +38,15 @@ function choose(present: number, changed: readonly Member[], more: Partial<Choic
     ...changed,
     ...seatedBy(present).flatMap((_, index) => (changed.some(({ id }) => id === idOf(index + 1)) ? [] : memberOf(index + 1))),
   ];
-  const chosen = chooseSeats({ present: seatedBy(present), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS, ...more });
-  return chosen?.map((validator) => Number.parseInt(seatOf(validator).member.slice(0, 2), 16));
+  const chosen = chooseValidators({
+    present: seatedBy(present),
+    members,
+    nowMs: NOW_MS,
+    absent: new Map(),
+    parameters: PARAMETERS,
+    ...more,
+  });
+  return chosen?.map((validator) => Number.parseInt(validatorIndexOf(validator).member.slice(0, 2), 16));
 }
 
 const all = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
@@ -90,22 +97,22 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E15: newcomers are counted by weight", choose(7, [memberOf(8, { weight: 3 }), memberOf(9, { weight: 3 })], byBonds), all(8)],
 ];
 
-t.test("E15, E16: chooseSeats: who has a seat next", async (t) => {
+t.test("E15, E16: chooseValidators: who has a seat next", async (t) => {
   for (const [title, chosen, expected] of CASES) t.same(chosen, expected, title);
 });
 
 t.test("E15: a member that changes its keys or its store keeps its place, and is a newcomer", async (t) => {
   const store = "cd".repeat(16) as StoreId;
   const members = all(4).map((number) => (number === 2 ? memberOf(2, { keys: keysOf(7), store }) : memberOf(number)));
-  const chosen = chooseSeats({ present: seatedBy(4), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS });
+  const chosen = chooseValidators({ present: seatedBy(4), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS });
   t.match(chosen?.[1], { ed25519PublicKey: idOf(7), seat: { member: idOf(2), store } });
   t.same(chosen?.length, 4);
 });
 
-t.test("E14: chooseSeats: weights follow the bonds, and nobody gets a third", async (t) => {
+t.test("E14: chooseValidators: weights follow the bonds, and nobody gets a third", async (t) => {
   const weightsOf = (worth: readonly number[]) => {
     const members = worth.map((weight, index) => memberOf(index + 1, { weight }));
-    return chooseSeats({ present: seatedBy(worth.length), members, nowMs: NOW_MS, absent: new Map(), ...byBonds })?.map(
+    return chooseValidators({ present: seatedBy(worth.length), members, nowMs: NOW_MS, absent: new Map(), ...byBonds })?.map(
       ({ weight }) => weight,
     );
   };
@@ -116,9 +123,9 @@ t.test("E14: chooseSeats: weights follow the bonds, and nobody gets a third", as
   t.same(weightsOf([5, 5, 5]), undefined);
 });
 
-t.test("E1, E22: chooseSeatsEarly: only for a seat of a convicted member that can go", async (t) => {
+t.test("E1, E22: chooseValidatorsEarly: only for a seat of a convicted member that can go", async (t) => {
   const early = (count: number, members: readonly Member[]) =>
-    chooseSeatsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
+    chooseValidatorsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
   const convict = memberOf(2, { ...convicted, isSeated: true });
   t.same(
     [early(5, [convict]), early(5, [memberOf(2, leaving)]), early(4, [convict, memberOf(3, { keys: keysOf(7) })])],

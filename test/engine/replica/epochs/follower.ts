@@ -6,8 +6,8 @@ import { createSlicedSyncServer } from "../../../../node/network/sync_server.ts"
 import { assemble, emptyDisk } from "../../../../simulator/cluster/assembly.ts";
 import { replicaConfigOf } from "../../../../simulator/cluster/cluster.ts";
 import { GENESIS_TIME_MS } from "../../../../simulator/cluster/world.ts";
-import { playStory } from "../../../../simulator/epochs/run_story.ts";
-import type { EpochStory, Stage } from "../../../../simulator/epochs/story.ts";
+import { playEpochScenario } from "../../../../simulator/epochs/run_scenario.ts";
+import type { EpochScenario, Stage } from "../../../../simulator/epochs/scenario.ts";
 import { assert } from "../../../../types/assert.ts";
 import { MonotonicMs, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
@@ -29,9 +29,9 @@ export interface Follower {
   listen(seconds: number): void;
 }
 
-export function clusterAfter(story: EpochStory): Cluster {
+export function clusterAfter(story: EpochScenario): Cluster {
   let cluster: Cluster | undefined;
-  const { violation } = playStory({
+  const { violation } = playEpochScenario({
     ...story,
     play(stage) {
       cluster = stage.cluster;

@@ -1,7 +1,7 @@
 /** What peers say around a change of validators, on the simulated cluster: lies cost time, and nobody is blamed for the truth. */
 
 import t from "tap";
-import { playStory } from "../../../../simulator/epochs/run_story.ts";
+import { playEpochScenario } from "../../../../simulator/epochs/run_scenario.ts";
 import { replaceFirst } from "../../../../simulator/epochs/staging.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
@@ -10,7 +10,7 @@ import { clusterAfter, createFollower, peerAt } from "./follower.ts";
 const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000 } as const;
 
 t.test("E2: strangers who claim to be far ahead do not keep a newcomer from answering", async (t) => {
-  const { violation } = playStory({
+  const { violation } = playEpochScenario({
     ...{ ...ONE_REPLACED, name: "strangers-ahead" },
     play(stage) {
       replaceFirst(stage);

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { signVote } from "../../../../simulator/cluster/signing.ts";
-import { EPOCH_STORIES } from "../../../../simulator/epochs/stories.ts";
-import type { EpochStory } from "../../../../simulator/epochs/story.ts";
+import type { EpochScenario } from "../../../../simulator/epochs/scenario.ts";
+import { EPOCH_SCENARIOS } from "../../../../simulator/epochs/scenarios.ts";
 import { Epoch, ValidatorIndex, View } from "../../../../types/ids.ts";
 import { timeoutBallot } from "../../../../types/votes/vote.ts";
 import { clusterAfter, createFollower, peerAt } from "./follower.ts";
@@ -11,7 +11,7 @@ import { clusterAfter, createFollower, peerAt } from "./follower.ts";
 const SELF = 3;
 
 t.test("R17: whoever stopped after a start that an operator vouched for does not sign again with the next epoch", async (t) => {
-  const cluster = clusterAfter(EPOCH_STORIES.find(({ name }) => name === "replace-one") as EpochStory);
+  const cluster = clusterAfter(EPOCH_SCENARIOS.find(({ name }) => name === "replace-one") as EpochScenario);
   const { world, nodes, peerOf } = cluster;
   const proof = nodes[1]?.disk.store.boundary(Epoch.ZERO);
   if (proof === undefined) throw new Error("the epoch has ended");

@@ -4,14 +4,14 @@ import t from "tap";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../../../../crypto/boundary.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../../crypto/hashes.ts";
 import { isAdoptable } from "../../../../engine/replica/state_sync/interface.ts";
-import { createJoiner, type JoinerOptions, UNKEPT_BYTES_MAX } from "../../../../engine/replica/state_sync/joiner.ts";
 import { PORTION_PARTS } from "../../../../engine/replica/state_sync/loading.ts";
 import { REQUESTS_PER_PEER } from "../../../../engine/replica/state_sync/sources.ts";
+import { createStateSync, type StateSyncOptions, UNKEPT_BYTES_MAX } from "../../../../engine/replica/state_sync/state_sync.ts";
 import type { ChunkName } from "../../../../types/application.ts";
 import type { BlockHeader } from "../../../../types/blocks/block.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../../types/ids.ts";
-import { JOINING_BLOCKS } from "../../../../types/limits.ts";
+import { STATE_SYNC_BLOCKS } from "../../../../types/limits.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import { PIECE_BYTES } from "../../../../types/sync/pieces.ts";
 import type { SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
@@ -38,7 +38,7 @@ import {
 
 const boundariesHash = ENDS.reduce(extendBoundariesHash, NO_BOUNDARIES);
 
-t.test("E25: createJoiner: the ends of epochs come first, and then a snapshot under a certificate of the newest set", async (t) => {
+t.test("E25: createStateSync: the ends of epochs come first, and then a snapshot under a certificate of the newest set", async (t) => {
   const { joiner, hear, pass, blamed, asked } = meet({}, { a: honest });
   pass(ENDED_MS);
   hear("a", 2);
@@ -47,9 +47,9 @@ t.test("E25: createJoiner: the ends of epochs come first, and then a snapshot un
   t.same(blamed, []);
 });
 
-t.test("E25: createJoiner: validators that changed long ago are believed only below a checkpoint", async (t) => {
+t.test("E25: createStateSync: validators that changed long ago are believed only below a checkpoint", async (t) => {
   const hash = hashHeader(ENDS[1].closing);
-  const phaseWith = (checkpoint: JoinerOptions["checkpoint"], afterMs: number): string => {
+  const phaseWith = (checkpoint: StateSyncOptions["checkpoint"], afterMs: number): string => {
     const { joiner, hear, pass } = meet({ checkpoint }, { a: honest });
     pass(TimestampMs.of(ENDED_MS + afterMs));
     hear("a", 2);
@@ -62,7 +62,7 @@ t.test("E25: createJoiner: validators that changed long ago are believed only be
   t.equal(phaseWith({ height: Height.of(19), hash }, 11 * DAY_MS), "refusing");
 });
 
-t.test("E25: createJoiner: an epoch that has ended twice: nothing is loaded, and nobody is blamed", async (t) => {
+t.test("E25: createStateSync: an epoch that has ended twice: nothing is loaded, and nobody is blamed", async (t) => {
   const other = [endOf(0, { mark: 1, next: 5, height: 11 }), endOf(1, { mark: 5, next: 6 })];
   const onOther = (request: SyncRequest): SyncResponse => {
     if (request.type === "boundaries") return { type: "boundaries", proofs: other.slice(request.fromEpoch) };
@@ -79,7 +79,7 @@ t.test("E25: createJoiner: an epoch that has ended twice: nothing is loaded, and
   t.same(blamed, []);
 });
 
-t.test("E25, E27: createJoiner: who lies about epochs is not asked again", async (t) => {
+t.test("E25, E27: createStateSync: who lies about epochs is not asked again", async (t) => {
   const lies: Readonly<Record<string, (request: SyncRequest) => SyncResponse>> = {
     "an end that the set before did not sign": (request) =>
       request.type === "boundaries" ? { type: "boundaries", proofs: [endOf(0, { mark: 9, next: 2 })] } : honest(request),
@@ -139,7 +139,7 @@ function meetRefusing(bodyBytes: number) {
 }
 
 t.test(
-  "E29, E30: createJoiner: a peer that gives no blocks at the moment is asked for pages meanwhile, and for blocks after a pause",
+  "E29, E30: createStateSync: a peer that gives no blocks at the moment is asked for pages meanwhile, and for blocks after a pause",
   async (t) => {
     const { joiner, pass, blockCounts } = meetRefusing(0);
     t.match(joiner.progress, { partsLoaded: 64 + 1, parts: 64 + 1 + 640 });
@@ -149,7 +149,7 @@ t.test(
   },
 );
 
-t.test("E30: createJoiner: small blocks are asked for by the hundreds, large ones by 2 MiB", async (t) => {
+t.test("E30: createStateSync: small blocks are asked for by the hundreds, large ones by 2 MiB", async (t) => {
   t.same(
     [0, 2 ** 15, 2 ** 23].map((bodyBytes) => meetRefusing(bodyBytes).blockCounts),
     [[256], [64], [1]],
@@ -157,7 +157,7 @@ t.test("E30: createJoiner: small blocks are asked for by the hundreds, large one
 });
 
 t.test(
-  "E25: createJoiner: a checkpoint that our own chain has passed, no headers down to it are wanted, which peers may have pruned",
+  "E25: createStateSync: a checkpoint that our own chain has passed, no headers down to it are wanted, which peers may have pruned",
   async (t) => {
     const lowestAskedAt = (finalHeight: number): number | undefined => {
       const naming = { ...header, epoch: Epoch.ZERO, height: Height.of(2_001), executedHeight: Height.of(2_000) };
@@ -175,29 +175,33 @@ t.test(
       );
       return lowest;
     };
-    t.same([19, 20].map(lowestAskedAt), [20, 2_000 - JOINING_BLOCKS + 1]);
+    t.same([19, 20].map(lowestAskedAt), [20, 2_000 - STATE_SYNC_BLOCKS + 1]);
   },
 );
 
-t.test("E30: createJoiner: whoever has offered the snapshot, before it was chosen or after, is asked for its parts at once", async (t) => {
-  const names = Array.from({ length: 200 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page))));
-  const peers = ["a", "b", "c"] as PeerKey[];
-  const joiner = createJoiner({
-    ...{ chainId: CHAIN_ID, bls, planOf: () => ({ names, isChunk: () => true }) },
-    ...{ vouchersWanted: 2, validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)), leadMin: 8, commonHeightsApart: APART },
-    ...{ requestDeadlineMs: 1_000, own: AT_GENESIS, checkpoint: undefined, firstRequestId: 0 },
-  });
-  const place = { epoch: Epoch.ZERO, view: View.of(90), finalHeight: Height.of(90) };
-  const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
-  for (const peer of peers) joiner.step({ type: "peerStatus", peer, status }, 0);
-  for (const [requestId, from] of peers.entries()) joiner.step({ type: "response", requestId, from, response: offerIn(0, { mark: 1 }) }, 0);
-  const asked = joiner
-    .step({ type: "found", names: new Set() }, 0)
-    .flatMap((effect) => (effect.type === "request" && effect.request.type === "parts" ? effect.candidates : []));
-  t.same(asked, [...peers, ...peers]);
-});
+t.test(
+  "E30: createStateSync: whoever has offered the snapshot, before it was chosen or after, is asked for its parts at once",
+  async (t) => {
+    const names = Array.from({ length: 200 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page))));
+    const peers = ["a", "b", "c"] as PeerKey[];
+    const joiner = createStateSync({
+      ...{ chainId: CHAIN_ID, bls, planOf: () => ({ names, isChunk: () => true }) },
+      ...{ vouchersWanted: 2, validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)), leadMin: 8, commonHeightsApart: APART },
+      ...{ requestDeadlineMs: 1_000, own: AT_GENESIS, checkpoint: undefined, firstRequestId: 0 },
+    });
+    const place = { epoch: Epoch.ZERO, view: View.of(90), finalHeight: Height.of(90) };
+    const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };
+    for (const peer of peers) joiner.step({ type: "peerStatus", peer, status }, 0);
+    for (const [requestId, from] of peers.entries())
+      joiner.step({ type: "response", requestId, from, response: offerIn(0, { mark: 1 }) }, 0);
+    const asked = joiner
+      .step({ type: "found", names: new Set() }, 0)
+      .flatMap((effect) => (effect.type === "request" && effect.request.type === "parts" ? effect.candidates : []));
+    t.same(asked, [...peers, ...peers]);
+  },
+);
 
-t.test("E30: createJoiner: pages come while headers are awaited, and no faster than the disk takes them", async (t) => {
+t.test("E30: createStateSync: pages come while headers are awaited, and no faster than the disk takes them", async (t) => {
   const names = Array.from({ length: 1_024 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page, page >> 8))));
   const page = new Uint8Array(PIECE_BYTES);
   const answer = (request: SyncRequest): SyncResponse | undefined => {
@@ -216,13 +220,13 @@ t.test("E30: createJoiner: pages come while headers are awaited, and no faster t
   t.equal(loadedBytes(), names.length * PIECE_BYTES);
 });
 
-t.test("E25: createJoiner: an old end counts before the first tick, too", async (t) => {
+t.test("E25: createStateSync: an old end counts before the first tick, too", async (t) => {
   const { joiner, hear } = meet({ own: { ...AT_GENESIS, timeMs: ENDED_MS + 11 * DAY_MS } }, { a: honest });
   hear("a", 2);
   t.same(joiner.progress, { phase: "refusing", obstacle: "checkpointNeeded" });
 });
 
-t.test("E25: createJoiner: ends that our own chain has passed ask for no checkpoint, and are not asked for again", async (t) => {
+t.test("E25: createStateSync: ends that our own chain has passed ask for no checkpoint, and are not asked for again", async (t) => {
   const { joiner, hear, pass, asked } = meet({}, { a: honest });
   pass(ENDED_MS + 11 * DAY_MS);
   hear("a", 2);
@@ -236,7 +240,7 @@ for (const [where, next] of [
   ["to another set", 6],
   ["by a detour to the true set", 3],
 ]) {
-  t.test(`E25: createJoiner: retired keys that lead ${where} are refused, and do not keep the true snapshot out`, async (t) => {
+  t.test(`E25: createStateSync: retired keys that lead ${where} are refused, and do not keep the true snapshot out`, async (t) => {
     const forged = [endOf(0, { mark: 1, next: 5, height: 5 }), endOf(1, { mark: 5, next, height: 7 })];
     const forger = (request: SyncRequest): SyncResponse =>
       request.type === "boundaries" ? { type: "boundaries", proofs: forged.slice(request.fromEpoch) } : honest(request);
@@ -249,7 +253,7 @@ for (const [where, next] of [
   });
 }
 
-t.test("E27: createJoiner: a state that names another set than the boundary proofs do is not loaded", async (t) => {
+t.test("E27: createStateSync: a state that names another set than the boundary proofs do is not loaded", async (t) => {
   const part = partIn(setOf(2, 6));
   const answer = (request: SyncRequest): SyncResponse => {
     if (request.type === "keygen") return { type: "keygen", pieces: [part] };

@@ -4,7 +4,7 @@ import t from "tap";
 import type { Checkpoint } from "../../../../engine/replica/state_sync/interface.ts";
 import { knownBlocksOf } from "../../../../engine/replica/state_sync/known_blocks.ts";
 import { createLoading } from "../../../../engine/replica/state_sync/loading.ts";
-import { judgeOffer, type OfferRules } from "../../../../engine/replica/state_sync/offers.ts";
+import { type OfferRules, validateOffer } from "../../../../engine/replica/state_sync/offers.ts";
 import { runScenario } from "../../../../simulator/run.ts";
 import { readCorpusScenario } from "../../../../simulator/scenario/corpus.ts";
 import type { Fact } from "../../../../simulator/trace/facts.ts";
@@ -45,23 +45,23 @@ t.test("E26, E30: whoever is far behind begins at a common height, and headers n
   for (let height = APART; height <= highest; height += APART) t.ok(named.has(height), `height ${height}`);
 });
 
-t.test("E27: judgeOffer: a root, a proof or a chain that is not what was certified, proves nothing", async (t) => {
+t.test("E27: validateOffer: a root, a proof or a chain that is not what was certified, proves nothing", async (t) => {
   const offer = offered as Offered;
   const [naming] = offer.headers;
-  t.equal(judgeOffer(offer, rules)?.snapshot.height, naming?.executedHeight);
+  t.equal(validateOffer(offer, rules)?.snapshot.height, naming?.executedHeight);
   const wrong: readonly Offered[] = [
     { ...offer, headers: offer.headers.map((header) => ({ ...header, executedRoot: header.bodyRoot as never })) },
     { ...offer, certificate: undefined },
     { ...offer, manifest: [new Uint8Array(31), ...offer.manifest.slice(1)] },
   ];
-  for (const each of wrong) t.equal(judgeOffer(each, rules), undefined);
-  t.equal(judgeOffer(offer, { ...rules, isCertificateValid: () => false }), undefined);
-  t.equal(judgeOffer(offer, { ...rules, planOf: () => undefined }), undefined);
-  t.equal(judgeOffer(offer, { ...rules, commonHeightsApart: 4_096 }), undefined);
+  for (const each of wrong) t.equal(validateOffer(each, rules), undefined);
+  t.equal(validateOffer(offer, { ...rules, isCertificateValid: () => false }), undefined);
+  t.equal(validateOffer(offer, { ...rules, planOf: () => undefined }), undefined);
+  t.equal(validateOffer(offer, { ...rules, commonHeightsApart: 4_096 }), undefined);
 });
 
 t.test("E25: createLoading: the checkpoint is on the chain or the snapshot is foreign", async (t) => {
-  const offer = judgeOffer(offered as Offered, rules);
+  const offer = validateOffer(offered as Offered, rules);
   const headers = page as Page;
   assert(offer !== undefined, "the offer is good");
   const answer = (checkpoint: Checkpoint | undefined) => {

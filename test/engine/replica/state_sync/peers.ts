@@ -3,8 +3,8 @@
 import { NO_BOUNDARIES } from "../../../../crypto/boundary.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../../crypto/hashes.ts";
 import { createEpochMachine } from "../../../../engine/replica/epochs/epoch_machine.ts";
-import type { JoinerEffect, OwnChain } from "../../../../engine/replica/state_sync/interface.ts";
-import { createJoiner, type JoinerOptions } from "../../../../engine/replica/state_sync/joiner.ts";
+import type { OwnChain, StateSyncEffect } from "../../../../engine/replica/state_sync/interface.ts";
+import { createStateSync, type StateSyncOptions } from "../../../../engine/replica/state_sync/state_sync.ts";
 import type { SnapshotPlan } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { BlockHeader } from "../../../../types/blocks/block.ts";
@@ -88,10 +88,10 @@ export const AT_GENESIS: OwnChain = {
 
 /** A joiner at genesis, and peers that answer as they are told. */
 export function meet(
-  options: Partial<JoinerOptions>,
+  options: Partial<StateSyncOptions>,
   answers: Readonly<Record<string, (request: SyncRequest) => SyncResponse | undefined>>,
 ) {
-  const joiner = createJoiner({
+  const joiner = createStateSync({
     ...{ chainId: CHAIN_ID, bls, planOf: () => plan, commonHeightsApart: APART },
     ...{ vouchersWanted: 2, validatorOf: () => undefined, leadMin: 8, requestDeadlineMs: 1_000, own: AT_GENESIS },
     ...{ checkpoint: undefined, firstRequestId: 1 },
@@ -101,7 +101,7 @@ export function meet(
   const asked: string[] = [];
   let nowMs = 0;
   let unkeptBytes = 0;
-  const perform = (effects: readonly JoinerEffect[]): void => {
+  const perform = (effects: readonly StateSyncEffect[]): void => {
     for (const effect of effects) {
       if (effect.type === "penalize" && effect.sender.type === "relay") blamed.push(effect.sender.peer);
       if (effect.type === "find") perform(joiner.step({ type: "found", names: new Set() }, nowMs));

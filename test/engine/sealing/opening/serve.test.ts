@@ -1,7 +1,7 @@
 /** What the opening keeps and gives for others: answers, messages that overtake their block, restarts, openings from sync. */
 
 import t from "tap";
-import { judgeOpenings } from "../../../../engine/sealing/opening/judge.ts";
+import { validateOpenings } from "../../../../engine/sealing/opening/validate.ts";
 import type { Opening } from "../../../../types/sealing/sealing.ts";
 import { fast } from "../../../crypto/sealing/support.ts";
 import { ask, askProofs, benchOfFour, blockHashOf, brief, heldOfFour, lane, SELF, seeds } from "./fixture.ts";
@@ -68,12 +68,12 @@ t.test("restart: stored shares go out again and are not computed again; restored
   t.same(brief(of.receive(2, { type: "openingRequest", blockHash: blockHashOf(8), positions: [1] })), ["2<seeds 1"]);
 });
 
-t.test("adopt, judgeOpenings: openings from sync are judged whole; what is open already is not checked again", async (t) => {
+t.test("adopt, validateOpenings: openings from sync are judged whole; what is open already is not checked again", async (t) => {
   const of = heldOfFour(lane(3));
   const { blockHash, items, key } = of.block;
   const right: Opening[] = [0, 1, 2].map((position) => ({ type: "seed", seed: of.seedOf(position) }));
   const wrong: Opening[] = [...right.slice(0, 2), { type: "seed", seed: new Uint8Array(32) }];
-  const judge = (openings: readonly Opening[]): boolean => judgeOpenings({ suite: fast.suite, key, items, openings });
+  const judge = (openings: readonly Opening[]): boolean => validateOpenings({ suite: fast.suite, key, items, openings });
   t.ok(judge(right));
   t.notOk(judge(wrong));
   t.notOk(judge(right.slice(0, 2)));

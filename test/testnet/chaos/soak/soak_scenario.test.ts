@@ -6,7 +6,7 @@ import type { Scenario } from "../../../../simulator/scenario/manifest.ts";
 import { planProcesses } from "../../../../testnet/chaos/plan.ts";
 import { clusterMismatch, soakScenario } from "../../../../testnet/chaos/soak/soak_scenario.ts";
 
-function drill(name: string): Scenario {
+function chaosRun(name: string): Scenario {
   const read = findScenario(name);
   if (!read.ok) throw new Error(`${name} is a drill`);
   return read.scenario;
@@ -32,7 +32,7 @@ t.test("soakScenario: drawn faults, a plan for real processes for every seed, ov
 });
 
 t.test("soakScenario: given scenarios, one after the other and over again, and a late starter is killed instead", async (t) => {
-  const scenario = soakScenario({ lastsMs: 60_000, seed: 1, validators: 2, scenarios: [drill("halves"), drill("late_joiner")] });
+  const scenario = soakScenario({ lastsMs: 60_000, seed: 1, validators: 2, scenarios: [chaosRun("halves"), chaosRun("late_joiner")] });
   t.equal(scenario.weights.length, 4);
   t.same(
     scenario.faults.map(({ action, when }) => [action.type, when.on === "time" && when.atMs]),
@@ -48,6 +48,6 @@ t.test("soakScenario: given scenarios, one after the other and over again, and a
 
 t.test("clusterMismatch: scenarios for other clusters are refused by name", async (t) => {
   t.equal(clusterMismatch([]), undefined);
-  t.equal(clusterMismatch([drill("halves"), drill("one_way_leader")]), undefined, "only their timeouts differ");
-  t.match(clusterMismatch([drill("halves"), drill("lossy_wide_area")]), /^halves and lossy_wide_area need different clusters/);
+  t.equal(clusterMismatch([chaosRun("halves"), chaosRun("one_way_leader")]), undefined, "only their timeouts differ");
+  t.match(clusterMismatch([chaosRun("halves"), chaosRun("lossy_wide_area")]), /^halves and lossy_wide_area need different clusters/);
 });

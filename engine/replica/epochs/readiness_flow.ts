@@ -1,0 +1,114 @@
+/** E2, E42: who is about to get a seat says that it is up and in step. Answers are free, so they have a room of their own: only what would count in the next block is
+ *  kept, one for each validator of the next set. */
+
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import { type ChainId, Height } from "../../../types/ids.ts";
+import { readinessProofSigningBytes, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
+import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
+import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { Carried } from "../blocks/pending_work.ts";
+import { armTimer, type Context, isPassedByClaims } from "../context.ts";
+import { newcomersOf } from "./choose_set.ts";
+import { type Epochs, isOwnValidator } from "./epochs.ts";
+import { hasLinkedQuorum } from "./linked_quorum.ts";
+import { advanceReports, reportsFor } from "./report_flow.ts";
+
+const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
+
+/** More heights than that behind what others claim is out of step. */
+const LAG_MAX = 8;
+
+const NOT_AWAITED: Refusal = {
+  code: "answerNotAwaited",
+  canRetry: false,
+  advice: "Validators answer by themselves when they are about to get a seat; nothing is to be sent again.",
+};
+
+export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseResult {
+  const decoded = signedReadinessProofCodec.decode(bytes);
+  if (!decoded.ok || decoded.value.answer.chainId !== chainId) return { ok: false, refusal: NOT_AWAITED };
+  const { answer, signature } = decoded.value;
+  return {
+    ok: true,
+    transaction: {
+      hash: hashTransaction(bytes),
+      bytes: bytes.slice(),
+      sender: "",
+      nonce: 0,
+      // It counts or not by where the change of epochs stands, never by height.
+      expiryHeight: NEVER,
+      operationCount: 1,
+      seatAnswer: decoded.value,
+    },
+    signature: { publicKey: fromHex(answer.key), message: readinessProofSigningBytes(answer), signature },
+  };
+}
+
+/** Undefined: it is kept until it is ordered. */
+export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction): Refusal | undefined {
+  const { seatAnswer } = transaction;
+  if (epochs === undefined || seatAnswer === undefined || !epochs.machine.isAwaited(seatAnswer)) return NOT_AWAITED;
+  const isHeld = [...epochs.answers.values()].some((other) => other.seatAnswer?.answer.key === seatAnswer.answer.key);
+  if (!isHeld) epochs.answers.set(transaction.hash, transaction);
+  return undefined;
+}
+
+/** What a block of ours may carry of them, and of reports. */
+export function answersFor(context: Context, carried: Carried): readonly ParsedTransaction[] {
+  const { epochs } = context;
+  const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, seatAnswer }) => {
+    return !carried.has(hash) && seatAnswer !== undefined && epochs?.machine.isAwaited(seatAnswer) === true;
+  });
+  return [...awaited, ...reportsFor(context, carried)].slice(0, MEMBER_BLOCK_TRANSACTIONS_MAX);
+}
+
+/** After each executed block. */
+export function advanceReadinessProofs(context: Context): void {
+  const { epochs, outbox, republisher, nowMs, config } = context;
+  if (epochs === undefined) return;
+  const { machine, own, answers } = epochs;
+  for (const [hash, { seatAnswer }] of answers) if (seatAnswer !== undefined && !machine.isAwaited(seatAnswer)) answers.delete(hash);
+  advanceReports(context, { isInStep: !isOutOfStep(context) });
+  const cutMs = machine.state.cut?.timeMs;
+  if (own === undefined || cutMs === undefined || machine.next === undefined || isOutOfStep(context)) return;
+  const { set, hash: nextSetHash } = machine.next;
+  if (!set.validators.some((validator) => isOwnValidator(own, validator))) return;
+  const isStaying = staysIn(context, set);
+  // E42: a store that has stopped signing (R17) signs again only in an epoch that newly names it (E24).
+  if (isStaying && context.consensus.status.hasStoppedSigning) return;
+  // E43 has to learn who is up even if the next set has no quorum, so a validator that stays is held against the present one.
+  const validators = isStaying ? machine.validators.set.validators : withoutUnlinkedNewcomers(set, epochs);
+  if (!hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked: epochs.linked })) return;
+  const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
+  const isAnswered = [...answers.values()].some(({ seatAnswer }) => seatAnswer?.answer.key === own.ed25519PublicKey);
+  if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
+  const bytes = signedReadinessProofCodec.encode({ answer, signature: own.sign(readinessProofSigningBytes(answer)) });
+  const parsed = context.parse(bytes);
+  if (!parsed.ok || admitAnswer(context, parsed.transaction) !== undefined) return;
+  outbox.effects.push({ type: "gossipTransactions", transactions: [bytes] });
+  republisher.note(parsed.transaction.hash, nowMs);
+  armTimer(context, "republish", config.republishMs);
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** E2: silent candidates must not count against a newcomer. The set takes over only if they all prove readiness, each with a quorum of its own. */
+function withoutUnlinkedNewcomers({ validators }: ValidatorSet, { machine, own, linked }: Epochs): ValidatorSet["validators"] {
+  const newcomers = newcomersOf(validators, machine.validators.set.validators);
+  return validators.filter(
+    ({ ed25519PublicKey: key }, index) => !newcomers.includes(index) || key === own?.ed25519PublicKey || linked.has(key),
+  );
+}
+
+/** Is this node a validator now, and one of the next set with the same keys and store? */
+function staysIn({ place: { self, validators } }: Context, next: ValidatorSet): boolean {
+  const present = self === undefined ? undefined : validators.set.validators[self];
+  return present !== undefined && newcomersOf([present], next.validators).length === 0;
+}
+
+function isOutOfStep(context: Context): boolean {
+  const { execution, finalQueue } = context.blocks;
+  return finalQueue.length > LAG_MAX || isPassedByClaims(context, Height.plus(execution.final.height, LAG_MAX));
+}

@@ -1,0 +1,68 @@
+/** The dashboard over HTTP: which file answers a request, and the headers that keep the page to itself: it runs its own scripts only, asks only the address
+ *  that it came from, and stands in no frame. */
+
+import { messageOf } from "../command/failure.ts";
+import { loadPage } from "./files.ts";
+
+/** Where the page finds the nodes that it shows. Told as `site.json`. */
+export interface Site {
+  /** Paths in front of `/v1`, relative to the page, by validator; "." is the page's own node. */
+  readonly nodes: readonly string[];
+  /** live: it can be told to break things, by whoever has its token. run: it ends by itself, with a verdict. */
+  readonly testnet: "live" | "run" | null;
+  /** What its Byzantine validators can do, as commands name it. */
+  readonly strategies?: readonly string[];
+}
+
+export interface PageResponse {
+  readonly status: 200 | 304 | 404 | 503;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array<ArrayBuffer> | string;
+}
+
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+].join("; ");
+
+export const GUARDS = {
+  "content-security-policy": POLICY,
+  "cross-origin-opener-policy": "same-origin",
+  "cross-origin-resource-policy": "same-origin",
+  "referrer-policy": "no-referrer",
+  "x-content-type-options": "nosniff",
+} as const;
+
+const LASTING = "public, max-age=31536000, immutable";
+
+export async function answerPage(
+  path: string,
+  asked: { readonly acceptEncoding: string | undefined; readonly ifNoneMatch: string | undefined; readonly site: Site },
+): Promise<PageResponse> {
+  const name = path === "/" ? "index.html" : path.slice(1);
+  if (name === "site.json") return textAnswer(200, "application/json", JSON.stringify(asked.site));
+  try {
+    const file = (await loadPage()).get(name);
+    if (file === undefined) return textAnswer(404, "text/plain", "the dashboard has no such file");
+    const { type, tag, isLasting, bytes, gzip } = file;
+    const headers = {
+      ...GUARDS,
+      ...{ "content-type": type, etag: tag, "cache-control": isLasting ? LASTING : "no-cache", vary: "accept-encoding" },
+    };
+    if (asked.ifNoneMatch === tag) return { status: 304, headers, body: "" };
+    if (!/\bgzip\b/.test(asked.acceptEncoding ?? "")) return { status: 200, headers, body: bytes };
+    return { status: 200, headers: { ...headers, "content-encoding": "gzip" }, body: gzip };
+  } catch (error) {
+    return textAnswer(503, "text/plain", messageOf(error));
+  }
+}
+
+function textAnswer(status: PageResponse["status"], type: string, body: string): PageResponse {
+  return { status, headers: { ...GUARDS, "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" }, body };
+}

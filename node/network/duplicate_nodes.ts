@@ -1,0 +1,79 @@
+/** A second process with this validator's key. Validators keep whoever was linked with them first, as long as he lives (p2p/peers/peer_table.ts): that one
+ *  is told that another came, and the other that it came too late. Who is refused by more weight than is linked with him ends: he can hear no
+ *  quorum, so if he has just started he has signed nothing (R16). One liar cannot end a validator: it takes more than a third. */
+
+import type { DuplicateNode } from "../../p2p/interface.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
+import type { Logger } from "../operator/logger.ts";
+
+/** A rival that comes again and again is named once in so long. */
+const REPEAT_MS = 60_000;
+/** Hosts that one validator may name in that time: a liar can make up any number. */
+const HOSTS_MAX = 4;
+
+export interface DuplicateNodes {
+  onDuplicate(rival: DuplicateNode): void;
+  /** The validator took us after all: the other process has gone. */
+  onLinkUp(validator: ValidatorIndex): void;
+}
+
+export function createDuplicateNodes(options: {
+  /** By link, in the present epoch. */
+  readonly weights: () => readonly number[];
+  /** Validators at the other ends of our links. */
+  readonly linked: () => readonly ValidatorIndex[];
+  /** May this process have signed (R16)? */
+  readonly hasHeard: () => boolean;
+  readonly elapsedMs: () => number;
+  readonly log: Pick<Logger, "warn">;
+  /** Another process was first: this one must end. Called at most once. */
+  readonly onTaken: (message: string) => void;
+}): DuplicateNodes {
+  const { log } = options;
+  const refused = new Map<ValidatorIndex, string | undefined>();
+  const named = new Map<string, { readonly by: ValidatorIndex; readonly atMs: number }>();
+  let isTaken = false;
+
+  function warn(by: ValidatorIndex, address: string | undefined): void {
+    // The port is another one with each attempt.
+    const host = hostOf(address);
+    const atMs = options.elapsedMs();
+    for (const [old, entry] of named) if (atMs - entry.atMs >= REPEAT_MS) named.delete(old);
+    const isTooMany = [...named.values()].filter((entry) => entry.by === by).length >= HOSTS_MAX;
+    if (named.has(host) || isTooMany) return;
+    named.set(host, { by, atMs });
+    const what = "another process runs with this validator's key and tried to take its links";
+    log.warn({ from: address, toldBy: `v${by}` }, `${what}, from ${host}; it was refused and signs nothing: stop it there`);
+  }
+
+  function refuse(by: ValidatorIndex, address: string | undefined): void {
+    refused.set(by, address);
+    const weights = options.weights();
+    const total = weights.reduce((sum, weight) => sum + weight, 0);
+    const weightOf = (validators: readonly ValidatorIndex[]): number => validators.reduce((sum, index) => sum + (weights[index] ?? 0), 0);
+    const weight = weightOf([...refused.keys()]);
+    if (isTaken || 3 * weight <= total || weight <= weightOf(options.linked())) return;
+    isTaken = true;
+    const hosts = [...new Set([...refused.values()].map(hostOf))].join(" and ");
+    const names = [...refused.keys()].sort((left, right) => left - right).map((index) => `v${index}`);
+    // Whoever lost its links for a while may find another process in its place.
+    const end = options.hasHeard()
+      ? "this one ends; keep its data directory, which knows what it has signed"
+      : "this one ends and has signed nothing";
+    options.onTaken(
+      `another process runs with this validator's key, from ${hosts}, and ${names.join(", ")} were linked with it first; ${end}. ` +
+        "It is the operator's move: if the validator is to run here, stop the other process first; if this was to be another validator, give it a key of its own",
+    );
+  }
+
+  return {
+    onDuplicate({ type, by, address }) {
+      if (type === "rival") warn(by, address);
+      else refuse(by, address);
+    },
+    onLinkUp: (validator) => void refused.delete(validator),
+  };
+}
+
+/** "/ip4/10.0.0.5/tcp/41234" → "10.0.0.5". */
+const hostOf = (address: string | undefined): string => address?.split("/")[2] ?? "an address that was not told";

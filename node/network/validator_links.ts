@@ -1,0 +1,70 @@
+/** E12: people count seats, links have numbers of their own. */
+
+import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
+import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
+import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
+import type { NodeEpochs } from "../machine/epochs.ts";
+import type { Machine } from "../machine/machine.ts";
+
+export interface CurrentValidators {
+  readonly validators: readonly Validator[];
+  readonly self: number | undefined;
+  /** Validators among them by their seats. */
+  readonly peers: readonly PeerInfo[];
+}
+
+export function currentValidators(
+  { identity, epochs }: Pick<Machine, "identity" | "epochs">,
+  peers: readonly PeerInfo[],
+): CurrentValidators {
+  if (epochs === undefined) return { validators: identity.genesis.validators, self: identity.self, peers };
+  const { validators } = epochs.machine.state.set;
+  const self = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
+  const seated = peers.map((peer) => ({ ...peer, validator: indexOfLink(epochs, peer.validator) }));
+  return { validators, self: self < 0 ? undefined : self, peers: seated };
+}
+
+/** Undefined: whoever is behind this link has no seat now. */
+export function indexOfLink(epochs: NodeEpochs | undefined, link: ValidatorIndex | undefined): ValidatorIndex | undefined {
+  if (epochs === undefined || link === undefined) return link;
+  const key = epochs.links.keyOf(link);
+  const validatorIndex = epochs.machine.state.set.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  return validatorIndex < 0 ? undefined : ValidatorIndex.of(validatorIndex);
+}
+
+/** For the log. Seats are counted anew in each epoch, so the member stands beside its seat, by the first digits that `validator approve` takes. */
+export function nameOfLink(epochs: NodeEpochs, link: ValidatorIndex): string {
+  const key = epochs.links.keyOf(link);
+  const validator = epochs.links.sets.flatMap(({ validators }) => validators).find(({ ed25519PublicKey }) => ed25519PublicKey === key);
+  if (validator === undefined) return "a former validator";
+  const member = `member ${validatorIndexOf(validator).member.slice(0, 8)}`;
+  const validatorIndex = indexOfLink(epochs, link);
+  return validatorIndex === undefined
+    ? `${member} (key ${validator.ed25519PublicKey.slice(0, 8)}, no seat now)`
+    : `validator ${validatorIndex} (${member})`;
+}
+
+export interface UnreachableValidator extends Omit<UnreachablePeer, "validator"> {
+  /** Null: it is about to get a seat. */
+  readonly validator: ValidatorIndex | null;
+  /** Its Ed25519 public key, on a chain with members. */
+  readonly key?: string | undefined;
+}
+
+export function unreachableValidators(epochs: NodeEpochs | undefined, peers: readonly UnreachablePeer[]): readonly UnreachableValidator[] {
+  if (epochs === undefined) return peers;
+  return peers.map((peer) => ({
+    ...peer,
+    validator: indexOfLink(epochs, peer.validator) ?? null,
+    key: epochs.links.keyOf(peer.validator),
+  }));
+}
+
+/** By the numbers of links; 0 for those without a seat. */
+export function weightsOfLinks(machine: Pick<Machine, "identity" | "epochs">): readonly number[] {
+  const { validators } = currentValidators(machine, []);
+  const length = machine.epochs?.links.end ?? validators.length;
+  return Array.from({ length }, (_, link) => validators[indexOfLink(machine.epochs, ValidatorIndex.of(link)) ?? -1]?.weight ?? 0);
+}

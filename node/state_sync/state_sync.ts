@@ -1,0 +1,178 @@
+/** Drives the joiner (engine/replica/state_sync) in a node: what peers say and answer goes to it as well, parts go to the store, and when everything is there the store
+ *  begins anew and the node starts again from it. */
+
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import {
+  isAdoptable,
+  type LoadedHistory,
+  type OwnChain,
+  type StateSyncEffect,
+  type StateSyncInput,
+  type StateSyncProgress,
+} from "../../engine/replica/state_sync/interface.ts";
+import { createStateSync, type StateSyncOptions } from "../../engine/replica/state_sync/state_sync.ts";
+import type { Network } from "../../p2p/interface.ts";
+import { writeError } from "../../storage/errors.ts";
+import type { Store } from "../../storage/interface.ts";
+import { unreachable } from "../../types/assert.ts";
+import type { Height } from "../../types/ids.ts";
+import { saveFailure } from "../driver/store_errors.ts";
+import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
+import { runInSlices } from "../network/time_slices.ts";
+import type { Logger } from "../operator/logger.ts";
+
+export interface Joining {
+  /** Takes what is for the joiner; true: and for nobody else. */
+  take(input: ReplicaInput): boolean;
+  /** For the replica, which does not fetch what it will never need. */
+  perform(effect: RequestEffect): void;
+  readonly progress: StateSyncProgress;
+  /** By a certificate, not by what a peer claims: nothing that is proposed now can be of use. */
+  readonly isFarBehind: boolean;
+  stop(): void;
+}
+
+/** The replica counts its requests from 1 in each process. */
+const FIRST_REQUEST_ID = 2 ** 40;
+const TICK_MS = 500;
+/** E25. */
+const REFUSALS = {
+  checkpointNeeded:
+    'no snapshot is loaded: validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint"',
+  otherChain:
+    'no snapshot is loaded: what peers have shown so far is not on the chain of the "checkpoint" in the configuration; compare it with what `sealstone checkpoint` prints for a node that you trust, and connect this node with peers of that chain',
+  twoEnds:
+    "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; put what `sealstone checkpoint` prints now for a node that you trust into the configuration, and start again",
+} as const;
+const SET_NOT_NAMED =
+  'the "checkpoint" in the configuration has no "boundariesHash", so the loaded state is true only if an honest peer was heard in time; compare a later "finalHash" of /v1/status with a node that you trust';
+
+export function startStateSync(options: {
+  readonly store: Store;
+  readonly own: () => OwnChain;
+  readonly network: Pick<Network, "peers" | "penalize">;
+  readonly syncClient: () => Pick<SyncClient, "perform">;
+  readonly submit: (input: ReplicaInput) => void;
+  readonly rules: Omit<StateSyncOptions, "firstRequestId" | "validatorOf" | "own">;
+  readonly log: Pick<Logger, "info" | "warn">;
+  /** Everything was loaded and is on disk. */
+  readonly onLoaded: (history: LoadedHistory) => void;
+  /** A part could not be written or read. The next start goes on with what is there. */
+  readonly onFailure: (error: unknown) => void;
+}): Joining {
+  const { store, own, network, log } = options;
+  const validatorOf: StateSyncOptions["validatorOf"] = (peer) => network.peers.find((known) => known.peer === peer)?.validator;
+  const stateSync = createStateSync({ ...options.rules, validatorOf, own: own(), firstRequestId: FIRST_REQUEST_ID });
+  const keeping = new Set<Promise<void>>();
+  let phase: StateSyncProgress["phase"] = "following";
+  let hasStopped = false;
+  let held: { readonly height: Height | undefined; readonly names: readonly string[] } = { height: undefined, names: [] };
+
+  function step(input: StateSyncInput): void {
+    if (hasStopped) return;
+    for (const effect of stateSync.step(input, performance.now())) perform(effect);
+    notify();
+  }
+
+  function notify(): void {
+    const { progress } = stateSync;
+    if (progress.phase === phase) return;
+    phase = progress.phase;
+    // While another snapshot is sought, what came of the last one may still serve.
+    if (phase === "following") hold([]);
+    if (progress.phase === "loading")
+      log.info(progress, "loading a snapshot from peers: this node is far behind, or nobody has the blocks any more");
+    if (progress.phase === "refusing") log.warn(progress, REFUSALS[typeof progress.obstacle === "object" ? "twoEnds" : progress.obstacle]);
+  }
+
+  /** Our own snapshots remove what they do not name. Every part of the one that is loaded is looked for first, and is held from then on. */
+  function hold(more: readonly string[]): void {
+    const { progress } = stateSync;
+    const height = progress.phase === "loading" ? progress.height : undefined;
+    held = { height, names: height === held.height ? [...new Set([...held.names, ...more])] : more };
+    store.snapshots.hold(new Set(held.names));
+  }
+
+  const failBecause = (what: string) => (error: unknown) => {
+    hasStopped = true;
+    options.onFailure(saveFailure(writeError(what, error)));
+  };
+
+  function keep({ parts, bytes }: Extract<StateSyncEffect, { readonly type: "keep" }>): void {
+    const kept = store.snapshots
+      .keepParts(parts)
+      .catch(failBecause("A part of the snapshot that is being loaded could not be written."))
+      .finally(() => {
+        keeping.delete(kept);
+        step({ type: "kept", bytes });
+      });
+    keeping.add(kept);
+  }
+
+  function* find(names: readonly string[]): Generator<undefined, ReadonlySet<string>, undefined> {
+    const found = new Set<string>();
+    for (const name of names) {
+      if (store.snapshots.part(name) !== undefined) found.add(name);
+      yield;
+    }
+    return found;
+  }
+
+  async function finish(history: LoadedHistory): Promise<void> {
+    await Promise.all(keeping);
+    const { checkpoint } = options.rules;
+    const isSetUnproved = typeof checkpoint === "object" && checkpoint.epoch === undefined && checkpoint.height <= history.snapshot.height;
+    if (isSetUnproved && history.boundaries.some(({ closing }) => closing.height <= checkpoint.height)) log.warn(checkpoint, SET_NOT_NAMED);
+    if (!hasStopped && stateSync.standsBy(history) && isAdoptable(history, own())) options.onLoaded(history);
+  }
+
+  function perform(effect: StateSyncEffect): void {
+    switch (effect.type) {
+      case "request":
+        return options.syncClient().perform(effect);
+      case "penalize":
+        return network.penalize(effect.sender, effect.reason);
+      case "find":
+        hold(effect.names);
+        void runInSlices(find(effect.names)).then(
+          (names) => step({ type: "found", names }),
+          failBecause("What was loaded of a snapshot could not be read."),
+        );
+        return;
+      case "keep":
+        return keep(effect);
+      case "adopt":
+        void finish(effect.history);
+        return;
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  const timer = setInterval(() => step({ type: "tick", own: own() }), TICK_MS);
+  timer.unref();
+  return {
+    take(input) {
+      if (input.type === "peerStatus" || input.type === "peerGone") step(input);
+      const isOurs = (input.type === "response" || input.type === "requestFailed") && input.requestId >= FIRST_REQUEST_ID;
+      if (isOurs) step(input);
+      return isOurs;
+    },
+    perform(effect) {
+      const isCatchUp = effect.request.type === "headers" || effect.request.type === "blocks";
+      if (isCatchUp && stateSync.holdsBlocks) options.submit({ type: "requestFailed", requestId: effect.requestId });
+      else options.syncClient().perform(effect);
+    },
+    get progress() {
+      return stateSync.progress;
+    },
+    get isFarBehind() {
+      const { progress } = stateSync;
+      return progress.phase === "loading" && progress.height > own().finalHeight + options.rules.commonHeightsApart;
+    },
+    stop() {
+      hasStopped = true;
+      clearInterval(timer);
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** Seat changes: whoever gets a seat has asked for it, and an honest validator loses its own only where the scenario says so. So nobody honest is convicted,
+ *  whatever crashes. E13 to E15, E22, E24. */
+
+import type { MemberChange, Scenario } from "../scenario/manifest.ts";
+import type { CheckedCluster, Checker } from "./checker.ts";
+import { createSets, holdersOf } from "./sets.ts";
+import { accuserOf } from "./violations.ts";
+
+const accuse = accuserOf("validity", "safety");
+
+export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<Scenario, "members">): Checker {
+  const sets = createSets(cluster, scenario);
+  const changes = scenario.members?.changes ?? [];
+  let judged = 1;
+
+  function findError(before: readonly number[], after: readonly number[], asked: readonly MemberChange[]): string | undefined {
+    const mayCome = asked.flatMap((change) => (change.type === "rotate" ? [change.to] : change.type === "join" ? [change.validator] : []));
+    const stranger = after.find((validator) => !before.includes(validator) && !mayCome.includes(validator));
+    if (stranger !== undefined) return `gives validator ${stranger} a seat that nobody has asked for`;
+    // A seat that was rotated answers for its former keys too.
+    const mayGo = asked.flatMap((change) => {
+      if (change.type !== "rotate") return change.type === "join" ? [] : [change.validator];
+      return [...(after.includes(change.to) ? [change.validator] : []), ...(cluster.honest.has(change.validator) ? [] : [change.to])];
+    });
+    const lost = before.find((validator) => !after.includes(validator) && cluster.honest.has(validator) && !mayGo.includes(validator));
+    return lost === undefined ? undefined : `takes the seat of validator ${lost}, which is honest and was not to go`;
+  }
+
+  return {
+    invariant: "validity",
+    interests: ["saved"],
+    observe(fact) {
+      sets.read(fact);
+      for (; judged < sets.epochs.length; judged++) {
+        const [before = [], after = []] = sets.epochs.slice(judged - 1).map(holdersOf);
+        const asked = changes.filter(({ atMs }) => atMs * 1_000 <= fact.atUs);
+        const error = findError(before, after, asked);
+        if (error !== undefined) return accuse(fact.atUs, [], `The set of epoch ${judged} ${error}.`);
+      }
+      return undefined;
+    },
+  };
+}

@@ -1,0 +1,18 @@
+/** Tells the run of each sealing key that becomes live at one validator, once. */
+
+import type { LiveSealingKey } from "../../engine/sealing/keygen/interface.ts";
+import { isShareRevealed } from "./assembly.ts";
+import type { Host } from "./host.ts";
+import type { SimulatedValidator } from "./simulated_validator.ts";
+
+/** What it returns is called after each step. */
+export function createKeyUpdates(): (validator: SimulatedValidator, host: Host) => void {
+  let reported: LiveSealingKey | undefined;
+  return ({ index: validator, replica, keygen }, { scheduler, world, emit }) => {
+    const live = replica?.sealingKey;
+    if (live === undefined || reported === live) return;
+    reported = live;
+    const isSharePublic = isShareRevealed(world, keygen);
+    emit({ type: "keyLive", atUs: scheduler.nowUs, validator, ...live, secretShare: keygen?.secretShare, isSharePublic });
+  };
+}

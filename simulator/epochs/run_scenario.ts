@@ -1,0 +1,242 @@
+/** Plays a story of changing validator sets on the simulated cluster: the shipped machine, with links, disks and clocks of the simulator. The same story gives the
+ *  same run. */
+
+import type { Genesis } from "../../types/genesis.ts";
+import { type AccountId, Height } from "../../types/ids.ts";
+import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types/members/member_request.ts";
+import { buildTransaction, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import type { Violation } from "../checks/checker.ts";
+import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
+import { createWorld, type World } from "../cluster/world.ts";
+import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { Fact } from "../trace/facts.ts";
+import { changeOf } from "../workload/key_change.ts";
+import { createEpochChecks } from "./checks.ts";
+import type { EpochScenario, Stage } from "./scenario.ts";
+import { sealedAccountsOf, sealedPlanOf, startSealedPlay, withCheats } from "./sealed_play.ts";
+import { createWatch, isLiarBlamed, type Watch } from "./watch.ts";
+
+export interface EpochScenarioResult {
+  readonly violation: Violation | undefined;
+  readonly simulatedMs: number;
+  /** Highest final height. */
+  readonly height: number;
+}
+
+const FEE_ASSET = 1;
+const TRANSFER_MS = 40;
+/** In the last epoch the chain has to go on for so many heights. */
+const HEIGHTS_AFTER = 5;
+const POLL_US = 20_000;
+
+/** A story for those who have to wait for something outside of simulated time in between. */
+export interface EpochScenarioRun {
+  readonly stage: Stage;
+  /** Starts the nodes and the play. */
+  start(): void;
+  /** Lets time pass until `pauses` holds. False: the story is over. */
+  runUntil(pauses: () => boolean): boolean;
+  /** As if this node had halted. */
+  fail(node: number, error: string): void;
+  result(): EpochScenarioResult;
+}
+
+export function playEpochScenario(story: EpochScenario, observers: readonly ((fact: Fact) => void)[] = []): EpochScenarioResult {
+  const run = beginEpochScenario(story, observers);
+  run.start();
+  run.runUntil(() => false);
+  return run.result();
+}
+
+export function beginEpochScenario(story: EpochScenario, observers: readonly ((fact: Fact) => void)[]): EpochScenarioRun {
+  const world = worldOf(story);
+  let violation: Violation | undefined;
+  const check = createEpochChecks((found) => {
+    violation ??= { ...found, atUs: cluster.scheduler.nowUs };
+  }, world.validators.set.validators);
+  const heights = new Array<number>(story.nodes).fill(0);
+  /** Nodes that have begun with a state that they had not executed. */
+  const joined = new Set<number>();
+  const watch = createWatch();
+  const cluster: SimulatedCluster = createSimulatedCluster({
+    world,
+    isShuffled: false,
+    onActs: () => undefined,
+    onBuildable: (_, opportunity) => sealed?.onBuildable(opportunity),
+    observers: [
+      ...observers,
+      (fact) => (isLiarBlamed(story, fact) ? undefined : check(fact)),
+      watch.observe,
+      (fact) => {
+        if (fact.type === "finalized") heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
+        if (fact.type === "started" && (fact.restoredHeight ?? 0) > (heights[fact.validator] as number)) joined.add(fact.validator);
+      },
+    ],
+  });
+  const stage = createStage(cluster, story, watch);
+  let sealed: ReturnType<typeof startSealedPlay>;
+  const { scheduler } = cluster;
+  const endUs = (story.withinMs ?? 40_000) * 1_000;
+  let firstHeight: number | undefined;
+  let isDone = false;
+  const poll = (): void => {
+    const running = cluster.nodes.filter(({ state }) => state === "up");
+    const isThere =
+      running.length >= story.nodes - (story.lost ?? 0) && running.every(({ index }) => (stage.epochOf(index) ?? 0) >= story.epochs);
+    if (isThere) firstHeight ??= Math.max(...heights);
+    const goal = (firstHeight ?? Number.POSITIVE_INFINITY) + HEIGHTS_AFTER;
+    isDone = isThere && sealed?.owed() === undefined && running.every(({ index }) => (heights[index] as number) >= goal);
+    if (!isDone) scheduler.after(POLL_US, poll);
+  };
+  const isOver = (): boolean => isDone || violation !== undefined;
+  return {
+    stage,
+    start() {
+      for (let node = 0; node < story.nodes; node++) cluster.startValidator(node);
+      sendTransfers(stage, world, story.transferMs ?? TRANSFER_MS);
+      sealed = startSealedPlay(stage, story);
+      story.play(stage);
+      poll();
+    },
+    runUntil: (pauses) => scheduler.run(endUs, () => isOver() || pauses()) && !isOver(),
+    fail: (validator, error) => cluster.emit({ type: "halted", atUs: scheduler.nowUs, validator, error }),
+    result() {
+      if (!isDone) violation ??= stuck(story, stage, heights, scheduler.nowUs, sealed?.owed());
+      const executing = (story.joiners ?? []).filter((node) => !joined.has(node));
+      if (executing.length > 0) violation ??= beganWithGenesis(executing, scheduler.nowUs);
+      violation ??= watch.unmet(scheduler.nowUs);
+      return { violation, simulatedMs: Math.round(scheduler.nowUs / 1_000), height: Math.max(...heights) };
+    },
+  };
+}
+
+function worldOf(story: EpochScenario): World {
+  const scenario = { ...scenarioOf(story), ...sealedPlanOf(story) };
+  const world = createWorld(scenario, "fast", (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]));
+  return withCheats(world, story);
+}
+
+function stuck(story: EpochScenario, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
+  const places = heights.map((height, node) => `${node}: epoch ${stage.epochOf(node) ?? "-"}, height ${height}`);
+  const detail = `Not all nodes got to epoch ${story.epochs} and ${HEIGHTS_AFTER} heights further. ${places.join("; ")}. ${owed}`.trim();
+  return { invariant: "progress", kind: "liveness", atUs, validators: [], detail };
+}
+
+function beganWithGenesis(validators: readonly number[], atUs: number): Violation {
+  const detail = `Of a snapshot of others nothing came at nodes ${validators.join(", ")}.`;
+  return { invariant: "progress", kind: "liveness", atUs, validators, detail };
+}
+
+function scenarioOf({
+  name,
+  seed = 1,
+  seats,
+  nodes,
+  parameters,
+  snapshotBlocks = 64,
+  joiningLead,
+  membersFromHeight,
+}: EpochScenario): Scenario {
+  const joining = joiningLead === undefined ? {} : { joiningLead, commonHeightsApart: snapshotBlocks };
+  return {
+    ...{ version: 1, name, seed, weights: new Array<number>(nodes).fill(1) },
+    topology: DEFAULT_TOPOLOGY,
+    protocol: { ...DEFAULT_PROTOCOL, snapshotBlocks, ...joining },
+    application: "ledger",
+    members: { seats, fromHeight: membersFromHeight, parameters: { ...DEFAULT_MEMBERS, ...parameters }, changes: [] },
+    workload: DEFAULT_WORKLOAD,
+    ...{ faults: [], byzantine: [], phases: defaultPhases(nodes), ties: "fifo", expect: "pass" },
+  };
+}
+
+/** Each member is owned by the account of its key, and has money for fees. */
+function withOwners(genesis: Genesis, accounts: readonly AccountId[]): Genesis {
+  return {
+    ...genesis,
+    assets: [{ asset: FEE_ASSET, decimals: 2, issuer: ISSUER }],
+    balances: accounts.map((account) => ({ account, asset: FEE_ASSET, amount: 1_000_000_000n })),
+  };
+}
+
+const ISSUER = "01".repeat(32) as AccountId;
+
+function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFact, expect }: Watch): Stage {
+  const { world, scheduler } = cluster;
+  const nonces = new Array<number>(nodes).fill(0);
+  const saveListeners: Parameters<Stage["onSave"]>[0][] = [];
+  cluster.onSave = (node, durable, edge) => {
+    for (const listener of saveListeners) listener(node, durable, edge);
+  };
+  const accountOf = (node: number): AccountId => world.storeKeys[node] as AccountId;
+
+  function submit(bytes: Uint8Array): void {
+    for (const { state, index } of cluster.nodes) if (state === "up") cluster.nodes[index]?.submit(bytes, 0);
+  }
+
+  const stage: Stage = {
+    cluster,
+    hooks: cluster.hooks,
+    ...{ accountOf, onFact, expect },
+    join(node) {
+      stage.ask(node, { ...changeOf(world, node, accountOf(node)), type: "register", address: "" });
+      scheduler.after(300_000, () => {
+        for (let other = 0; other < nodes; other++) {
+          if (other !== node) stage.ask(other, { type: "approve", member: accountOf(node), isExpulsion: false });
+        }
+      });
+    },
+    leave: (node) => stage.ask(node, { type: "leave" }),
+    expel(node) {
+      for (let other = 0; other < nodes; other++) {
+        if (other !== node) stage.ask(other, { type: "approve", member: accountOf(node), isExpulsion: true });
+      }
+    },
+    nextNonce(node) {
+      const nonce = nonces[node] as number;
+      nonces[node] = nonce + 1;
+      return nonce;
+    },
+    ask: (node, operation) => submit(stage.requestOf(node, operation)),
+    requestOf(node, operation) {
+      const nonce = stage.nextNonce(node);
+      const request = {
+        chainId: world.chainId,
+        sender: accountOf(node),
+        nonce,
+        expiryHeight: Height.of(1_000_000),
+        feeMax: 100n,
+        operation,
+      };
+      const signature = world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));
+      return signedMemberRequestCodec.encode({ request, signature });
+    },
+    epochOf: (node) => cluster.nodes[node]?.replica?.status.epoch,
+    crash: (node, unsynced = "lost") => cluster.stopValidator(node, { why: "crash", unsynced }),
+    start: (node) => cluster.startValidator(node),
+    after: (ms, act) => scheduler.after(ms * 1_000, act),
+    onSave: (listener) => void saveListeners.push(listener),
+  };
+  return stage;
+}
+
+/** Some traffic, so that blocks have content: the last node's account pays the first one's. */
+function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World, transferMs: number): void {
+  const payer = ed25519SecretKeys.length - 1;
+  let turn = 0;
+  const send = (): void => {
+    cluster.scheduler.after(transferMs * 1_000, send);
+    const bytes = buildTransaction({
+      payload: {
+        ...{ chainId, sender: accountOf(payer), nonce: nextNonce(payer), expiryHeight: Height.of(1_000_000), feeMax: 100n },
+        operations: [
+          { kind: OPERATION_KINDS.transfer, flags: 0, index: 0, asset: FEE_ASSET, account: accountOf(0), amount: 1n, reference: 0 },
+        ],
+      },
+      sign: (message) => ed25519.sign(ed25519SecretKeys[payer] as Uint8Array, message),
+    });
+    const up = cluster.nodes.filter(({ state }) => state === "up");
+    up[turn++ % up.length]?.submit(bytes, 0);
+  };
+  send();
+}

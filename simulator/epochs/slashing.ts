@@ -1,0 +1,124 @@
+/** What stories about Byzantine validators, stores and bonds do, and what holds in all of them (E21 to E24). */
+
+import type { Ledger } from "../../ledger/ledger.ts";
+import { assert } from "../../types/assert.ts";
+import { type AccountId, type BlockHash, type StoreId, View } from "../../types/ids.ts";
+import { reportCodec, reportSigningBytes } from "../../types/members/member_report.ts";
+import { keyProofBytes } from "../../types/members/member_request.ts";
+import { ANY_STORE, type Member } from "../../types/members/members.ts";
+import type { Evidence } from "../../types/votes/evidence.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
+import { emptyDisk } from "../cluster/assembly.ts";
+import type { SimulatedDisk } from "../cluster/disk.ts";
+import { signVote } from "../cluster/signing.ts";
+import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import { changeOf } from "../workload/key_change.ts";
+import type { Stage } from "./scenario.ts";
+
+/** Yields what it waits for: so many ms, or a condition. The chain is read at node 0. */
+export type Script = (stage: Stage, seen: Seen) => Generator<number | (() => boolean), void, void>;
+
+export interface Seen {
+  /** By epoch. */
+  readonly sets: ValidatorSet[];
+  /** By node: the votes for blocks that its machine has signed. */
+  readonly votes: readonly SignedVote[][];
+}
+
+const POLL_MS = 10;
+
+/** Plays the script to its end. Only the keys of `guilty` are convicted, each once, and only a store that its seat names signs. */
+export const scripted =
+  (script: Script, guilty: readonly number[] = []) =>
+  (stage: Stage): void => {
+    const steps = script(stage, watchSigners(stage));
+    let isOver = false;
+    function goOn(isDue: () => boolean = () => true): void {
+      if (!isDue()) return stage.after(POLL_MS, () => goOn(isDue));
+      const step = steps.next();
+      if (step.done === true) isOver = true;
+      else if (typeof step.value === "number") stage.after(step.value, () => goOn());
+      else goOn(step.value);
+    }
+    stage.after(300, () => goOn());
+    const convicted = () => ledgerOf(stage).members?.convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
+    stage.expect("each traitor is convicted once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
+    stage.expect("the story came to its end.", () => isOver);
+  };
+
+function watchSigners(stage: Stage): Seen {
+  const seen: Seen = { sets: [stage.cluster.world.validators.set], votes: stage.cluster.nodes.map(() => []) };
+  stage.onFact((fact) => {
+    if (fact.type === "saved") for (const { nextSet } of fact.durable.boundaries ?? []) seen.sets[nextSet.epoch] = nextSet;
+    if (fact.type !== "signedVote") return;
+    const { validator: node, vote } = fact;
+    if (vote.ballot.kind === "vote") seen.votes[node]?.push(vote);
+    const named = seen.sets[vote.ballot.epoch]?.validators[vote.validator]?.seat?.store ?? ANY_STORE;
+    demand(stage, "only the store signs that the seat names.", named === ANY_STORE || named === nodeOf(stage, node).disk.storeId);
+  });
+  return seen;
+}
+
+/** What has to be true now. */
+export function demand({ expect }: Stage, what: string, verifyHeldSignatures: boolean): void {
+  if (!verifyHeldSignatures) expect(what, () => false);
+}
+
+export const nodeOf = ({ cluster }: Stage, node: number): SimulatedValidator => cluster.nodes[node] as SimulatedValidator;
+const ledgerOf = (stage: Stage): Ledger => nodeOf(stage, 0).application as Ledger;
+export const balanceOf = (stage: Stage, account: AccountId): bigint => ledgerOf(stage).feeBalanceOf(account);
+export const memberOf = (stage: Stage, node: number): Member | undefined =>
+  ledgerOf(stage).members?.all.find(({ id }) => id === stage.accountOf(node));
+export const signsIn =
+  ({ votes }: Seen, node: number, epoch: number) =>
+  (): boolean =>
+    votes[node]?.at(-1)?.ballot.epoch === epoch;
+
+/** The node's latest vote, of the first epoch, and one for another block. */
+export function treasonOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
+  const first = votes[node]?.at(-1);
+  assert(first?.ballot.epoch === 0, "the traitor has voted, in the first epoch");
+  return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };
+}
+
+/** A report under the key of node `by`, given to node `to`. */
+export function accuse(
+  stage: Stage,
+  shown: { readonly by: number; readonly to: number; readonly evidence: Evidence; readonly set: ValidatorSet },
+): void {
+  const { chainId, ed25519, ed25519SecretKeys } = stage.cluster.world;
+  const { by, to, evidence, set } = shown;
+  const unsigned = { chainId, key: stage.accountOf(by), content: { type: "accusation", evidence, set } } as const;
+  const signature = ed25519.sign(ed25519SecretKeys[by] as Uint8Array, reportSigningBytes(unsigned));
+  nodeOf(stage, to).submit(reportCodec.encode({ ...unsigned, signature }), 0);
+}
+
+/** The owner of a member asks for the keys of `node`, and for the store that it runs with now. */
+export function rotate(stage: Stage, { member, node }: { readonly member: number; readonly node: number }): void {
+  const { world } = stage.cluster;
+  const [owner, store] = [stage.accountOf(member), nodeOf(stage, node).disk.storeId];
+  const message = keyProofBytes({ chainId: world.chainId, owner, store });
+  const proof = {
+    bls: world.bls.sign(world.blsSecretKeys[node] as Uint8Array, message),
+    ed25519: world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
+  };
+  stage.ask(member, { ...changeOf(world, node, owner), store, proof });
+}
+
+/** An empty one with another id. `isRestored`: with signing stopped, as `store restore` leaves it. */
+export function newDisk({ cluster }: Stage, node: number, { isRestored }: { readonly isRestored: boolean }): SimulatedDisk {
+  const storeId = cluster.scheduler.nowUs.toString(16).padStart(32, "f") as StoreId;
+  const disk = Object.assign(emptyDisk(cluster.world, node), { storeId });
+  if (!isRestored) return disk;
+  const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
+  disk.begin({ records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [], stop });
+  disk.commit();
+  return disk;
+}
+
+export function restart(stage: Stage, node: number, disk = nodeOf(stage, node).disk): void {
+  stage.crash(node);
+  nodeOf(stage, node).disk = disk;
+  stage.start(node);
+}

@@ -1,0 +1,44 @@
+/** Hunts a planted bug with one test file. It is found if an assertion there fails with it, and none without (PB5). */
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { MUTANT_VARIABLE } from "./apply.ts";
+import type { Mutant } from "./mutant.ts";
+
+export const PRELOAD = "./simulator/mutants/preload.ts";
+const RUN_MS_MAX = 600_000;
+
+/** Its seconds are those of the clock. `running` holds the process while it lives. */
+export async function runMutantByTest(mutant: Mutant, test: string, running: Set<ChildProcess>) {
+  const startMs = performance.now();
+  const { failed } = await runTest(test, mutant, running);
+  const ended = { mutant, seconds: (performance.now() - startMs) / 1_000, cases: 1, stuckIn: undefined, unsound: [] };
+  if (failed === undefined) return { ...ended, outcome: "survived", found: undefined } as const;
+  const { code } = await runTest(test, undefined, running);
+  if (code !== 0) return { ...ended, outcome: "survived", found: undefined, unsound: [test] } as const;
+  const finding = { invariant: "test", kind: "difference", detail: failed };
+  return { ...ended, outcome: "killed", found: { case: { index: 0, name: test, replay: [test] }, finding } } as const;
+}
+
+async function runTest(test: string, mutant: Mutant | undefined, running: Set<ChildProcess>) {
+  const isDeno = OWN_RUNTIME === "deno";
+  const flags = isDeno ? ["run", "-A", "--preload", "./test/support/deno_tap.ts"] : [];
+  const planting = mutant === undefined ? [] : [isDeno ? "--preload" : "--import", PRELOAD];
+  const child = spawn(process.execPath, [...flags, ...planting, test], {
+    cwd: PROJECT_ROOT,
+    env: { ...process.env, [MUTANT_VARIABLE]: mutant?.name ?? "", TAP_BAIL: "1" },
+    stdio: ["ignore", "pipe", "ignore"],
+    timeout: RUN_MS_MAX,
+  });
+  running.add(child);
+  const failures: string[] = [];
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    if (/^\s*not ok /.test(line)) failures.push(line.trim());
+  });
+  await once(child, "close");
+  running.delete(child);
+  return { code: child.exitCode, failed: failures[0] };
+}

@@ -1,0 +1,48 @@
+/** While no quorum can come together, nothing new may become final. */
+
+import type { Finding } from "../control/conclusion.ts";
+import type { LiveStatus } from "../control/status.ts";
+
+export type PartitionStatus = Pick<LiveStatus, "canDecide" | "finalHeight"> & {
+  readonly validators: readonly Pick<LiveStatus["validators"][number], "state" | "finalHeight">[];
+};
+
+export interface PartitionCheck {
+  observe(status: PartitionStatus, nowMs: number): void;
+  /** One at most. */
+  readonly findings: readonly Finding[];
+}
+
+/** `graceMs`: for so long, what was under way may still become final. The time begins anew when a process starts or goes on, and when it first answers:
+ *  it may show what was final before. */
+export function createPartitionCheck(graceMs: number): PartitionCheck {
+  let cut: { sinceMs: number; readonly states: string; height: number; readonly answered: Set<number> } | undefined;
+  let found: Finding | undefined;
+
+  return {
+    observe({ canDecide, finalHeight, validators }, nowMs) {
+      if (canDecide) {
+        cut = undefined;
+        return;
+      }
+      const states = validators.map(({ state }) => state).join();
+      if (cut?.states !== states) cut = { sinceMs: nowMs, states, height: finalHeight, answered: new Set() };
+      for (const [validator, { finalHeight: shown }] of validators.entries()) {
+        if (shown === null || cut.answered.has(validator)) continue;
+        cut.answered.add(validator);
+        cut.sinceMs = nowMs;
+        cut.height = Math.max(cut.height, finalHeight);
+      }
+      if (finalHeight <= cut.height) return;
+      const ms = Math.round(nowMs - cut.sinceMs);
+      if (ms > graceMs) {
+        const detail = `height ${finalHeight} became final ${ms} ms after the faults had left no quorum; before, it was ${cut.height}`;
+        found ??= { invariant: "noProgressWhenCut", kind: "safety", validators: [], detail };
+      }
+      cut.height = finalHeight;
+    },
+    get findings() {
+      return found === undefined ? [] : [found];
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** Runs a drill of processes of which some are of an older release, and judges what all releases show: everybody agrees, everything submitted is answered,
+ *  nobody ended who was not to. What older ones write down of themselves, if they do, is in words of their own. */
+
+import { CommandFailure } from "../../../node/command/failure.ts";
+import type { Output } from "../../../node/command/output.ts";
+import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
+import type { Finding } from "../../control/conclusion.ts";
+import { claimDirectory, placeOf } from "../../control/directories.ts";
+import { keepTestnet } from "../../control/keeper.ts";
+import type { ChaosRun, LiveOptions } from "../../control/live_testnet.ts";
+import { untilAborted } from "../waiting.ts";
+import type { ProcessScenario } from "./scenario.ts";
+import { describeScenario, stageOf } from "./stage.ts";
+
+export interface MixedReleasesOptions {
+  readonly drill: Partial<ChaosRun> | undefined;
+  readonly tell: ReturnType<ProcessScenario["prepare"]>["tell"];
+  /** Other terminals find the testnet under this name. */
+  readonly name: string;
+  readonly validators: number;
+  readonly runtime: RuntimeChoice;
+  readonly output: Output;
+  readonly onLook: LiveOptions["onLook"];
+  readonly signal: AbortSignal;
+}
+
+const TIMING = { deltaMsMin: 100, deltaMsMax: 2_000, heartbeatMs: 1_000 };
+const LOAD = 20;
+const SETTLE_MS_MAX = 60_000;
+
+export async function runMixedReleases(options: MixedReleasesOptions): Promise<readonly Finding[]> {
+  const { name, validators, drill, tell, runtime, output } = options;
+  const down = new AbortController();
+  claimDirectory(placeOf(name));
+  const kept = await keepTestnet({
+    ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
+    drill: { timing: TIMING, late: [], begin: [], seed: 0, ...drill },
+    onProgress: (text) => output.live(text),
+    onDown: () => down.abort(new CommandFailure("usage", `${name} was told to end before the verdict`)),
+    onReached: () => false,
+  });
+  const signal = AbortSignal.any([options.signal, down.signal]);
+  try {
+    const { finalHeight } = await untilAborted(kept.testnet.start(), signal);
+    output.event({ type: "started", name, validators, height: finalHeight });
+    const reported = await untilAborted(describeScenario(tell, stageOf(kept.testnet, output, signal)), signal);
+    output.event({ type: "healed" });
+    const { ended } = (await kept.testnet.perform({ type: "status" })) as { readonly ended: readonly string[] };
+    const crashes = ended.map((detail): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail }));
+    return [...reported, ...crashes, ...(await untilAborted(kept.testnet.conclude(performance.now() + SETTLE_MS_MAX), signal))];
+  } finally {
+    await kept.end();
+  }
+}

@@ -1,8 +1,0 @@
-/** All drills of processes, in the order of a list. */
-
-import { fullNodeJoins } from "./full_node_joins.ts";
-import { oneKeyTwice } from "./one_key_twice.ts";
-import { releaseUpgrade } from "./release_upgrade.ts";
-import type { Story } from "./story.ts";
-
-export const STORIES: readonly Story[] = [fullNodeJoins, oneKeyTwice, releaseUpgrade];

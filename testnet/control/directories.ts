@@ -1,0 +1,155 @@
+/** Where live testnets are: one directory for each name, in the user's own part of the temporary directory. From there any terminal finds the
+ *  control socket, and `down` what a testnet left that ended without its own end.
+ *
+ *  TN9 Only processes are ended whose command line names the testnet's own directory: a number alone may belong to somebody else by now. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir, userInfo } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import * as z from "zod";
+import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { runningMs } from "../running_time.ts";
+
+export interface TestnetDirectory {
+  readonly name: string;
+  readonly path: string;
+  readonly socket: string;
+  /** Keys, genesis, stores and the validators' logs. */
+  readonly network: string;
+  /** What the process that keeps the testnet had to say. */
+  readonly log: string;
+}
+
+const stateSchema = z.object({
+  /** Of the process that keeps the testnet. */
+  pid: z.int().positive(),
+  token: z.string().min(1),
+  validators: z.int().positive(),
+  /** Of validators that were started. */
+  processes: z.array(z.int().positive()),
+});
+
+/** What another terminal has to know. */
+export type TestnetState = z.output<typeof stateSchema>;
+
+const NAME = /^[a-z0-9][a-z0-9-]{0,31}$/;
+/** What the address of a socket may take on every system. */
+const SOCKET_BYTES_MAX = 100;
+/** A testnet that has not said anything about itself for so long has not begun. */
+const BEGIN_MS_MAX = 30_000;
+const GONE_MS_MAX = 10_000;
+const LOOK_INTERVAL_MS = 50;
+
+/** Throws CommandFailure "usage" for what is no name. */
+export function placeOf(name: string): TestnetDirectory {
+  if (!NAME.test(name)) {
+    throw new CommandFailure(
+      "usage",
+      `--name must be up to 32 small letters, digits and hyphens, such as "demo", not ${JSON.stringify(name)}`,
+    );
+  }
+  const path = join(rootDirectory(), name);
+  return { name, path, socket: join(path, "control"), network: join(path, "network"), log: join(path, "log") };
+}
+
+/** Makes the place of a new testnet. Throws CommandFailure when there is one of that name, running or not. */
+export function claimDirectory(place: TestnetDirectory): void {
+  if (Buffer.byteLength(place.socket) > SOCKET_BYTES_MAX) {
+    throw new CommandFailure("environment", `${place.socket} is too long for a socket; set TMPDIR to a shorter directory`);
+  }
+  try {
+    mkdirSync(place.path, { mode: 0o700 });
+  } catch (error) {
+    if (systemCodeOf(error) !== "EEXIST") throw new CommandFailure("environment", `${place.path} cannot be made: ${messageOf(error)}`);
+    throw new CommandFailure(
+      "usage",
+      `there is a testnet "${place.name}" already, running or left behind: "status --name ${place.name}" says which, "down --name ${place.name}" ends it; or choose another --name`,
+    );
+  }
+}
+
+/** Names of all places, in order. */
+export function findNames(): readonly string[] {
+  return readdirSync(rootDirectory())
+    .filter((name) => NAME.test(name))
+    .sort();
+}
+
+export function writeState(place: TestnetDirectory, state: TestnetState): void {
+  const path = join(place.path, "state.json");
+  writeFileSync(`${path}.new`, JSON.stringify(state), { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}
+
+/** Undefined where there is none, or none that can be read. */
+export function readState(place: TestnetDirectory): TestnetState | undefined {
+  try {
+    return stateSchema.safeParse(JSON.parse(readFileSync(join(place.path, "state.json"), "utf8"))).data;
+  } catch {
+    // Not written yet, or broken off: what is left is removed all the same.
+    return undefined;
+  }
+}
+
+/** Was it asked for a moment ago, and has not said anything yet? */
+export function isBeginning(place: TestnetDirectory): boolean {
+  return readState(place) === undefined && existsSync(place.path) && Date.now() - statSync(place.path).mtimeMs < BEGIN_MS_MAX;
+}
+
+/** Processes of the testnet that still run: TN9. */
+export function findProcesses(place: TestnetDirectory): readonly number[] {
+  const state = readState(place);
+  return state === undefined ? [] : [state.pid, ...state.processes].filter((pid) => commandLineOfProcess(pid).includes(place.path));
+}
+
+/** Ends what still runs of the testnet and removes its files. Returns how many processes there were. */
+export async function clear(place: TestnetDirectory): Promise<number> {
+  const found = findProcesses(place);
+  for (const pid of found) endProcess(pid);
+  const untilMs = runningMs() + GONE_MS_MAX;
+  while (findProcesses(place).length > 0) {
+    if (runningMs() > untilMs) {
+      throw new CommandFailure("environment", `processes ${findProcesses(place).join(", ")} of "${place.name}" do not end`);
+    }
+    await new Promise((resolve) => setTimeout(resolve, LOOK_INTERVAL_MS));
+  }
+  removeDirectory(place);
+  return found.length;
+}
+
+export function removeDirectory(place: TestnetDirectory): void {
+  rmSync(place.path, { recursive: true, force: true, maxRetries: 5 });
+}
+
+/** The user's own directory. What somebody else has made there in advance is refused. */
+function rootDirectory(): string {
+  const { uid } = userInfo();
+  const path = join(tmpdir(), `sealstone-testnets-${uid}`);
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+  const found = lstatSync(path);
+  const isOwn = found.isDirectory() && (process.platform === "win32" || (found.uid === uid && (found.mode & 0o077) === 0));
+  if (isOwn) return path;
+  throw new CommandFailure("environment", `${path} must be a directory that belongs to you alone (mode 0700); remove it, or set TMPDIR`);
+}
+
+function endProcess(pid: number): void {
+  try {
+    process.kill(pid, "SIGKILL");
+  } catch (error) {
+    // It ended by itself meanwhile.
+    if (systemCodeOf(error) !== "ESRCH") throw error;
+  }
+}
+
+/** Empty for a process that there is not. */
+function commandLineOfProcess(pid: number): string {
+  try {
+    if (process.platform === "linux") return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
+    return execFileSync("ps", ["-ww", "-o", "args=", "-p", String(pid)], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
+  } catch {
+    // It has ended.
+    return "";
+  }
+}

@@ -1,0 +1,120 @@
+/** The simulator's checkers on a real cluster: they hear what its validators tell, and the faults that the testnet tells. What a Byzantine validator says of
+ *  itself proves nothing; its signatures count as honest ones got them. */
+
+import { createChangingSetCheckers, createConductCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
+import type { Offence } from "../../simulator/checks/attribution.ts";
+import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
+import { createSets, holderOf } from "../../simulator/checks/sets.ts";
+import { createStallChecker } from "../../simulator/checks/stall.ts";
+import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { Fact, FactType } from "../../simulator/trace/facts.ts";
+import { createRecentSet } from "../../types/collections/recent_set.ts";
+import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
+
+export interface Judge {
+  /** In the order of their time, which counts from 1970. */
+  observe(fact: Fact): void;
+  /** The run is over. */
+  finish(atUs: number): void;
+  /** The first word of each checker. */
+  readonly violations: readonly Violation[];
+  /** What showed it. */
+  eventOf(violation: Violation): Fact | undefined;
+  /** Who has contradicted itself, by its signatures. */
+  readonly offences: readonly Offence[];
+}
+
+/** A validator's own clock may be ahead of ours by so much. */
+const CLOCK_MS = 50;
+/** What real validators put into a block at most (`node/limits.ts`). */
+const BLOCK_TRANSACTIONS_MAX = 8_192;
+const VOTES_REMEMBERED = 65_536;
+
+export function createFactChecker(options: {
+  readonly cluster: CheckedCluster;
+  readonly scenario: Scenario;
+  readonly genesisTimeMs: number;
+  /** Of the scenario's clients. */
+  readonly auditor: readonly Checker[];
+}): Judge {
+  const { cluster, genesisTimeMs } = options;
+  const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
+  const scenario = { ...options.scenario, protocol };
+  const judged = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
+  const hasOneSet = scenario.members === undefined;
+  const conduct = hasOneSet ? createConductCheckers(judged) : createChangingSetCheckers({ ...judged, more: () => [] });
+  const violations: Violation[] = [];
+  const events = new Map<Violation, Fact>();
+  let current: Fact | undefined;
+  const fired = new Set<Checker>();
+  const sealed = { chain: conduct.chain, isUndisturbed: scenario.faults.length === 0 };
+  const checkers = [
+    ...conduct.checkers,
+    ...(scenario.expect === "stall" ? [createStallChecker(conduct.cluster, scenario)] : []),
+    ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(conduct.cluster, sealed)),
+    ...options.auditor,
+  ];
+  function report(checker: Checker, violation: Violation): void {
+    if (fired.has(checker)) return;
+    fired.add(checker);
+    violations.push(violation);
+    if (current !== undefined) events.set(violation, current);
+  }
+  const dispatch = createDispatcher(checkers, { validators: cluster.weights.length, report });
+  const sets = createSets(cluster, scenario);
+  const newSignerOf = createVotesOfOthers((epoch) => (hasOneSet ? cluster : sets.epochs[epoch]));
+
+  return {
+    observe(given) {
+      const fact = { ...given, atUs: given.atUs - genesisTimeMs * 1_000 };
+      if (!isBelieved(fact, cluster)) return;
+      current = fact;
+      sets.read(fact);
+      if (fact.type === "delivered" && fact.message.type === "vote") {
+        const { vote } = fact.message;
+        const validator = newSignerOf(vote);
+        if (validator !== undefined) dispatch({ type: "signedVote", atUs: fact.atUs, validator, vote, isResend: true });
+      }
+      dispatch(fact);
+    },
+    finish(atUs) {
+      current = undefined;
+      for (const checker of checkers) {
+        const violation = checker.finish?.(atUs - genesisTimeMs * 1_000);
+        if (violation !== undefined) report(checker, violation);
+      }
+    },
+    violations,
+    eventOf: (violation) => events.get(violation),
+    get offences() {
+      return conduct.offences;
+    },
+  };
+}
+
+/** By clients and builders, or seen from outside. */
+const TOLD_BY_OTHERS: readonly FactType[] = ["started", "stopped", "submitted", "answered", "bidMade"];
+
+function isBelieved(fact: Fact, { honest }: CheckedCluster): boolean {
+  if (fact.type === "delivered") return honest.has(fact.to);
+  return !("validator" in fact) || honest.has(fact.validator) || TOLD_BY_OTHERS.includes(fact.type);
+}
+
+/** Returns the Byzantine node that signed a vote, the first time that an honest validator gets this ballot with a good signature; otherwise undefined.
+ *  `clusterOf`: undefined for an epoch that has not begun. */
+function createVotesOfOthers(clusterOf: (epoch: number) => CheckedCluster | undefined): (vote: SignedVote) => number | undefined {
+  const seen = createRecentSet<string>(VOTES_REMEMBERED);
+  return ({ ballot, validator, signature }) => {
+    const cluster = clusterOf(ballot.epoch);
+    if (cluster === undefined) return undefined;
+    const node = holderOf(cluster, validator);
+    const publicKey = cluster.blsPublicKeys[node];
+    const name = `${node} ${ballot.epoch} ${ballot.kind} ${ballot.view} ${ballot.blockHash}`;
+    if (cluster.honest.has(node) || publicKey === undefined || seen.has(name)) return undefined;
+    if (!cluster.bls.verify(publicKey, ballotSigningBytes(cluster.domain, ballot), signature)) return undefined;
+    seen.add(name);
+    return node;
+  };
+}
