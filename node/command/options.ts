@@ -3,8 +3,8 @@
 
 import process from "node:process";
 import { Command, CommanderError, Option } from "commander";
+import { meantHint } from "../../types/near.ts";
 import { CommandFailure } from "./failure.ts";
-import { meantHint } from "./near.ts";
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { meantHint } from "../../node/command/near.ts";
+import { meantHint } from "../../types/near.ts";
 import { CORPUS_DIRECTORY, listScenariosIn } from "./corpus.ts";
 import { readScenarioFile, type ScenarioFileResult } from "./read_file.ts";
 

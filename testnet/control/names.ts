@@ -1,7 +1,7 @@
 /** The commands of `npm run testnet` by name. Light: every run loads this first. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
-import { meantHint } from "../../node/command/near.ts";
+import { meantHint } from "../../types/near.ts";
 
 export const EXPORT = "export";
 

@@ -1,7 +1,7 @@
 /** Mistyped names. */
 
 import t from "tap";
-import { meantHint } from "../../../node/command/near.ts";
+import { meantHint } from "../../types/near.ts";
 
 const NAMES = ["status", "stop", "stall", "kill", "partition", "half_open", "halves"];
 

@@ -1,9 +1,9 @@
-/** What somebody may have meant who typed a name that there is not. */
+/** Suggests known names for a mistyped one. */
 
 const NEAR_MAX = 3;
 /** Shorter words have too many neighbours for two mistakes. */
 const LETTERS_FOR_TWO = 6;
-/** So much of a name says what is meant. */
+/** A prefix of this length suggests the names that start with it. */
 const BEGINNING_MIN = 3;
 
 /** Ready to follow a message: ` (did you mean "status"?)`; empty where nothing comes near. */
