@@ -1,6 +1,6 @@
 /** Every bound and pace of one node in one place; `node/DESIGN.md` says what happens at each queue's bound. */
 
-import type { ReplicaConfig } from "../engine/replica/context.ts";
+import type { ReplicaConfig } from "../engine/replica/config.ts";
 import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
 import type { ChainParameters } from "../types/genesis.ts";
@@ -10,7 +10,6 @@ import type { NodeConfig } from "./config/config.ts";
 import type { InputQueueLimits } from "./driver/input_queue.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
 import type { AdmissionLimits } from "./ingress/admission_control.ts";
-import type { TransactionIngressLimits } from "./ingress/transaction_ingress.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
 
 const KIB = 1024;
@@ -133,4 +132,13 @@ export function replicaConfig(
     checkpoint: chosen.checkpoint,
     takesBids: bids,
   };
+}
+
+export interface TransactionIngressLimits {
+  /** Client transactions that wait for their verdict. */
+  readonly admissionsMax: number;
+  /** Hashes of transactions whose signature was found valid lately (Y5): not checked again. */
+  readonly verifiedMax: number;
+  /** Of transactions that came again while they are being checked. */
+  readonly repeatedBytesMax: number;
 }

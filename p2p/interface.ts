@@ -4,8 +4,8 @@ import type { AccountId, ValidatorIndex } from "../types/ids.ts";
 import type { ReportedMarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../types/sync/sync.ts";
-import type { PeerAddresses } from "./options.ts";
+import type { PeerStatus, SyncResponse } from "../types/sync/sync.ts";
+import type { SyncRequest } from "../types/sync/sync_request.ts";
 
 export interface PeerInfo {
   readonly peer: PeerKey;
@@ -111,4 +111,11 @@ export interface Network {
   /** Validators have other numbers now (E12): these are dialed, and whoever is known by another one shakes hands anew. */
   renumber(peers: readonly PeerAddresses[]): void;
   stop(): Promise<void>;
+}
+
+/** Where a validator of the set can be reached. */
+export interface PeerAddresses {
+  readonly validator: ValidatorIndex;
+  /** Multiaddrs, `/tcp/…` or `/tcp/…/ws`; a trailing `/p2p/…` is optional (the handshake proves who answers). */
+  readonly addresses: readonly string[];
 }

@@ -6,15 +6,8 @@ import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
-import type { NetworkHandlers } from "./interface.ts";
+import type { NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
-
-/** Where a validator of the set can be reached. */
-export interface PeerAddresses {
-  readonly validator: ValidatorIndex;
-  /** Multiaddrs, `/tcp/…` or `/tcp/…/ws`; a trailing `/p2p/…` is optional (the handshake proves who answers). */
-  readonly addresses: readonly string[];
-}
 
 /** By which number each validator is known, where they change while the network runs (E12). Those of the set keep theirs; who came later proves its key as a
  *  builder's account does. */

@@ -1,54 +1,28 @@
 /** What the flows of the replica share: the parts, the step under way, and the inputs that consensus still has to see.
  *  Flows never call the consensus core themselves; they `feed` it, and the replica drains the feed in order. */
 
-import type { Consensus, ConsensusConfig, ConsensusInput } from "../../consensus/interface.ts";
+import type { Consensus, ConsensusInput } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
-import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { AuthorShares } from "../mempool/author_shares.ts";
-import type { OpenPool, OpenPoolLimits } from "../mempool/open_pool.ts";
+import type { OpenPool } from "../mempool/open_pool.ts";
 import type { Blocks } from "./blocks/blocks.ts";
+import type { ParseTransaction } from "./blocks/bodies.ts";
 import type { FinalPosition } from "./blocks/execution.ts";
-import type { ParseTransaction } from "./blocks/parse.ts";
 import type { Republisher } from "./blocks/republish.ts";
 import type { Builders } from "./builders/builders.ts";
+import type { ReplicaConfig } from "./config.ts";
 import type { EpochContext } from "./epoch_context.ts";
 import type { Epochs } from "./epochs/epochs.ts";
 import type { ReplicaTimer } from "./interface.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Sealing } from "./sealing/sealing.ts";
-import type { Checkpoint } from "./state_sync/interface.ts";
-
-/** Bounds and paces of one replica. Times in ms, sizes in bytes. */
-export interface ReplicaConfig {
-  readonly consensus: ConsensusConfig;
-  readonly pool: OpenPoolLimits;
-  /** What our own proposals may hold; never above the protocol's limits. */
-  readonly blockBytesMax: number;
-  readonly blockTransactionsMax: number;
-  readonly snapshotBlocks: number;
-  readonly requestDeadlineMs: number;
-  /** A lead of a peer that is still there after this long is not news in flight: catch up. */
-  readonly syncDelayMs: number;
-  /** Gossip gets this long before missing transactions of a proposal are asked for. */
-  readonly bodyGraceMs: number;
-  readonly bodyRetryMs: number;
-  /** Both of these for an observer: no vote waits for its bodies, and on a busy machine signatures are checked long after the proposal has come. */
-  readonly observerGraceMs: number;
-  /** A client's transaction that is still not final after this long is published again. */
-  readonly republishMs: number;
-  /** SL6: sealed lanes of these heights are executed unopened; both ends included. */
-  readonly returnedLanes?: { readonly fromHeight: Height; readonly toHeight: Height } | undefined;
-  /** E25: a final block that the operator trusts. "genesis": the ends of all epochs are believed, however old. */
-  readonly checkpoint?: Checkpoint | "genesis" | undefined;
-  /** Do we let builders build our blocks? */
-  readonly takesBids: boolean;
-}
 
 export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
 

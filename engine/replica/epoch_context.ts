@@ -12,7 +12,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { type AuthorLimits, type AuthorShares, createAuthorShares } from "../mempool/author_shares.ts";
-import type { ReplicaConfig } from "./context.ts";
+import type { ReplicaConfig } from "./config.ts";
 
 export interface EpochMembership {
   readonly domain: SigningDomain;

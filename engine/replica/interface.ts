@@ -26,7 +26,8 @@ import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { SealingMessage } from "../../types/sealing/opening_message.ts";
 import type { KeyId, Opening } from "../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -36,7 +37,6 @@ import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
 import type { OpeningStatus } from "../sealing/opening/interface.ts";
-import type { CheckpointObstacle } from "./blocks/checkpoint.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
@@ -322,3 +322,7 @@ export interface Replica {
   /** The key that seals now, with the height from which on headers name it. */
   readonly sealingKey: LiveSealingKey | undefined;
 }
+
+/** checkpointAwaited: the chain is not final here up to the checkpoint yet. checkpointNeeded: an epoch has ended too long ago to be believed without one.
+ *  otherChain: what is final here is not on the chain of the checkpoint. */
+export type CheckpointObstacle = "checkpointAwaited" | "checkpointNeeded" | "otherChain";

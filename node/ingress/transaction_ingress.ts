@@ -16,6 +16,7 @@ import type { Height, TransactionHash } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
+import type { TransactionIngressLimits } from "../limits.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { SubmitResult } from "../rpc/core.ts";
 import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
@@ -49,15 +50,6 @@ export interface TransactionIngressOptions {
   /** The machine took a client's transaction that came in at `arrivedAtMs` of the monotonic clock. */
   readonly onAccepted: (hash: TransactionHash, arrival: Arrival) => void;
   readonly limits: TransactionIngressLimits;
-}
-
-export interface TransactionIngressLimits {
-  /** Client transactions that wait for their verdict. */
-  readonly admissionsMax: number;
-  /** Hashes of transactions whose signature was found valid lately (Y5): not checked again. */
-  readonly verifiedMax: number;
-  /** Of transactions that came again while they are being checked. */
-  readonly repeatedBytesMax: number;
 }
 
 export interface TransactionIngress {

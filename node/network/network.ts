@@ -3,10 +3,9 @@
 import { randomBytes } from "node:crypto";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
-import type { Network } from "../../p2p/interface.ts";
+import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import type { PeerAddresses } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";

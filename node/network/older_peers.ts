@@ -3,7 +3,8 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { RANGE_BLOCKS_MAX } from "../../types/limits.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 
 type Ask = (request: SyncRequest) => Promise<SyncResponse>;
 type Asked<Type extends SyncRequest["type"]> = Extract<SyncRequest, { readonly type: Type }>;

@@ -1,7 +1,7 @@
 /** How much to ask for at once. A line that is too slow for what was asked gives nothing, so after each deadline that is missed requests
  *  ask for half as much, down to one thing; after each answer for twice as much again. */
 
-import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 
 export interface RequestSize {
   /** The request, cut to the first part of what it names. */

@@ -7,7 +7,8 @@ import { Height } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
 import { PIECE_BYTES, piecesOf } from "../../types/sync/pieces.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 
 export interface SnapshotServerOptions {

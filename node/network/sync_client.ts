@@ -5,7 +5,8 @@ import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync/sync.ts";
+import { isEmptyResponse, type SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { messageOf } from "../command/failure.ts";
 import { askOlder } from "./older_peers.ts";
 import { createRequestSize } from "./request_size.ts";

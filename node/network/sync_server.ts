@@ -15,7 +15,8 @@ import { PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_HEADERS_MAX } from "../../typ
 import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
 import { openingBytesOf } from "../../types/sealing/opening_message.ts";
 import type { Opening } from "../../types/sealing/sealing.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/votes/vote.ts";
 import { createSnapshotServer, type SlicedResponse, servePages } from "./snapshot_server.ts";
 import { runInSlices } from "./time_slices.ts";

@@ -5,9 +5,9 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { describeError } from "../errors.ts";
-import type { UnreachablePeer } from "../interface.ts";
+import type { PeerAddresses, UnreachablePeer } from "../interface.ts";
 import type { NetworkLimits } from "../limits.ts";
-import { type NetworkOptions, nameByNumber, type PeerAddresses } from "../options.ts";
+import { type NetworkOptions, nameByNumber } from "../options.ts";
 
 export type DialResult = { readonly ok: true } | { readonly ok: false; readonly detail: string; readonly isHopeless: boolean };
 

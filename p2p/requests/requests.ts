@@ -13,15 +13,8 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Height, ValidatorIndex } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
-import {
-  answerBytesMax,
-  CHAIN_REQUESTS,
-  decodeResponseInPlace,
-  encodeResponseInPlace,
-  type SyncRequest,
-  type SyncResponse,
-} from "../../types/sync/sync.ts";
-import { syncRequestCodec } from "../../types/sync/sync_request.ts";
+import { answerBytesMax, CHAIN_REQUESTS, decodeResponseInPlace, encodeResponseInPlace, type SyncResponse } from "../../types/sync/sync.ts";
+import { type SyncRequest, syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { describeError, NetworkError } from "../errors.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";

@@ -17,12 +17,17 @@ export interface FileResult {
 }
 
 const FILE_DEADLINE_MS = 300_000;
+/** A module keeps its tests in its own folder. */
+const TEST_FOLDERS = ["test", "modules"];
 const DENO_PRELOAD = "test/support/deno_tap.ts";
 
 /** Paths of all test files relative to the project, sorted, that contain one of `filters` (all when there is none). */
 export function findTestFiles(filters: readonly string[]): string[] {
-  const entries = readdirSync(join(PROJECT_ROOT, "test"), { recursive: true, encoding: "utf8" });
-  const files = entries.filter((path) => path.endsWith(".test.ts")).map((path) => `test/${path.split(sep).join("/")}`);
+  const files = TEST_FOLDERS.flatMap((folder) =>
+    readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })
+      .filter((path) => path.endsWith(".test.ts"))
+      .map((path) => `${folder}/${path.split(sep).join("/")}`),
+  );
   return files.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter))).sort();
 }
 

@@ -1,6 +1,6 @@
 /** From a simulated disk to a machine that can run, as node/machine/machine.ts builds it from a store. */
 
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
 import { createReplica } from "../../engine/replica/replica.ts";

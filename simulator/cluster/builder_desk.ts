@@ -15,17 +15,8 @@ import type { BuilderPlan } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import type { SimulatedCluster } from "./cluster.ts";
-import { createShippedBuilder, type MadeBid, type ShippedBuilder } from "./shipped_builder.ts";
+import { createShippedBuilder, type MadeBid, type SearcherGroup, type ShippedBuilder } from "./shipped_builder.ts";
 import type { World } from "./world.ts";
-
-/** A group that a searcher wants in a block of these heights. */
-export interface SearcherGroup {
-  readonly searcher: number;
-  readonly transactions: readonly Uint8Array[];
-  readonly heights: readonly [number, number];
-  /** What it says that it brings the builder. */
-  readonly tip: bigint;
-}
 
 export interface BuilderDesk {
   onBuildable(opportunity: Opportunity): void;

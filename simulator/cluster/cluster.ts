@@ -1,7 +1,7 @@
 /** A simulated cluster: validators, links between them, and the facts that its observers hear. It decides nothing: faults come from
  *  faults.ts, phases from run.ts. */
 
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";

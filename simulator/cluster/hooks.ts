@@ -1,7 +1,7 @@
 /** Where a test takes hold of a simulated cluster: what links carry, what machines ask for, what they get. A run sets none of these, and then they
  *  change neither what happens nor what is drawn. */
 
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";

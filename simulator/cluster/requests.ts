@@ -4,7 +4,8 @@
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createSlicedSyncServer, type SyncServerOptions } from "../../node/network/sync_server.ts";
 import { COMMON_HEIGHTS_APART, RANGE_BYTES_MAX } from "../../types/limits.ts";
-import { isEmptyResponse, type SyncRequest, type SyncResponse } from "../../types/sync/sync.ts";
+import { isEmptyResponse, type SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Host } from "./host.ts";
 
 type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>;

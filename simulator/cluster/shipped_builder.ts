@@ -9,7 +9,6 @@ import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
 import type { BundleInside } from "../trace/facts.ts";
-import type { SearcherGroup } from "./builder_desk.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";
 import type { World } from "./world.ts";
 
@@ -79,4 +78,13 @@ function insideOf({ bid }: OfferedBid, message: Uint8Array | undefined): BundleI
   if (bid.bundle.length === 0 || message === undefined) return { type: "none" };
   const content = decodeBundle(message);
   return content === undefined ? { type: "unreadable" } : { type: "groups", groups: content.groups };
+}
+
+/** A group that a searcher wants in a block of these heights. */
+export interface SearcherGroup {
+  readonly searcher: number;
+  readonly transactions: readonly Uint8Array[];
+  readonly heights: readonly [number, number];
+  /** What it says that it brings the builder. */
+  readonly tip: bigint;
 }

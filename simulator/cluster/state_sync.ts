@@ -2,7 +2,7 @@
  *  sends its own requests, and restarts the validator on the store that has begun anew. */
 
 import { isBodyUnderRoot } from "../../engine/replica/blocks/block_flow.ts";
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import {
   isAdoptable,
   type LoadedHistory,

@@ -3,7 +3,7 @@
  *  performed (R9, SIM3). Between any two of these points a fault may stop it. There is no second guard around its signatures, as
  *  node/driver/signer.ts is one: what the machine decides is what gets signed. */
 
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { mergeDurable } from "../../node/driver/durable_batch.ts";

@@ -6,7 +6,8 @@ import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts
 import { assert } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";

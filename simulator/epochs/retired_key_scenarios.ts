@@ -3,7 +3,8 @@
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { checkpointAt } from "../cluster/checkpoints.ts";
 import { type Attack, attack, type FalseChain, FORGER_KEYS, forgeChain, graft, RETIRED } from "./forger.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";

@@ -4,10 +4,11 @@ import type { Durable } from "../../engine/replica/interface.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { MemberOperation } from "../../types/members/member_request.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
+import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Hooks } from "../cluster/hooks.ts";
+import type { World } from "../cluster/world.ts";
 import type { Fact } from "../trace/facts.ts";
-import type { ScenarioSealing } from "./sealed_play.ts";
 
 /** What stories may do beside letting time pass. Members are named by the number of the node whose keys they have. */
 export interface Stage {
@@ -66,4 +67,16 @@ export interface EpochScenario {
   /** All others have to get to this epoch, and the chain to go on in it. */
   readonly epochs: number;
   readonly withinMs?: number;
+}
+
+export interface ScenarioSealing {
+  /** Between two sealed transactions. */
+  readonly everyMs?: number;
+  /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
+  readonly isResending?: boolean;
+  readonly hasBuilder?: boolean;
+  /** E19, E44: the story ends with another key than it began with. */
+  readonly isKeyReplaced?: boolean;
+  /** How this node takes part in key generations; undefined: as it should. `isFirst`: there is no key yet. */
+  readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
 }

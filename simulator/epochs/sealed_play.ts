@@ -9,7 +9,6 @@ import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts
 import { buildEnvelope, encodeContent } from "../../types/sealing/envelope.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
-import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { type BuilderDesk, createBuilderDesk } from "../cluster/builder_desk.ts";
 import { createFastEd25519 } from "../cluster/fast_signatures.ts";
 import type { World } from "../cluster/world.ts";
@@ -19,20 +18,8 @@ import type { Fact } from "../trace/facts.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
 import { attackWithFormerShares } from "./former_holders.ts";
-import type { EpochScenario, Stage } from "./scenario.ts";
+import type { EpochScenario, ScenarioSealing, Stage } from "./scenario.ts";
 import { checkSealing } from "./sealed_checks.ts";
-
-export interface ScenarioSealing {
-  /** Between two sealed transactions. */
-  readonly everyMs?: number;
-  /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
-  readonly isResending?: boolean;
-  readonly hasBuilder?: boolean;
-  /** E19, E44: the story ends with another key than it began with. */
-  readonly isKeyReplaced?: boolean;
-  /** How this node takes part in key generations; undefined: as it should. `isFirst`: there is no key yet. */
-  readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
-}
 
 export interface SealedPlay {
   onBuildable(opportunity: Opportunity): void;

@@ -4,8 +4,7 @@ import type { KeygenStatus } from "../../engine/sealing/keygen/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { changeOf } from "../workload/key_change.ts";
-import type { EpochScenario, Stage } from "./scenario.ts";
-import type { ScenarioSealing } from "./sealed_play.ts";
+import type { EpochScenario, ScenarioSealing, Stage } from "./scenario.ts";
 import { replaceFirst } from "./staging.ts";
 
 const handoverAt = ({ cluster }: Stage, node: number): KeygenStatus | undefined => cluster.nodes[node]?.keygen?.status.handover;

@@ -9,7 +9,8 @@ import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../typ
 import type { Message } from "../../types/message.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Certificate, SignedVote } from "../../types/votes/vote.ts";

@@ -3,7 +3,8 @@
 import { unreachable } from "../../types/assert.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import { type BoundaryProof, boundaryCodec } from "../../types/blocks/boundary.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Fold } from "./fold.ts";
 import { foldOptionalBid } from "./fold_bid.ts";
 import { foldCertificate, foldHashes, foldHeader, foldJustification, foldOptionalCertificate } from "./fold_consensus.ts";

@@ -2,7 +2,7 @@
  *  shares it asks a key generation of its own, which is the shipped one. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { EpochState } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { EpochState } from "../../engine/replica/epochs/epoch_state.ts";
 import type { Custody, Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { type BlockHeader, isClosing } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";

@@ -9,16 +9,9 @@ import { Height } from "../../types/ids.ts";
 import { corruptError } from "../errors.ts";
 import { FRAME_HEADER_BYTES } from "./frame.ts";
 import { decodeFinality, encodeFinality, FINALITY_BYTES } from "./journal_codec.ts";
-import type { StoredFinality } from "./live_state.ts";
+import type { FinalityStart, StoredFinality } from "./live_state.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
 import type { FrameLocation, LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
-
-/** Whose entry stands first in a segment; every other place follows from it. */
-export interface FinalityStart {
-  readonly segment: number;
-  /** 0 while the log is empty. */
-  readonly height: Height;
-}
 
 export class FinalityLog {
   readonly #log: SegmentedLog;

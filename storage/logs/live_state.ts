@@ -7,7 +7,6 @@ import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
 import type { LiveSizes } from "../interface.ts";
 import { SHARE_BLOCKS_MAX } from "../limits.ts";
-import type { FinalityStart } from "./finality_log.ts";
 import type { FrameLocation, LogStart } from "./segmented_log.ts";
 
 /** A final height with the place of its block. */
@@ -177,3 +176,10 @@ export function isPrunable(record: Pick<SafetyRecord, "epoch" | "view">, head: P
 }
 
 const keyOf = ({ epoch, view }: Pick<SafetyRecord, "epoch" | "view">): string => `${epoch}/${view}`;
+
+/** Whose entry stands first in a segment; every other place follows from it. */
+export interface FinalityStart {
+  readonly segment: number;
+  /** 0 while the log is empty. */
+  readonly height: Height;
+}

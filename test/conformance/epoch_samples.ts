@@ -19,7 +19,8 @@ import type { KeyChange, MemberOperation, MemberRequest, SignedSeatAnswer } from
 import type { MemberTable } from "../../types/members/member_table.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type Member } from "../../types/members/members.ts";
 import type { Message } from "../../types/message.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";

@@ -5,16 +5,16 @@ import type { ChunkName } from "../../types/application.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Genesis } from "../../types/genesis.ts";
-import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
-import type { BidHash, ListsRoot } from "../../types/ids.ts";
+import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import {
   type AccountId,
+  type BidHash,
   type BlockHash,
   type BodyRoot,
   type ChainId,
   Epoch,
   Height,
+  type ListsRoot,
   type StateRoot,
   TimestampMs,
   type TransactionHash,
@@ -39,7 +39,8 @@ import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/marke
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import {
   OPERATION_FLAG_LINKED,
   OPERATION_KINDS,

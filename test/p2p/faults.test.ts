@@ -9,7 +9,7 @@ import { createHost } from "../../p2p/transport/host.ts";
 import { CHAIN_PROTOCOL, CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, SYNC_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import { RESPONSE_BYTES_MAX } from "../../types/limits.ts";
-import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import {
   addressesOf,
   areLinked,

@@ -1,9 +1,9 @@
 /** Answers over lines of little bandwidth: they arrive as long as they make progress, and end when they make none. */
 
-import t, { type Test } from "tap";
+import type { Test } from "tap";
 import type { NetworkError } from "../../p2p/errors.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { startThrottledProxy } from "../support/throttled_proxy.ts";
 import { startNode, statusAt, stopAll, TEST_LIMITS, until, validatorsOf } from "./support.ts";
 

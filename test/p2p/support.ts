@@ -3,16 +3,17 @@
 import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
-import type { DuplicateNode, Network, NetworkEvent, NetworkHandlers } from "../../p2p/interface.ts";
+import type { DuplicateNode, Network, NetworkEvent, NetworkHandlers, PeerAddresses } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS, type NetworkLimits } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import type { NetworkOptions, PeerAddresses } from "../../p2p/options.ts";
+import type { NetworkOptions } from "../../p2p/options.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type BlockHash, type ChainId, Epoch, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { timeoutBallot } from "../../types/votes/vote.ts";
 

@@ -2,10 +2,9 @@
 
 import { join } from "node:path";
 import type { Test } from "tap";
-import type { Network } from "../../p2p/interface.ts";
+import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { createNetwork } from "../../p2p/network.ts";
-import type { PeerAddresses } from "../../p2p/options.ts";
-import type { SyncRequest } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { unpack } from "./archive.ts";
 import type { Listing } from "./comparison.ts";
 import { addToJson, jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";

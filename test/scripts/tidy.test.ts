@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t from "tap";
+import { folderOf } from "../../scripts/tidy/project.ts";
 import { tidyProject } from "../../scripts/tidy.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -23,7 +24,7 @@ function findingsOf(files: Files): string[] {
   const root = mkdtempSync(join(tmpdir(), "sealstone-tidy-"));
   try {
     for (const path of Object.keys(files)) {
-      const folder = path.split("/")[0] ?? "";
+      const folder = folderOf(path);
       if (path.endsWith(".ts")) write(root, `${folder}/README.md`, `# ${folder}\n`);
     }
     for (const [path, text] of Object.entries(files)) write(root, path, path.endsWith(".ts") ? HEADER + text : text);

@@ -4,16 +4,16 @@ import fc from "fast-check";
 import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Genesis } from "../../types/genesis.ts";
-import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
-import type { BidHash, ListsRoot } from "../../types/ids.ts";
+import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import {
   type AccountId,
+  type BidHash,
   type BlockHash,
   type BodyRoot,
   type ChainId,
   Epoch,
   Height,
+  type ListsRoot,
   type StateRoot,
   TimestampMs,
   type TransactionHash,
@@ -36,7 +36,8 @@ import type { MarketParameters } from "../../types/markets/markets.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Operation, SignedTransaction, TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { Evidence, SignedHeader } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";

@@ -1,7 +1,7 @@
 /** The simulator's cluster for tests that lead it step by step: no faults, workload or Byzantine validators but those of the test, which sees what every machine
  *  asks for and may hold back, change or make messages. Writes take no time, so between two runs nothing is half done. */
 
-import type { ReplicaConfig } from "../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { FinalityEntry, FinalizedBlock, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../../simulator/cluster/cluster.ts";
@@ -16,7 +16,8 @@ import type { Proposal } from "../../types/blocks/block.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height, type TransactionHash, type ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import { payloadOf } from "./chain.ts";
 

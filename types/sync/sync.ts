@@ -5,7 +5,6 @@
  *  Then for the blocks that they name, from any number of peers, whose openings may come in parts. `CHAIN_REQUESTS` travel by a protocol of
  *  their own, which nodes of release 35ac78c do not know; those are asked by `finalBlocks` and `block`. */
 
-import type { ChunkName } from "../application.ts";
 import { assert, unreachable } from "../assert.ts";
 import {
   BLOCK_BYTES_MAX,
@@ -19,7 +18,7 @@ import {
 } from "../blocks/block.ts";
 import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../blocks/boundary.ts";
 import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
-import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../ids.ts";
+import { type BlockHash, Epoch, Height, View } from "../ids.ts";
 import {
   BODY_REQUEST_TRANSACTIONS_MAX,
   PAGE_HEADERS_MAX,
@@ -34,7 +33,7 @@ import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "../sealing
 import type { Opening } from "../sealing/sealing.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
 import { headOfParts, partsIn } from "./parts_response.ts";
-import { REQUEST_TYPES } from "./sync_request.ts";
+import { REQUEST_TYPES, type SyncRequest } from "./sync_request.ts";
 
 /** Where a peer stands; exchanged on connect, on change of height at intervals, and on request. */
 export interface PeerStatus {
@@ -45,31 +44,6 @@ export interface PeerStatus {
   /** Lowest height whose block this peer can serve. */
   readonly oldestHeight: Height;
 }
-
-export type SyncRequest =
-  | { readonly type: "status" }
-  /** Headers that end with `last` and go down to `fromHeight` at the lowest. Without `last` they end with the block of a CC that makes
-   *  `fromHeight` final, the highest that fits a page or else the nearest. */
-  | { readonly type: "headers"; readonly fromHeight: Height; readonly last: BlockHash | undefined }
-  /** Blocks of consecutive heights from `fromHeight` on, with what they had to open. `openingsFrom` above 0: of the one block named only openings,
-   *  from that position on. */
-  | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
-  /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
-  | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }
-  /** One block by hash, final or not. */
-  | { readonly type: "block"; readonly hash: BlockHash }
-  /** Timeout certificates of views in [fromView, toView]. */
-  | { readonly type: "timeoutCertificates"; readonly fromView: View; readonly toView: View }
-  /** Transactions of a proposed block by hash. */
-  | { readonly type: "transactions"; readonly hashes: readonly TransactionHash[] }
-  /** E11: how epochs ended, from this one on. */
-  | { readonly type: "boundaries"; readonly fromEpoch: Epoch }
-  /** The newest snapshot of a common height from `fromHeight` on, with what proves its root (E26). */
-  | { readonly type: "snapshot"; readonly fromHeight: Height }
-  /** Parts of snapshots by name: chunks of the application's state. */
-  | { readonly type: "parts"; readonly names: readonly ChunkName[] }
-  /** The state of key generation by its SHA-256. */
-  | { readonly type: "keygen"; readonly name: ChunkName };
 
 export type SyncResponse =
   | { readonly type: "status"; readonly status: PeerStatus }

@@ -5,7 +5,6 @@ import { fromHex, toHex } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../ids.ts";
 import { BLOCK_OPENINGS_MAX, BODY_REQUEST_TRANSACTIONS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../limits.ts";
-import type { SyncRequest } from "./sync.ts";
 
 /** 64 KiB each, as a rule. */
 export const PARTS_ASKED_MAX = 64;
@@ -106,3 +105,28 @@ export const syncRequestCodec: Codec<SyncRequest> = defineCodec({
   toSsz: requestToSsz,
   fromSsz: requestFromSsz,
 });
+
+export type SyncRequest =
+  | { readonly type: "status" }
+  /** Headers that end with `last` and go down to `fromHeight` at the lowest. Without `last` they end with the block of a CC that makes
+   *  `fromHeight` final, the highest that fits a page or else the nearest. */
+  | { readonly type: "headers"; readonly fromHeight: Height; readonly last: BlockHash | undefined }
+  /** Blocks of consecutive heights from `fromHeight` on, with what they had to open. `openingsFrom` above 0: of the one block named only openings,
+   *  from that position on. */
+  | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
+  /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
+  | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }
+  /** One block by hash, final or not. */
+  | { readonly type: "block"; readonly hash: BlockHash }
+  /** Timeout certificates of views in [fromView, toView]. */
+  | { readonly type: "timeoutCertificates"; readonly fromView: View; readonly toView: View }
+  /** Transactions of a proposed block by hash. */
+  | { readonly type: "transactions"; readonly hashes: readonly TransactionHash[] }
+  /** E11: how epochs ended, from this one on. */
+  | { readonly type: "boundaries"; readonly fromEpoch: Epoch }
+  /** The newest snapshot of a common height from `fromHeight` on, with what proves its root (E26). */
+  | { readonly type: "snapshot"; readonly fromHeight: Height }
+  /** Parts of snapshots by name: chunks of the application's state. */
+  | { readonly type: "parts"; readonly names: readonly ChunkName[] }
+  /** The state of key generation by its SHA-256. */
+  | { readonly type: "keygen"; readonly name: ChunkName };

@@ -29,7 +29,7 @@ import { validatorIndexOf } from "../epochs/choose_set.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import type { BundleGroup } from "../interface.ts";
 import { listQuorumOf } from "../sealing/sealing.ts";
-import type { ParseTransaction } from "./parse.ts";
+import type { ParseTransaction } from "./bodies.ts";
 
 export interface ApplicableBlock {
   readonly header: BlockHeader;

@@ -6,7 +6,8 @@ import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from 
 import { type Block, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { type Context, penalizePeer, sendRequest } from "../context.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { parseBody, proposalOf } from "./recovery.ts";

@@ -3,7 +3,7 @@
  *  R2 and R4 rest on its verdict: a block is voted for only while its body is held and valid. */
 
 import { bodyRootOf } from "../../../crypto/hashes.ts";
-import type { ParsedTransaction } from "../../../types/application.ts";
+import type { ParsedTransaction, ParseResult } from "../../../types/application.ts";
 import type { Block, Proposal } from "../../../types/blocks/block.ts";
 import type { BlockHash, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_REPORTS_MAX } from "../../../types/members/member_report.ts";
@@ -204,3 +204,5 @@ export function areMessagesFew(transactions: readonly ParsedTransaction[]): bool
   }
   return keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX && memberCount <= MEMBER_BLOCK_TRANSACTIONS_MAX;
 }
+
+export type ParseTransaction = (bytes: Uint8Array) => ParseResult;

@@ -4,7 +4,7 @@ import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import type { BlockHash, Height, ValidatorIndex } from "../../../types/ids.ts";
 import type { Opening } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import type { SyncRequest } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 
 export interface HashedHeader {

@@ -6,12 +6,9 @@ import { isClosing } from "../../../types/blocks/block.ts";
 import { BOUNDARY_AGE_MS_MAX } from "../../../types/blocks/boundary.ts";
 import { Height, type TimestampMs } from "../../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../../types/limits.ts";
+import type { CheckpointObstacle } from "../interface.ts";
 import type { Checkpoint } from "../state_sync/interface.ts";
 import type { HashedHeader } from "./catch_up_state.ts";
-
-/** checkpointAwaited: the chain is not final here up to the checkpoint yet. checkpointNeeded: an epoch has ended too long ago to be believed without one.
- *  otherChain: what is final here is not on the chain of the checkpoint. */
-export type CheckpointObstacle = "checkpointAwaited" | "checkpointNeeded" | "otherChain";
 
 /** unknown: hashes have to be followed first. foreign: they lead to another block. */
 export type ProvenVerdict = "right" | "unknown" | "foreign" | "tooOld";

@@ -7,7 +7,8 @@ import { type BlockHeader, isClosing, isTail } from "../../../types/blocks/block
 import { type BlockHash, Height } from "../../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, isRequested, penalizePeer, sendRequest } from "../context.ts";
 import { seekBlocks } from "./block_flow.ts";

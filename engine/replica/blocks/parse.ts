@@ -7,8 +7,7 @@ import { type ChainId, Height } from "../../../types/ids.ts";
 import { type HandoverMessage, handoverMessageCodec, keygenSigningBytes, signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { parseReadinessProof } from "../epochs/readiness_flow.ts";
-
-export type ParseTransaction = (bytes: Uint8Array) => ParseResult;
+import type { ParseTransaction } from "./bodies.ts";
 
 const FOREIGN_MESSAGE: Refusal = {
   code: "foreignKeygenMessage",

@@ -24,8 +24,9 @@ import type { FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } fro
 import { LANE_MEMORY_BLOCKS, type LaneBlock } from "../sealing/lanes.ts";
 import { itemsOf, type OpenableBlock } from "../sealing/opening_flow.ts";
 import { applyBlock } from "./apply_block.ts";
+import type { ParseTransaction } from "./bodies.ts";
 import { COMMON_ROOTS_KEPT, type ExecutedHeight, ROOTS_KEPT } from "./execution.ts";
-import { createParser, type ParseTransaction } from "./parse.ts";
+import { createParser } from "./parse.ts";
 
 /** Read access to a store, as recovery needs it. */
 export interface RecoverySource {

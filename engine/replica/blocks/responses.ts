@@ -3,7 +3,8 @@
 import { hashHeader } from "../../../crypto/hashes.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { armTimer, type Context, penalizePeer } from "../context.ts";
 import { acceptBoundary } from "../epochs/epoch_flow.ts";
 import type { ReplicaInput } from "../interface.ts";

@@ -11,7 +11,7 @@ import type { Height, TransactionHash } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { OpenResult } from "../../../types/sealing/sealing.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
-import type { ParseTransaction } from "../blocks/parse.ts";
+import type { ParseTransaction } from "../blocks/bodies.ts";
 
 export interface OpenedBundle {
   /** The bundle was FAILED, or no encoding of groups: it counts against its builder (B8). */

@@ -20,39 +20,8 @@ import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/val
 import type { Custody } from "../../sealing/keygen/interface.ts";
 import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../sealing/keygen/key_holders.ts";
 import { chooseValidators, chooseValidatorsEarly, haveQuorum, newcomersOf, type Readiness, validatorIndexOf } from "./choose_set.ts";
-import { type EpochRules2, isAsConfigured, rules2At } from "./epoch_rules.ts";
-import { epochStateCodec } from "./epoch_state.ts";
-
-/** N, from the cut on. */
-export interface SetSelection {
-  readonly timeMs: TimestampMs;
-  readonly nextSet: ValidatorSet;
-  /** Keys of those who have proven readiness: newcomers, and under epoch rules 2 the others of N as well. */
-  readonly answered: readonly string[];
-  /** E43: keys of the present validators that failed in the void selections which led to this one, ascending. Left out: none did. */
-  readonly down?: readonly string[];
-  /** E3: R; undefined while answers or shares are missing. */
-  readonly readyHeight: Height | undefined;
-}
-
-export interface EpochState {
-  readonly set: ValidatorSet;
-  /** The closing block of the epoch before; of the first epoch, where members begin. */
-  readonly startHeight: Height;
-  readonly startView: number;
-  readonly startMs: TimestampMs;
-  /** Places in `set` that the one before did not have. */
-  readonly newcomers: readonly ValidatorIndex[];
-  readonly cut: SetSelection | undefined;
-  /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
-  readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
-  /** E19: after a handover that failed there is no cut before this time. */
-  readonly retryMs: TimestampMs;
-  /** Where the sealing key stands, encoded; empty without sealing. */
-  readonly custody: Uint8Array;
-  /** E41. Left out: the chain follows epoch rules 1. */
-  readonly rules2?: EpochRules2;
-}
+import { isAsConfigured, rules2At } from "./epoch_rules.ts";
+import { type EpochState, epochStateCodec, type SetSelection } from "./epoch_state.ts";
 
 export interface EpochBlock {
   readonly header: BlockHeader;

@@ -7,8 +7,8 @@ import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../../
 import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../../types/limits.ts";
 import { MEMBERS_MAX } from "../../../types/members/members.ts";
-import { validatorSetCodec } from "../../../types/votes/validator_set.ts";
-import type { EpochState, SetSelection } from "./epoch_machine.ts";
+import { type ValidatorSet, validatorSetCodec } from "../../../types/votes/validator_set.ts";
+import type { EpochRules2 } from "./epoch_rules.ts";
 
 const CUSTODY_BYTES_MAX = KEYGEN_STATE_BYTES_MAX / 2;
 
@@ -145,3 +145,34 @@ export const epochStateCodec: Codec<EpochState> = {
   encode: (state) => (state.rules2 === undefined ? firstCodec : secondCodec).encode(state),
   decode: (bytes) => (bytes[0] === secondCodec.version ? secondCodec : firstCodec).decode(bytes),
 };
+
+/** N, from the cut on. */
+export interface SetSelection {
+  readonly timeMs: TimestampMs;
+  readonly nextSet: ValidatorSet;
+  /** Keys of those who have proven readiness: newcomers, and under epoch rules 2 the others of N as well. */
+  readonly answered: readonly string[];
+  /** E43: keys of the present validators that failed in the void selections which led to this one, ascending. Left out: none did. */
+  readonly down?: readonly string[];
+  /** E3: R; undefined while answers or shares are missing. */
+  readonly readyHeight: Height | undefined;
+}
+
+export interface EpochState {
+  readonly set: ValidatorSet;
+  /** The closing block of the epoch before; of the first epoch, where members begin. */
+  readonly startHeight: Height;
+  readonly startView: number;
+  readonly startMs: TimestampMs;
+  /** Places in `set` that the one before did not have. */
+  readonly newcomers: readonly ValidatorIndex[];
+  readonly cut: SetSelection | undefined;
+  /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
+  readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
+  /** E19: after a handover that failed there is no cut before this time. */
+  readonly retryMs: TimestampMs;
+  /** Where the sealing key stands, encoded; empty without sealing. */
+  readonly custody: Uint8Array;
+  /** E41. Left out: the chain follows epoch rules 1. */
+  readonly rules2?: EpochRules2;
+}

@@ -2,11 +2,12 @@
  *  who drives the machine knows validators by numbers of its own, behind each of which stands a key (E12). */
 
 import type { EpochStart } from "../../../consensus/epoch_start.ts";
+import type { EvidenceContext } from "../../../crypto/evidence.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { type BoundedMap, createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { type ChainId, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import { type ChainId, type Epoch, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Accusation } from "../../../types/members/member_report.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import type { PeerKey } from "../../../types/sender.ts";
@@ -15,7 +16,6 @@ import type { Validator } from "../../../types/votes/validator_set.ts";
 import type { EpochContext, EpochMembership } from "../epoch_context.ts";
 import { validatorIndexOf } from "./choose_set.ts";
 import type { EpochMachine } from "./epoch_machine.ts";
-import type { Reports } from "./report_flow.ts";
 
 export interface LinkNumbers {
   /** Ed25519 public key, hex, of the validator that the driver knows by this number. */
@@ -98,4 +98,13 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
 export function isNewlyNamed({ self, validators, start }: EpochMembership): boolean {
   if (self === undefined || start?.newcomers.includes(self) !== true) return false;
   return validatorIndexOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
+}
+
+export type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
+
+export interface Reports extends Suites {
+  /** Our own evidence, by the accused key, until the next block is executed. */
+  readonly found: Map<string | undefined, Accusation>;
+  /** In which epoch a key has reported what proves nothing. */
+  readonly liars: BoundedMap<string, Epoch>;
 }

@@ -2,11 +2,11 @@
  *  answers of newcomers: only what would count, and one about each key. Checking evidence is costly, so it is taken from validators alone, and from none that
  *  has brought a wrong one in this epoch. */
 
-import { type EvidenceContext, validateEvidence } from "../../../crypto/evidence.ts";
+import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
-import { type BoundedMap, createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { Epoch } from "../../../types/ids.ts";
 import {
   type Accusation,
@@ -23,15 +23,7 @@ import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isBeforeMembers } from "./before_members.ts";
-
-type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
-
-export interface Reports extends Suites {
-  /** Our own evidence, by the accused key, until the next block is executed. */
-  readonly found: Map<string | undefined, Accusation>;
-  /** In which epoch a key has reported what proves nothing. */
-  readonly liars: BoundedMap<string, Epoch>;
-}
+import type { Reports, Suites } from "./epochs.ts";
 
 const NOT_TAKEN: Refusal = {
   code: "reportVoid",

@@ -2,7 +2,8 @@
 
 import type { Height } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { PeerStatus, SyncRequest } from "../../../types/sync/sync.ts";
+import type { PeerStatus } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 
 const PEERS_ASKED_MAX = 8;
 /** E29: so many requests for pages may wait for their turn there. One for anything else goes beside them: a turn that is not taken is lost. */

@@ -6,7 +6,8 @@ import { BOUNDARY_AGE_MS_MAX } from "../../../types/blocks/boundary.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { Height, type ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { setOfEpochPart } from "../epochs/snapshot_part.ts";
 import { createFollowedSets, type SetsOptions, type Succession } from "./followed_sets.ts";
 import type {

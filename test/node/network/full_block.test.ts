@@ -17,8 +17,8 @@ import {
   TRANSACTION_BYTES_MAX,
 } from "../../../types/limits.ts";
 import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
-import { type SyncRequest, syncResponseCodec } from "../../../types/sync/sync.ts";
-import { syncRequestCodec } from "../../../types/sync/sync_request.ts";
+import { syncResponseCodec } from "../../../types/sync/sync.ts";
+import { type SyncRequest, syncRequestCodec } from "../../../types/sync/sync_request.ts";
 import { ballotOf, createFixture, headerOver } from "../../support/consensus_fixture.ts";
 import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 

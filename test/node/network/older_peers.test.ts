@@ -1,7 +1,7 @@
 /** A rolling upgrade: whoever was away comes level with the help of nodes of release 35ac78c alone, which know ranges and single blocks. Their answers go
  *  through the codecs as they travel. */
 
-import t, { type Test } from "tap";
+import type { Test } from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { askOlder } from "../../../node/network/older_peers.ts";
 import { createSyncClient } from "../../../node/network/sync_client.ts";
@@ -11,8 +11,8 @@ import { isAnswerTo } from "../../../p2p/requests/requests.ts";
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Opening } from "../../../types/sealing/sealing.ts";
-import { CHAIN_REQUESTS, type SyncRequest, type SyncResponse, syncResponseCodec } from "../../../types/sync/sync.ts";
-import { syncRequestCodec } from "../../../types/sync/sync_request.ts";
+import { CHAIN_REQUESTS, type SyncResponse, syncResponseCodec } from "../../../types/sync/sync.ts";
+import { type SyncRequest, syncRequestCodec } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { payloadOf } from "../../support/chain.ts";
 import { type Cluster, type ClusterNode, createCluster, disagreements } from "../../support/cluster.ts";

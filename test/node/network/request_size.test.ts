@@ -3,7 +3,7 @@
 import t from "tap";
 import { createRequestSize } from "../../../node/network/request_size.ts";
 import { type BlockHash, Height, type TransactionHash } from "../../../types/ids.ts";
-import type { SyncRequest } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 
 const range: SyncRequest = { type: "finalBlocks", fromHeight: Height.of(7), count: 256 };
 const bodies: SyncRequest = { type: "transactions", hashes: ["a", "b", "c"] as string[] as TransactionHash[] };

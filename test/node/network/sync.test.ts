@@ -9,7 +9,8 @@ import type { Block } from "../../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES_MAX, RANGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 
 const peerKey = (name: string) => name as PeerKey;

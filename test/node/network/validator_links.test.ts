@@ -10,8 +10,7 @@ import type { RenewableNetwork } from "../../../node/network/renewable_network.t
 import { currentValidators, nameOfLink, unreachableValidators, weightsOfLinks } from "../../../node/network/validator_links.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import { type MembersCore, membersJson } from "../../../node/rpc/routes/members.ts";
-import type { PeerInfo } from "../../../p2p/interface.ts";
-import type { PeerAddresses } from "../../../p2p/options.ts";
+import type { PeerAddresses, PeerInfo } from "../../../p2p/interface.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";

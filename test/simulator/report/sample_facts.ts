@@ -4,12 +4,23 @@ import type { MessageKind } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactType, WireMessage } from "../../../simulator/trace/facts.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";
 import { type Block, type BlockHeader, PLAIN_BLOCK, type Proposal } from "../../../types/blocks/block.ts";
-import type { BlockHash, BodyRoot, StateRoot, TransactionHash } from "../../../types/ids.ts";
-import { Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
+import {
+  type BlockHash,
+  type BodyRoot,
+  Epoch,
+  Height,
+  type StateRoot,
+  TimestampMs,
+  type TransactionHash,
+  ValidatorIndex,
+  View,
+  ZERO_HASH,
+} from "../../../types/ids.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { SyncRequest, SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { SafetyRecord } from "../../../types/votes/safety_record.ts";
 import type { Certificate, SignedVote, VoteKind } from "../../../types/votes/vote.ts";
 

@@ -1,12 +1,13 @@
 /** Catch-up on the side of the machine: an answer is judged against what was asked (failure 7), and nobody is blamed for what he could not know. Long
  *  chains are in long_range.test.ts. */
 
-import t, { type Test } from "tap";
+import type { Test } from "tap";
 import { hashHeader } from "../../../../crypto/hashes.ts";
 import { validatePage } from "../../../../engine/replica/blocks/header_flow.ts";
 import type { Block, BlockHeader } from "../../../../types/blocks/block.ts";
 import { type BlockHash, type Height, TimestampMs, ZERO_HASH } from "../../../../types/ids.ts";
-import type { SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { payloadOf } from "../../../support/chain.ts";
 import { type Cluster, type ClusterNode, createCluster, disagreements, finalityOf } from "../../../support/cluster.ts";
 import { headerOver } from "../../../support/consensus_fixture.ts";

@@ -1,6 +1,6 @@
 /** A machine with an empty store beside a cluster whose story is over. Its peers are functions, which answer at once. */
 
-import type { ReplicaConfig } from "../../../../engine/replica/context.ts";
+import type { ReplicaConfig } from "../../../../engine/replica/config.ts";
 import type { Replica, ReplicaInput, ReplicaTimer } from "../../../../engine/replica/interface.ts";
 import { createSlicedSyncServer } from "../../../../node/network/sync_server.ts";
 import { assemble, emptyDisk } from "../../../../simulator/cluster/assembly.ts";
@@ -11,7 +11,8 @@ import type { EpochScenario, Stage } from "../../../../simulator/epochs/scenario
 import { assert } from "../../../../types/assert.ts";
 import { MonotonicMs, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 
 export type Cluster = Stage["cluster"];
 

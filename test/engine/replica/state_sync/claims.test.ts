@@ -5,7 +5,8 @@ import { createVouchers } from "../../../../engine/replica/state_sync/offers.ts"
 import { createSource, freeSources } from "../../../../engine/replica/state_sync/sources.ts";
 import type { ChunkName } from "../../../../types/application.ts";
 import { toHex } from "../../../../types/bytes.ts";
-import type { SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { counting } from "../../../conformance/samples.ts";
 import { APART, AT_GENESIS, ENDED_MS, honest, meet, offerIn, plan } from "./peers.ts";
 

@@ -14,7 +14,8 @@ import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_
 import { STATE_SYNC_BLOCKS } from "../../../../types/limits.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import { PIECE_BYTES } from "../../../../types/sync/pieces.ts";
-import type { SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { boundaries } from "../../../conformance/epoch_samples.ts";
 import { CHAIN_ID, counting, header } from "../../../conformance/samples.ts";
 import {

@@ -14,7 +14,8 @@ import { type BlockHash, Epoch, Height, ValidatorIndex, View, ZERO_HASH } from "
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../../types/members/members.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import type { BlsSuite } from "../../../../types/suites.ts";
-import type { PeerStatus, SyncRequest, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { PeerStatus, SyncResponse } from "../../../../types/sync/sync.ts";
+import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { Signers, type ValidatorSet } from "../../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../../types/votes/vote.ts";
 import { seatedSet } from "../../../conformance/epoch_samples.ts";

@@ -1,0 +1,32 @@
+/** The limits and delays that a driver configures for the replica. */
+
+import type { ConsensusConfig } from "../../consensus/interface.ts";
+import type { Height } from "../../types/ids.ts";
+import type { OpenPoolLimits } from "../mempool/open_pool.ts";
+import type { Checkpoint } from "./state_sync/interface.ts";
+
+/** Bounds and paces of one replica. Times in ms, sizes in bytes. */
+export interface ReplicaConfig {
+  readonly consensus: ConsensusConfig;
+  readonly pool: OpenPoolLimits;
+  /** What our own proposals may hold; never above the protocol's limits. */
+  readonly blockBytesMax: number;
+  readonly blockTransactionsMax: number;
+  readonly snapshotBlocks: number;
+  readonly requestDeadlineMs: number;
+  /** A lead of a peer that is still there after this long is not news in flight: catch up. */
+  readonly syncDelayMs: number;
+  /** Gossip gets this long before missing transactions of a proposal are asked for. */
+  readonly bodyGraceMs: number;
+  readonly bodyRetryMs: number;
+  /** Both of these for an observer: no vote waits for its bodies, and on a busy machine signatures are checked long after the proposal has come. */
+  readonly observerGraceMs: number;
+  /** A client's transaction that is still not final after this long is published again. */
+  readonly republishMs: number;
+  /** SL6: sealed lanes of these heights are executed unopened; both ends included. */
+  readonly returnedLanes?: { readonly fromHeight: Height; readonly toHeight: Height } | undefined;
+  /** E25: a final block that the operator trusts. "genesis": the ends of all epochs are believed, however old. */
+  readonly checkpoint?: Checkpoint | "genesis" | undefined;
+  /** Do we let builders build our blocks? */
+  readonly takesBids: boolean;
+}
