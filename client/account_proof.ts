@@ -5,13 +5,12 @@
 import "./codecs.ts";
 
 import { sha256 } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
+import type { BlockHeader } from "../types/blocks/block.ts";
 import { bytesEqual, compareBytes, concatBytes, fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { certificateCodec } from "../types/votes/vote.ts";
 import { type Leaf, type Proof, proofCodec, TREE_DEPTH } from "./account_proof_codec.ts";
 import type { CertifiedAccount } from "./answers.ts";
-import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 
 /** notCertified: the node shows no certificate, as in the first seconds after its start. wrongRoot: the record does not lead to the header's root.
  *  wrongKey, notAdjacent: it is another account's, or proves no absence. */
@@ -45,18 +44,14 @@ export function verifyAccount(
 ): ProvenAccount {
   const refuse = (reason: AccountProofFlaw): ProvenAccount => ({ ok: false, reason });
   if (certified === undefined) return refuse("notCertified");
-  const header = blockHeaderCodec.decode(certified.header);
-  if (!header.ok) return refuse("malformedHeader");
-  const certificate = certificateCodec.decode(certified.certificate);
-  if (!certificate.ok) return refuse("malformedCertificate");
-  const flaw = findCertificateError(certificate.value, header.value, trust);
-  if (flaw !== undefined) return refuse(flaw);
+  const header = verifyHeader(certified, trust);
+  if (typeof header === "string") return refuse(header);
   const proof = proofCodec.decode(certified.proof);
   if (!proof.ok) return refuse("malformedProof");
-  const root = fromHex(header.value.executedRoot);
+  const root = fromHex(header.executedRoot);
   if (!proof.value.records.every((leaf) => bytesEqual(rootFrom(leaf, proof.value), root))) return refuse("wrongRoot");
   const found = findAccount(proof.value.records, concatKey(account, asset));
-  return typeof found === "string" ? refuse(found) : { ok: true, available: found.available, header: header.value };
+  return typeof found === "string" ? refuse(found) : { ok: true, available: found.available, header };
 }
 
 /** Presence is one record; absence the greatest smaller key, whose link leads to a greater one, shown too, or to the end. */

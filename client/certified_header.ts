@@ -6,12 +6,12 @@ import "./codecs.ts";
 
 import { createNobleSuite } from "../crypto/bls_noble.ts";
 import { hashHeader } from "../crypto/hashes.ts";
-import type { BlockHeader } from "../types/blocks/block.ts";
+import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import { type ChainId, View } from "../types/ids.ts";
 import type { BlsSuite } from "../types/suites.ts";
 import { ballotSigningBytes } from "../types/votes/signing.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
-import type { Certificate } from "../types/votes/vote.ts";
+import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 
 /** A block's hash, for whoever shows a proven header. */
 export { hashHeader };
@@ -28,6 +28,18 @@ export interface ChainTrust {
 /** otherBlock: the certificate is not over this header. notCommit: it certifies less than finality. wrongEpoch: of another validator set.
  *  noQuorum, badSignature: not certified. */
 export type CertificateError = "notCommit" | "otherBlock" | "wrongEpoch" | "noQuorum" | "badSignature";
+
+/** Decodes a header and its commit certificate, and returns the header if the certificate proves it final. */
+export function verifyHeader(
+  shown: { readonly header: Uint8Array; readonly certificate: Uint8Array },
+  trust: ChainTrust,
+): BlockHeader | "malformedHeader" | "malformedCertificate" | CertificateError {
+  const header = blockHeaderCodec.decode(shown.header);
+  if (!header.ok) return "malformedHeader";
+  const certificate = certificateCodec.decode(shown.certificate);
+  if (!certificate.ok) return "malformedCertificate";
+  return findCertificateError(certificate.value, header.value, trust) ?? header.value;
+}
 
 export function findCertificateError(
   { ballot, signers, signature }: Certificate,

@@ -5,13 +5,13 @@ import "./codecs.ts";
 
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/blocks/block.ts";
-import type { AccountId, ChainId, Height, TransactionHash } from "../types/ids.ts";
+import type { AccountId, ChainId, Height, StateRoot, TransactionHash } from "../types/ids.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import { signedTransactionCodec, type TransactionPayload } from "../types/transactions/transaction.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock, KeyProof } from "./answers.ts";
-import type { CertificateError, ChainTrust } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
@@ -64,7 +64,7 @@ export interface LightClientOptions {
   readonly checkpoint?: Checkpoint | "genesis" | undefined;
   /** How old the newest block may be, by our clock; 30 s when left out. An idle chain has a block each second. */
   readonly ageMsMax?: number;
-  readonly nowMs?: () => number;
+  readonly nowMs?: (() => number) | undefined;
   /** Left out: BLS on @noble/curves, which runs everywhere. */
   readonly bls?: ChainTrust["bls"];
 }
@@ -98,6 +98,9 @@ export interface LightClient {
 export interface NodeLightClient extends LightClient {
   /** As `balance`, for a response that the caller has fetched. */
   verifyBalance(shown: Parameters<typeof verifyAccount>[0]): Promise<Proven<bigint | undefined>>;
+  /** The header of a response that the caller has fetched, if it is certified and as recent as that of a balance must be. The caller checks its own
+   *  proof against `executedRoot`. */
+  verifyStateRoot(shown: CertifiedBlock): Promise<Proven<StateRoot>>;
 }
 
 export const AGE_MS_MAX = 30_000;
@@ -137,6 +140,13 @@ export function createNodeLightClient(options: LightClientOptions, knowledge: Ch
     ...{ block: chain.block, trustOf: chain.trustOf },
     ...createTransactionProofs(rpc, chain),
     verifyBalance,
+    async verifyStateRoot(shown) {
+      const { newest } = knowledge;
+      const known = await chain.trustOf(shown);
+      if (!known.ok) return known;
+      const header = verifyHeader(shown, known.trust);
+      return typeof header === "string" ? refuse(header) : fresh(header.executedRoot, header, { newest, blocks: CERTIFIED_BLOCKS_MAX });
+    },
     sealingKey: (proof) => proveKey(proof, { chain, knowledge, nowMs }),
     async head() {
       const { newest } = knowledge;

@@ -4,7 +4,7 @@
 import "./codecs.ts";
 
 import { sha256 } from "../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
+import type { BlockHeader } from "../types/blocks/block.ts";
 import { bytesEqual, concatBytes, fromHex } from "../types/bytes.ts";
 import type { Codec } from "../types/codec.ts";
 import type { TransactionHash } from "../types/ids.ts";
@@ -23,9 +23,8 @@ import {
   subaccountProofCodec,
 } from "../types/markets/market_proof.ts";
 import type { OpenOrder, SubaccountId } from "../types/markets/markets.ts";
-import { certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedAccount } from "./answers.ts";
-import { type CertificateError, type ChainTrust, findCertificateError } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
 
 /** notCertified: the node shows no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: it is of another one. incomplete:
@@ -210,16 +209,12 @@ function verify<Proof, Value extends object>(
 ): ProvenMarket<Value> {
   const refuse = (reason: MarketProofFlaw): ProvenMarket<Value> => ({ ok: false, reason });
   if (shown === undefined) return refuse("notCertified");
-  const header = blockHeaderCodec.decode(shown.header);
-  if (!header.ok) return refuse("malformedHeader");
-  const certificate = certificateCodec.decode(shown.certificate);
-  if (!certificate.ok) return refuse("malformedCertificate");
-  const flaw = findCertificateError(certificate.value, header.value, trust);
-  if (flaw !== undefined) return refuse(flaw);
+  const header = verifyHeader(shown, trust);
+  if (typeof header === "string") return refuse(header);
   const proof = codec.decode(shown.proof);
   if (!proof.ok) return refuse("malformedProof");
-  const value = read(proof.value, fromHex(header.value.executedRoot));
-  return typeof value === "string" ? refuse(value) : { ok: true, value, header: header.value };
+  const value = read(proof.value, fromHex(header.executedRoot));
+  return typeof value === "string" ? refuse(value) : { ok: true, value, header };
 }
 
 const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));
