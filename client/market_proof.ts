@@ -1,5 +1,5 @@
 /** What happened in the markets and what a subaccount holds there, proven by the validators instead of told by one node: a final header names the root of the
- *  state, and event or holdings lead up to it. The layout is that of the rules of markets (ledger/markets/SPEC.md), read here by itself. */
+ *  state, and event or holdings lead up to it. The layout is that of the rules of markets (modules/markets/SPEC.md), read here by itself. */
 
 import "./codecs.ts";
 

@@ -1,5 +1,6 @@
 /** Builds the state at height 0 from genesis: assets, the fee account, what builders need (L17, L19), then balances as transfers from their issuers (L1). */
 
+import { findMarketsError, type MarketsError } from "../modules/markets/state/genesis_markets.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters, Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -8,7 +9,6 @@ import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../t
 import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "./limits.ts";
-import { findMarketsError, type MarketsError } from "./markets/genesis_markets.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
 export type GenesisError =

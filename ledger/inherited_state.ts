@@ -1,6 +1,9 @@
 /** E16: the state at height 0 of a chain that goes on where another one stood still. Every record stays. What changes is what named the old chain: its id, its
  *  members, the history of its markets, and its heights, since the new one counts from 0. */
 
+import { SUBACCOUNT } from "../modules/markets/state/market_layout.ts";
+import type { MarketsState } from "../modules/markets/state/markets_state.ts";
+import { MemberStore } from "../modules/members/state/member_store.ts";
 import type { StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
@@ -8,9 +11,6 @@ import { MEMBER_BOND_ACCOUNT } from "../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, readInteger, writeAmount, writeInteger } from "./bank/amounts.ts";
 import { accountKey, applyGenesis, ensureAccount, openFeeAssetAccounts } from "./genesis_state.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
-import { SUBACCOUNT } from "./markets/market_layout.ts";
-import type { MarketsState } from "./markets/markets_state.ts";
-import { MemberStore } from "./member_store.ts";
 import { restoreState } from "./snapshot.ts";
 import { BUILDER, idWords, META } from "./tables/record_layout.ts";
 import { recordOffset } from "./tables/record_table.ts";

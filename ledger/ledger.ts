@@ -3,6 +3,12 @@
  *  L1 to L26 stand in SPEC.md. */
 
 import { sha256 } from "../crypto/hashes.ts";
+import { MarketBlock } from "../modules/markets/state/market_block.ts";
+import { createMarketsReader } from "../modules/markets/state/market_reader.ts";
+import { createMembers, type Members } from "../modules/members/state/member_block.ts";
+import { MEMBERS_OFF, parseMemberRequest, parseReport } from "../modules/members/state/member_bytes.ts";
+import type { MemberSuites } from "../modules/members/state/member_executor.ts";
+import { createSwitchMarks } from "../modules/members/state/members_switch.ts";
 import {
   type Application,
   type CheckResult,
@@ -27,12 +33,6 @@ import { accountKey, beginMarkets, hasSystemAccounts } from "./genesis_state.ts"
 import { firstStateOf, type Inheritance } from "./inherited_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
-import { MarketBlock } from "./markets/market_block.ts";
-import { createMarketsReader } from "./markets/market_reader.ts";
-import { createMembers, type Members } from "./member_block.ts";
-import { MEMBERS_OFF, parseMemberRequest, parseReport } from "./member_bytes.ts";
-import type { MemberSuites } from "./member_executor.ts";
-import { createSwitchMarks } from "./members_switch.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord, type ProvenRecord } from "./proofs/account_proof.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
 import { rootOfMetaSide } from "./proofs/state_root.ts";

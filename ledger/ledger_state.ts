@@ -2,15 +2,15 @@
  *  Container { accounts, senders, pendings: List[ByteVector[128], 2^28], assets: List[ByteVector[128], 2^16], meta: ByteVector[128],
  *  builders: List[ByteVector[128], 2^16], markets, history }. */
 
+import { BuilderStore } from "../modules/builders/state/builder_store.ts";
+import { MarketsState } from "../modules/markets/state/markets_state.ts";
 import { assert } from "../types/assert.ts";
 import type { MarketParameters } from "../types/markets/markets.ts";
 import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
 import { AssetStore } from "./bank/asset_store.ts";
 import { PendingStore } from "./bank/pending_store.ts";
-import { BuilderStore } from "./builder_store.ts";
 import type { LedgerLimits } from "./limits.ts";
-import { MarketsState } from "./markets/markets_state.ts";
 import { type FieldRoots, recordRoot, rootOfFields } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
 import { MetaRecord } from "./tables/meta_record.ts";

@@ -1,7 +1,7 @@
 /** Bounds of the ledger's state. Validators must agree on them: they decide result codes and the shape of the tree. */
 
+import { MARKET_LIMITS, type MarketLimits } from "../modules/markets/state/market_limits.ts";
 import { assert } from "../types/assert.ts";
-import { MARKET_LIMITS, type MarketLimits } from "./markets/market_limits.ts";
 import { TREE_DEPTH_MAX } from "./tables/pair_hasher.ts";
 
 export interface LedgerLimits {

@@ -3,6 +3,8 @@
  *  Taking one copies nothing: a page is put together when it is read. */
 
 import { sha256 } from "../crypto/hashes.ts";
+import { MARKET_DEPTHS } from "../modules/markets/state/market_limits.ts";
+import { rootOfMarkets } from "../modules/markets/state/markets_state.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../types/bytes.ts";
@@ -12,8 +14,6 @@ import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
-import { MARKET_DEPTHS } from "./markets/market_limits.ts";
-import { rootOfMarkets } from "./markets/markets_state.ts";
 import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields } from "./proofs/state_root.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
 import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";

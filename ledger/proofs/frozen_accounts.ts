@@ -3,10 +3,10 @@
  *
  *  An account is found by today's order of keys and read from the frozen chain of next keys, so whatever was opened or closed since does not count. */
 
+import { type FrozenMarkets, freezeMarkets } from "../../modules/markets/state/frozen_markets.ts";
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { type FrozenMarkets, freezeMarkets } from "../markets/frozen_markets.ts";
 import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord } from "./account_proof.ts";

@@ -1,8 +1,8 @@
 /** Records that come and go (X5): found by key, taken from the chain of free ones, and freed at the end of the block in which they end, so that within a
  *  block a slot is one thing's alone. Decides nothing: what a record means stands with its layout. */
 
+import { POOLED, STATUS } from "../../modules/markets/state/market_layout.ts";
 import { copyWords, writeInteger } from "../bank/amounts.ts";
-import { POOLED, STATUS } from "../markets/market_layout.ts";
 import { type HashBatch, NodeList } from "./hash_batch.ts";
 import type { MetaRecord } from "./meta_record.ts";
 import { RecordIndex } from "./record_index.ts";

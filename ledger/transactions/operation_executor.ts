@@ -1,16 +1,16 @@
 /** Executes the operations of one transaction, in order (L5 codes, L6 linked chains, L7 funds, L8 pending transfers). Each operation
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
+import type { BuilderExecutor } from "../../modules/builders/state/builder_executor.ts";
+import type { MarketExecutor } from "../../modules/markets/state/market_executor.ts";
+import { isMarketKind } from "../../modules/markets/state/market_layout.ts";
 import { assert } from "../../types/assert.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
-import type { BuilderExecutor } from "../builder_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import type { MarketExecutor } from "../markets/market_executor.ts";
-import { isMarketKind } from "../markets/market_layout.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "./result_codes.ts";

@@ -2,6 +2,9 @@
  *  belong (L19, L25). Sealed ones in two steps: all of a block are charged before any content runs (L14). Admission and execution use the
  *  same judgement, so what is refused here was refused there unless the state moved in between. */
 
+import { BuilderExecutor } from "../../modules/builders/state/builder_executor.ts";
+import { MarketExecutor } from "../../modules/markets/state/market_executor.ts";
+import type { MemberExecutor } from "../../modules/members/state/member_executor.ts";
 import type { ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
@@ -14,11 +17,8 @@ import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "../bank/amounts.ts";
 import { StorageExecutor } from "../bank/storage_executor.ts";
-import { BuilderExecutor } from "../builder_executor.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { MarketExecutor } from "../markets/market_executor.ts";
-import type { MemberExecutor } from "../member_executor.ts";
 import { ACCOUNT, ID_WORDS, idWords, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { isAllOk, OperationExecutor } from "./operation_executor.ts";

@@ -1,6 +1,6 @@
 /** Whether the validators of a chain can change: by its genesis, or from the height on that all configurations name (E38). */
 
-import type { MembersSwitch } from "../../ledger/members_switch.ts";
+import type { MembersSwitch } from "../../modules/members/state/members_switch.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { CommandFailure } from "../command/failure.ts";
 

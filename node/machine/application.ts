@@ -14,13 +14,13 @@ import {
   type MarketsSwitch,
   type MembersOptions,
 } from "../../ledger/ledger.ts";
-import type { FrozenMarkets } from "../../ledger/markets/frozen_markets.ts";
-import { hashMarketParameters } from "../../ledger/markets/genesis_markets.ts";
-import { type MembersSwitch, markOfSwitch } from "../../ledger/members_switch.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
+import type { FrozenMarkets } from "../../modules/markets/state/frozen_markets.ts";
+import { hashMarketParameters } from "../../modules/markets/state/genesis_markets.ts";
+import { type MembersSwitch, markOfSwitch } from "../../modules/members/state/members_switch.ts";
 import type { Application, ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import type { Builder } from "../../types/blocks/builder.ts";

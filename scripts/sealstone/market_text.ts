@@ -1,8 +1,8 @@
 /** What the commands on markets say to people. */
 
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../client/index.ts";
-import { MARKET_CODE_DESCRIPTIONS } from "../../ledger/markets/market_codes.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
+import { MARKET_CODE_DESCRIPTIONS } from "../../modules/markets/state/market_codes.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { describeFailure } from "./node_option.ts";

@@ -22,7 +22,7 @@ import {
   verifyFill,
   withdraw,
 } from "../../client/index.ts";
-import { PRICE_MAX } from "../../ledger/markets/market_limits.ts";
+import { PRICE_MAX } from "../../modules/markets/state/market_limits.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { choiceOf, integerOf, printResult } from "../../node/command/options.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";

@@ -1,4 +1,4 @@
-/** The markets again, for tests and for the simulator's auditor: Maps, BigInt and full scans, written from the rules (ledger/markets/SPEC.md) and sharing no
+/** The markets again, for tests and for the simulator's auditor: Maps, BigInt and full scans, written from the rules (modules/markets/SPEC.md) and sharing no
  *  code with `ledger/` but the numbers of the result codes. This part has the tables, and what a block does before and behind its transactions; what these
  *  do themselves stands in model_operations.ts. */
 

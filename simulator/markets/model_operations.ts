@@ -1,8 +1,8 @@
 /** Market operations in the model: all conditions that fail; when none does, the operation has been carried out (X9 to X19). Shares nothing with
  *  `ledger/` but the numbers of the result codes. */
 
-import { MARKET_CODES as CODES } from "../../ledger/markets/market_codes.ts";
 import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import { MARKET_CODES as CODES } from "../../modules/markets/state/market_codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../types/markets/markets.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import type { MarketsModel } from "./model.ts";

@@ -1,6 +1,6 @@
 /** Orders and quotes in the model: placing, cancelling, silence (X14 to X18), for the sender's own subaccounts or for the one that it serves (X10). */
 
-import { MARKET_CODES as CODES } from "../../ledger/markets/market_codes.ts";
+import { MARKET_CODES as CODES } from "../../modules/markets/state/market_codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
 import { assetPaid } from "./model_money.ts";

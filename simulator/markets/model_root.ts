@@ -1,4 +1,4 @@
-/** The markets' part of the state root: records laid out from the documented layouts (ledger/markets/market_layout.ts), hashed by @chainsafe/ssz. Shares no
+/** The markets' part of the state root: records laid out from the documented layouts (modules/markets/state/market_layout.ts), hashed by @chainsafe/ssz. Shares no
  *  code with `ledger/`. */
 
 import { ContainerType, ListCompositeType } from "@chainsafe/ssz";

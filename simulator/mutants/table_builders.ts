@@ -6,7 +6,7 @@ const BIDS = "engine/replica/builders/bid_flow.ts";
 const RULES = "engine/builder/bid_rules.ts";
 const BUNDLE = "engine/replica/builders/bundle.ts";
 const APPLY = "engine/replica/blocks/apply_block.ts";
-const SETTLING = "ledger/builder_executor.ts";
+const SETTLING = "modules/builders/state/builder_executor.ts";
 const GROUPS = "ledger/transactions/group_executor.ts";
 
 export const BUILDER_MUTANTS: readonly Mutant[] = [
@@ -142,7 +142,7 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     name: "boxed-builder-builds",
     rule: "B8",
     class: "builders",
-    file: "ledger/builder_store.ts",
+    file: "modules/builders/state/builder_store.ts",
     find: "bond >= bondMin && height > boxedUntil && ",
     replace: "bond >= bondMin && boxedUntil >= 0 && ",
     what: "The penalty box keeps nobody from building.",

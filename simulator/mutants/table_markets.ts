@@ -2,10 +2,10 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const ACCOUNTS = "ledger/markets/account_executor.ts";
-const BLOCK = "ledger/markets/market_block.ts";
-const ORDERS = "ledger/markets/order_executor.ts";
-const TRADING = "ledger/markets/trading.ts";
+const ACCOUNTS = "modules/markets/state/account_executor.ts";
+const BLOCK = "modules/markets/state/market_block.ts";
+const ORDERS = "modules/markets/state/order_executor.ts";
+const TRADING = "modules/markets/state/trading.ts";
 
 type MarketsMutant = Omit<Mutant, "class">;
 
@@ -29,7 +29,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "equal-orders-by-slot",
     rule: "X22",
-    file: "ledger/markets/entry_order.ts",
+    file: "modules/markets/state/entry_order.ts",
     find: "turnOf(records.get(slot, ORDER.subaccount), height)",
     replace: "(turnOf(height, height), records.get(slot, ORDER.subaccount))",
     what: "Of equal orders that of the older subaccount always enters first.",
@@ -53,7 +53,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "fee-rounded-up",
     rule: "X27",
-    file: "ledger/markets/fee_schedule.ts",
+    file: "modules/markets/state/fee_schedule.ts",
     find: "ppm >= 0 ? mulDivFloor(value, ppm, PPM)",
     replace: "ppm >= 0 ? Math.ceil((value * ppm) / PPM)",
     what: "Fees are rounded up.",
@@ -61,7 +61,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "rebate-above-the-fee",
     rule: "X27",
-    file: "ledger/markets/fee_schedule.ts",
+    file: "modules/markets/state/fee_schedule.ts",
     find: "-mulDivFloor(value, -ppm, PPM)",
     replace: "-mulDivFloor(value, -ppm, PPM / 1_000)",
     what: "A maker gets more than its taker pays.",
@@ -69,7 +69,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "reserve-kept-after-the-end",
     rule: "X14",
-    file: "ledger/markets/order_store.ts",
+    file: "modules/markets/state/order_store.ts",
     find: "    this.#reserve(slot, -this.needOf(slot));\n",
     replace: "    if (reason !== 4) this.#reserve(slot, -this.needOf(slot));\n",
     what: "What an immediateOrCancel order reserved and did not need stays reserved.",
@@ -167,7 +167,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "agent-trades-without-right",
     rule: "X10",
-    file: "ledger/markets/party.ts",
+    file: "modules/markets/state/party.ts",
     find: "agents.get(slot, AGENT.number) !== number || agents.get(slot, AGENT.rights) < right",
     replace: "agents.get(slot, AGENT.number) !== number || right < 0",
     what: "Whoever says that it serves somebody trades with that money.",
@@ -175,7 +175,7 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "undone-order-stays",
     rule: "X16",
-    file: "ledger/markets/arrivals.ts",
+    file: "modules/markets/state/arrivals.ts",
     find: "    (action === ACTION_SEALED ? this.sealed : this.open).count--;\n",
     replace: "    if (action === ACTION_OPEN) this.sealed.count = Math.max(0, this.sealed.count - 1);\n",
     what: "Taking an open order back takes the last sealed one out of the line instead.",

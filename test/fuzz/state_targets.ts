@@ -9,6 +9,7 @@ import { restoreState, takeSnapshot } from "../../ledger/snapshot.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import { RECORD_BYTES } from "../../ledger/tables/record_layout.ts";
 import { PAGE_RECORDS } from "../../ledger/tables/record_table.ts";
+import { cancel, MarketWorld, PARAMETERS, rests, takes } from "../../modules/markets/test/market_world.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -19,7 +20,6 @@ import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { domain, header, validatorSet } from "../conformance/samples.ts";
 import { createNetwork, dueOf } from "../engine/sealing/keygen/network.ts";
 import { ALICE, BOB } from "../ledger/ledger_world.ts";
-import { cancel, MarketWorld, PARAMETERS, rests, takes } from "../ledger/markets/market_world.ts";
 import { binaryTarget, roundTrip, type Sample, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
 

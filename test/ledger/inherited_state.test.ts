@@ -4,12 +4,12 @@ import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
+import { CASH, describe, endsOf, MarketWorld, marketGenesis, order } from "../../modules/markets/test/market_world.ts";
+import { FUNDS, idOf, MemberChain } from "../../modules/members/test/member_chain.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { ALICE, BOB, FEE_ASSET } from "./ledger_world.ts";
-import { CASH, describe, endsOf, MarketWorld, marketGenesis, order } from "./markets/market_world.ts";
-import { FUNDS, idOf, MemberChain } from "./member_chain.ts";
 
 const old = new MarketWorld().open();
 old.mustRun({ open: [[ALICE, order(1, "buy", 100, 10), { type: "cancelAfter", subaccount: 0, height: 5 }]] });

@@ -3,9 +3,9 @@
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import type { LedgerLimits } from "../../ledger/limits.ts";
-import { MARKET_LIMITS } from "../../ledger/markets/market_limits.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
+import { MARKET_LIMITS } from "../../modules/markets/state/market_limits.ts";
 import type {
   ExecutableBlock,
   ExecutionResult,

@@ -10,9 +10,10 @@ import {
   TRANSACTION_CODES,
   type TransactionCodeName,
 } from "../../ledger/transactions/result_codes.ts";
+import { BUILDER_ROWS } from "../../modules/builders/test/builder_rows.ts";
+import { MEMBER_ROWS } from "../../modules/members/test/member_rows.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
-import { BUILDER_ROWS } from "./builder_rows.ts";
 import {
   ALICE,
   account,
@@ -29,7 +30,6 @@ import {
   transfer,
   ZERO_ACCOUNT,
 } from "./ledger_world.ts";
-import { MEMBER_ROWS } from "./member_rows.ts";
 import { ACCOUNT_DEPOSIT, ASSET_DEPOSIT, STORAGE_ROWS } from "./storage_rows.ts";
 
 const TOP = 2n ** 128n - 1n;

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { describeCode } from "../../../ledger/transactions/result_codes.ts";
+import { MarketWorld } from "../../../modules/markets/test/market_world.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { ALICE, BOB } from "../../ledger/ledger_world.ts";
-import { MarketWorld } from "../../ledger/markets/market_world.ts";
 import { place } from "../markets/traded_node.ts";
 
 function steppedMeters() {

@@ -3,11 +3,11 @@
 import t from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { MarketWorld, marketGenesis, PARAMETERS } from "../../../modules/markets/test/market_world.ts";
 import { recoverFromStore } from "../../../node/machine/recovery_start.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import type { Store } from "../../../storage/interface.ts";
 import { Height, type StateRoot } from "../../../types/ids.ts";
-import { MarketWorld, marketGenesis, PARAMETERS } from "../../ledger/markets/market_world.ts";
 import { blockOf, EMPTY, finalityOf } from "../../storage/fixtures.ts";
 
 const HEIGHTS = 6;

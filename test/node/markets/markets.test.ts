@@ -3,6 +3,7 @@
 import t, { type Test } from "tap";
 import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/market_proof.ts";
 import { createRpc } from "../../../client/rpc.ts";
+import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "../../../modules/markets/test/market_world.ts";
 import { createEventSource, type Wish } from "../../../node/events/source.ts";
 import type { ExecutionListener } from "../../../node/machine/application.ts";
 import { eventJson, streamedEvents } from "../../../node/markets/event_json.ts";
@@ -14,7 +15,6 @@ import { leastOrderIn } from "../../../scripts/sealstone/market_text.ts";
 import { type MarketBlock, MarketEvents } from "../../../storage/market_events.ts";
 import { Height } from "../../../types/ids.ts";
 import { ALICE, BOB, CAROL } from "../../ledger/ledger_world.ts";
-import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "../../ledger/markets/market_world.ts";
 import { findError } from "../rpc/described.ts";
 import { appOf, call, fakeCore, isFailure, judges } from "../rpc/fake_core.ts";
 import { place, TradedNode } from "./traded_node.ts";

@@ -2,12 +2,12 @@
 
 import t from "tap";
 import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyReceipt, verifySlot } from "../../../client/index.ts";
+import { cancel, DAVE } from "../../../modules/markets/test/market_world.ts";
 import { siblingsOfEntry } from "../../../node/markets/event_trees.ts";
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ALICE, BOB, CAROL, operation } from "../../ledger/ledger_world.ts";
-import { cancel, DAVE } from "../../ledger/markets/market_world.ts";
 import { findError } from "../rpc/described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges } from "../rpc/fake_core.ts";
 import { place, TradedNode } from "./traded_node.ts";

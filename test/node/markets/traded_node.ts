@@ -2,6 +2,7 @@
 
 import type { Test } from "tap";
 import { validatorsOf } from "../../../client/genesis.ts";
+import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "../../../modules/markets/test/market_world.ts";
 import { createMarketHistory, type MarketHistory } from "../../../node/markets/market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "../../../node/markets/order_index.ts";
 import { createMarketRecorder } from "../../../node/markets/recorder.ts";
@@ -15,7 +16,6 @@ import { type BlockHash, Height } from "../../../types/ids.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import { certify, genesisWith, header } from "../../client/fake_node.ts";
-import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "../../ledger/markets/market_world.ts";
 
 const { validators, epoch } = genesisWith([]);
 const plain = marketGenesis();

@@ -62,7 +62,7 @@ const SPECIFIED = [
   "engine/replica",
   "node",
   "storage",
-  "ledger/markets",
+  "modules/markets/state",
   "client",
 ];
 

@@ -1,0 +1,203 @@
+/** What builders do and owe (L17 to L20, L26): their three operations, and the settlement of a block that one of them built. Each operation
+ *  checks everything before it changes anything, in the order of the codes (L5). */
+
+import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "../../../ledger/bank/amounts.ts";
+import { accountKey } from "../../../ledger/genesis_state.ts";
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { ACCOUNT, BUILDER, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
+import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import { assert } from "../../../types/assert.ts";
+import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import type { ChainParameters } from "../../../types/genesis.ts";
+import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
+import type { ProtocolRules } from "../../../types/protocol_rules.ts";
+import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+
+interface Owing {
+  readonly built: BuiltBlock;
+  readonly recipient: Uint32Array;
+  creditsBefore: bigint;
+  /** Before the lane. */
+  readonly paid: bigint;
+}
+
+export class BuilderExecutor {
+  readonly #state: LedgerState;
+  readonly #words: Uint32Array;
+  readonly #feeAsset: number;
+  readonly #bondMin = new Uint32Array(AMOUNT_WORDS);
+  readonly #key = new Uint32Array(ACCOUNT.keyWords);
+  readonly #amount = new Uint32Array(AMOUNT_WORDS);
+  /** Slot of BUILDER_BOND_ACCOUNT; 0 on a chain that takes no builders. */
+  readonly #bondSlot: number;
+  /** Of the block that is executed or simulated. */
+  #height = 0;
+  /** Rules 1 close no accounts, but the owner of a member may never have had one. */
+  #mayLackPayee = false;
+  /** L26: of the built block that is executed. */
+  #owing: Owing | undefined;
+
+  constructor(state: LedgerState, reader: TransactionReader, parameters: ChainParameters) {
+    this.#state = state;
+    this.#words = reader.words;
+    this.#feeAsset = parameters.feeAsset;
+    writeAmount(this.#bondMin, 0, parameters.builderBondMin);
+    const takesBuilders = parameters.builderBondMin > 0n;
+    this.#bondSlot = takesBuilders ? state.accounts.find(accountKey(BUILDER_BOND_ACCOUNT, parameters.feeAsset)) : 0;
+    assert(!takesBuilders || this.#bondSlot !== 0, "the bond account is open since genesis");
+  }
+
+  /** Slot of the account that is nobody's to send from; 0: there is none. */
+  get bondSlot(): number {
+    return this.#bondSlot;
+  }
+
+  /** Call before anything of a block or a simulation runs. */
+  beginBlock({ height, rules }: { readonly height: number; readonly rules: ProtocolRules }, chain: { readonly hasMembers: boolean }): void {
+    this.#height = height;
+    this.#mayLackPayee = rules > 1 || chain.hasMembers;
+    this.#state.builders.beginBlock();
+  }
+
+  /** Executes the operation at this word of the reader; its kind is one of the three and its flags are good. */
+  execute(kind: number, at: number): number {
+    if (this.#bondSlot === 0) return CODES.buildersOff;
+    if (kind === OPERATION_KINDS.builderRegister) return this.#register(at);
+    for (let word = at + OPERATION.asset; word < at + OPERATION.words; word++) if (this.#words[word] !== 0) return CODES.reservedField;
+    if ((this.#words[at] as number) >>> 16 !== 0) return CODES.reservedField;
+    return kind === OPERATION_KINDS.builderUnbond ? this.#unbond() : this.#withdraw();
+  }
+
+  /** L19, L20: pays the proposer and counts a failure, before anything of the block runs. Returns the key of the account that takes the fees of
+   *  bundle and tail if it is open. */
+  settle(built: BuiltBlock): Uint32Array {
+    const { builders } = this.#state;
+    assert(this.#bondSlot !== 0, "L19: only a chain that takes builders has built blocks");
+    const slot = builders.find(idWords(built.builder));
+    assert(slot !== 0, "L19: who built a block is registered until all its blocks are executed");
+    const recipient = new Uint32Array(ACCOUNT.keyWords);
+    copyWords(recipient, ACCOUNT.id, builders.table.words(slot), recordOffset(slot) + BUILDER.recipient, ID_WORDS);
+    recipient[ACCOUNT.asset] = this.#feeAsset;
+    this.#owing = { built, recipient, creditsBefore: 0n, paid: this.#pay(built, built.value) };
+    if (built.failed) builders.noteFailure(slot, this.#height);
+    return recipient;
+  }
+
+  /** L26: what the recipient is credited from here on is what bundle and tail bring it. */
+  beginOpen(): void {
+    if (this.#owing !== undefined) this.#owing.creditsBefore = this.#creditsOf(this.#owing.recipient);
+  }
+
+  /** L26: pays the proposer its share of that. Returns what it was paid in all. */
+  settleShare(): bigint {
+    const owing = this.#owing;
+    assert(owing !== undefined, "L26: a share is settled once, in a built block");
+    this.#owing = undefined;
+    const { built, recipient, creditsBefore, paid } = owing;
+    const brought = this.#creditsOf(recipient) - creditsBefore;
+    if (built.share === undefined || brought <= 0n) return paid;
+    const { amount, gain } = built.share;
+    return paid + this.#pay(built, brought >= gain ? amount : (amount * brought) / gain);
+  }
+
+  /** From the bond to the proposer. What finds no room there, or no account, stays in the bond. Returns what moved. */
+  #pay({ builder, proposer }: BuiltBlock, value: bigint): bigint {
+    const { accounts, builders } = this.#state;
+    const slot = builders.find(idWords(builder));
+    const payee = accounts.find(accountKey(proposer, this.#feeAsset));
+    writeAmount(this.#amount, 0, value);
+    assert(compareAmounts(this.#amount, 0, builders.table.words(slot), recordOffset(slot) + BUILDER.bond) <= 0, "L19: the bond covers it");
+    assert(payee !== 0 || this.#mayLackPayee, "L19: every validator has an account in the fee asset since genesis");
+    if (payee === 0 || !accounts.canCredit(payee, this.#amount, 0)) return 0n;
+    builders.takeBond(slot, this.#amount, 0);
+    this.#move(this.#bondSlot, payee);
+    return value;
+  }
+
+  /** Posted credits, ever since it was opened; 0 while it is not open. */
+  #creditsOf(key: Uint32Array): bigint {
+    const { accounts } = this.#state;
+    const slot = accounts.find(key);
+    return slot === 0 ? 0n : readAmount(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.creditsPosted);
+  }
+
+  #register(at: number): number {
+    const words = this.#words;
+    const amount = at + OPERATION.amount;
+    if ((words[at + OPERATION.reference] as number) !== 0 || words[at + OPERATION.reference + 1] !== 0) return CODES.reservedField;
+    if (this.#isZeroId(at + OPERATION.account)) return CODES.accountZero;
+    const { accounts, builders, limits } = this.#state;
+    const payer = this.#sender();
+    if (!accounts.hasFunds(payer, words, amount)) return CODES.insufficientFunds;
+    if (!accounts.canDebit(payer, words, amount)) return CODES.debitsOverflow;
+    if (!accounts.canCredit(this.#bondSlot, words, amount)) return CODES.creditsOverflow;
+    const ipv4 = words[at + OPERATION.asset] as number;
+    const port = (words[at] as number) >>> 16;
+    if ((ipv4 === 0) !== (port === 0)) return CODES.endpointIncomplete;
+    const found = builders.find(this.#key);
+    if (this.#isBelowMin(found, amount)) return CODES.bondTooLow;
+    if (found === 0 && builders.count >= limits.buildersMax) return CODES.builderTableFull;
+    const slot = found === 0 ? builders.add(this.#key) : found;
+    builders.setTerms(slot, { words, recipientAt: at + OPERATION.account, ipv4, port });
+    builders.addBond(slot, words, amount);
+    copyWords(this.#amount, 0, words, amount, AMOUNT_WORDS);
+    this.#move(payer, this.#bondSlot);
+    return CODES.ok;
+  }
+
+  #unbond(): number {
+    const { builders } = this.#state;
+    this.#sender();
+    const slot = builders.find(this.#key);
+    if (slot === 0) return CODES.builderNotFound;
+    if (builders.unbondingHeight(slot) !== 0) return CODES.builderUnbonding;
+    builders.startUnbonding(slot, this.#height);
+    return CODES.ok;
+  }
+
+  #withdraw(): number {
+    const { accounts, builders } = this.#state;
+    const payee = this.#sender();
+    const slot = builders.find(this.#key);
+    if (slot === 0) return CODES.builderNotFound;
+    copyWords(this.#amount, 0, builders.table.words(slot), recordOffset(slot) + BUILDER.bond, AMOUNT_WORDS);
+    if (!accounts.canCredit(payee, this.#amount, 0)) return CODES.creditsOverflow;
+    const unbondingHeight = builders.unbondingHeight(slot);
+    if (unbondingHeight === 0) return CODES.builderNotUnbonding;
+    if (this.#height < unbondingHeight + BUILDER_UNBONDING_HEIGHTS) return CODES.bondLocked;
+    builders.remove(slot);
+    this.#move(this.#bondSlot, payee);
+    return CODES.ok;
+  }
+
+  /** Slot of the sender's account in the fee asset, which a sender always has; leaves its id at the start of `#key`. */
+  #sender(): number {
+    copyWords(this.#key, ACCOUNT.id, this.#words, PAYLOAD.sender, ID_WORDS);
+    this.#key[ACCOUNT.asset] = this.#feeAsset;
+    return this.#state.accounts.find(this.#key);
+  }
+
+  /** Moves `#amount`, which was found to be there and in range. */
+  #move(payer: number, payee: number): void {
+    const isExact = this.#state.accounts.move(payer, payee, this.#amount, 0);
+    assert(isExact, "L7: a bond or a value in range does not carry");
+  }
+
+  /** Would the bond of the builder in this slot (0: a new one) be too low with the amount on top? */
+  #isBelowMin(slot: number, amount: number): boolean {
+    const bond = this.#amount;
+    bond.fill(0);
+    if (slot !== 0) copyWords(bond, 0, this.#state.builders.table.words(slot), recordOffset(slot) + BUILDER.bond, AMOUNT_WORDS);
+    const carry = addAmount(bond, 0, this.#words, amount);
+    assert(carry === 0, "L17: a bond is no more than what lies in the bond account");
+    return compareAmounts(bond, 0, this.#bondMin, 0) < 0;
+  }
+
+  #isZeroId(at: number): boolean {
+    for (let word = 0; word < ID_WORDS; word++) if (this.#words[at + word] !== 0) return false;
+    return true;
+  }
+}

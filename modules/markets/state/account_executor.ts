@@ -1,0 +1,239 @@
+/** Subaccounts, their money and their agents (X1, X4, X9, X10, X12). Money comes from the ledger's accounts into one vault and goes back from there; agents never move any. Each operation
+ *  checks everything before it changes anything, in the order of the codes. */
+
+import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
+import { accountKey } from "../../../ledger/genesis_state.ts";
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { ACCOUNT, ID_WORDS } from "../../../ledger/tables/record_layout.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import { assert } from "../../../types/assert.ts";
+import type { ChainParameters } from "../../../types/genesis.ts";
+import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { writeGrains } from "./integers.ts";
+import type { MarketBlockContext } from "./market_block.ts";
+import { MARKET_CODES as CODES } from "./market_codes.ts";
+import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
+import { GRAINS_MAX } from "./market_limits.ts";
+import type { MarketsState } from "./markets_state.ts";
+import type { MarketParty } from "./party.ts";
+
+const { ok } = OPERATION_CODES;
+
+export class AccountExecutor {
+  readonly #ledger: LedgerState;
+  readonly #state: MarketsState;
+  readonly #reader: TransactionReader;
+  readonly #words: Uint32Array;
+  readonly #party: MarketParty;
+  readonly #feeAsset: number;
+  /** X12: what a subaccount costs, and the account that takes it. */
+  readonly #cost = new Uint32Array(AMOUNT_WORDS);
+  readonly #isDeposit: boolean;
+  readonly #vaultKey = accountKey(MARKETS_ACCOUNT, 0);
+  readonly #key = new Uint32Array(ACCOUNT.keyWords);
+  readonly #amount = new Uint32Array(AMOUNT_WORDS);
+  #nowMs = 0;
+
+  constructor(options: {
+    readonly ledger: LedgerState;
+    readonly state: MarketsState;
+    readonly reader: TransactionReader;
+    readonly party: MarketParty;
+    readonly parameters: ChainParameters;
+  }) {
+    const { accountDeposit, feeAsset } = options.parameters;
+    this.#ledger = options.ledger;
+    this.#state = options.state;
+    this.#reader = options.reader;
+    this.#words = options.reader.words;
+    this.#party = options.party;
+    this.#feeAsset = feeAsset;
+    this.#isDeposit = accountDeposit > 0n;
+    writeAmount(this.#cost, 0, options.state.costsOf(options.parameters).subaccount);
+  }
+
+  beginBlock({ timeMs }: MarketBlockContext): void {
+    this.#nowMs = timeMs;
+  }
+
+  open(at: number): number {
+    const { subaccounts, limits } = this.#state;
+    if (this.#party.findOwn(this.#numberOf(at)) !== 0) return CODES.subaccountExists;
+    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#costAccount()];
+    const code = this.#validateMove({ payer, payee, amount: this.#cost });
+    if (code !== ok) return code;
+    if (subaccounts.count >= limits.subaccountsMax) return CODES.noRoom;
+    this.#move(payer, payee, this.#cost);
+    this.#party.addOwn();
+    return ok;
+  }
+
+  close(at: number): number {
+    const { subaccounts, holdings, orders, venueSubaccount } = this.#state;
+    const slot = this.#party.findOwn(this.#numberOf(at));
+    if (slot === 0) return CODES.subaccountNotFound;
+    const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
+    if (isUsed) return CODES.subaccountNotEmpty;
+    for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
+      if (holdings.free(holding) !== 0) return CODES.subaccountNotEmpty;
+    }
+    subaccounts.end(slot);
+    if (!this.#isDeposit) return ok;
+    const [payer, payee] = [this.#costAccount(), this.#accountOf(this.#feeAsset)];
+    if (this.#validateMove({ payer, payee, amount: this.#cost }) === ok) this.#move(payer, payee, this.#cost);
+    return ok;
+  }
+
+  /** X1, X4. */
+  deposit(at: number): number {
+    const { assets, holdings, limits } = this.#state;
+    const grains = readInteger(this.#words, at + FIELD.last);
+    if (grains === 0) return CODES.sizeZero;
+    const number = this.#words[at + FIELD.subject] as number;
+    const asset = assets.find(Uint32Array.of(number));
+    if (asset === 0) return CODES.assetNotAdmitted;
+    const subaccount = this.#party.findOwn(this.#numberOf(at));
+    if (subaccount === 0) return CODES.subaccountNotFound;
+    const isInRange = writeGrains(this.#amount, 0, { grains, digits: assets.get(asset, MARKET_ASSET.grainDigits) });
+    const [payer, payee] = [this.#accountOf(number), this.#vaultOf(number)];
+    if (payer !== 0 && !isInRange) return this.#ledger.accounts.isIssuer(payer) ? CODES.balanceOverflow : CODES.fundsTooLow;
+    const code = this.#validateMove({ payer, payee, amount: this.#amount });
+    if (code !== ok) return code;
+    const held = assets.getInteger(asset, MARKET_ASSET.held) + grains;
+    if (held >= GRAINS_MAX) return CODES.marketsHoldTooMuch;
+    if (holdings.records.count >= limits.holdingsMax && holdings.find(subaccount, number) === 0) return CODES.noRoom;
+    this.#move(payer, payee, this.#amount);
+    assets.setInteger(asset, MARKET_ASSET.held, held);
+    holdings.change(holdings.open(subaccount, number), grains, 0);
+    return ok;
+  }
+
+  withdraw(at: number): number {
+    const { assets, holdings } = this.#state;
+    const grains = readInteger(this.#words, at + FIELD.last);
+    if (grains === 0) return CODES.sizeZero;
+    const number = this.#words[at + FIELD.subject] as number;
+    const asset = assets.find(Uint32Array.of(number));
+    if (asset === 0) return CODES.assetNotAdmitted;
+    const subaccount = this.#party.findOwn(this.#numberOf(at));
+    if (subaccount === 0) return CODES.subaccountNotFound;
+    const payee = this.#accountOf(number);
+    if (payee === 0) return CODES.accountNotOpen;
+    const holding = holdings.find(subaccount, number);
+    if (holding === 0 || holdings.free(holding) < grains) return CODES.freeTooLow;
+    const isInRange = writeGrains(this.#amount, 0, { grains, digits: assets.get(asset, MARKET_ASSET.grainDigits) });
+    assert(isInRange, "X4: what is withdrawn was deposited");
+    const payer = this.#vaultOf(number);
+    const code = this.#validateMove({ payer, payee, amount: this.#amount });
+    if (code !== ok) return code;
+    this.#move(payer, payee, this.#amount);
+    assets.setInteger(asset, MARKET_ASSET.held, assets.getInteger(asset, MARKET_ASSET.held) - grains);
+    holdings.change(holding, -grains, 0);
+    return ok;
+  }
+
+  /** X10: the owner's part. */
+  setAgent(at: number): number {
+    const words = this.#words;
+    const { agents, subaccounts, markets, limits } = this.#state;
+    const rights = words[at + FIELD.rights] as number;
+    if (rights > AGENT_RIGHTS.trade) return CODES.optionUnknown;
+    const tillMs = readInteger(words, at + FIELD.last);
+    if (rights !== AGENT_RIGHTS.none && tillMs !== 0 && tillMs <= this.#nowMs) return CODES.endPassed;
+    const market = words[at + FIELD.subject] as number;
+    if (market !== ALL_MARKETS && (market === 0 || market > markets.count)) return CODES.marketNotFound;
+    const number = this.#numberOf(at);
+    const subaccount = this.#party.findOwn(number);
+    if (subaccount === 0) return CODES.subaccountNotFound;
+    const agent = agents.find(words.slice(at + OPERATION.account, at + OPERATION.account + ID_WORDS));
+    if (agent === 0 || !this.#isServed(agent, number)) return CODES.notServing;
+    const hadRights = agents.get(agent, AGENT.rights) !== AGENT_RIGHTS.none;
+    const more = Number(rights !== AGENT_RIGHTS.none) - Number(hadRights);
+    const count = subaccounts.get(subaccount, SUBACCOUNT.agents) + more;
+    if (more > 0 && count > limits.subaccountAgentsMax) return CODES.tooManyAgents;
+    if (more !== 0) subaccounts.set(subaccount, SUBACCOUNT.agents, count);
+    agents.set(agent, AGENT.rights, rights);
+    agents.set(agent, AGENT.market, market);
+    agents.setInteger(agent, AGENT.tillMs, tillMs);
+    return ok;
+  }
+
+  /** X10: the agent's part. Whoever leaves loses its rights. */
+  serve(at: number): number {
+    const words = this.#words;
+    const { agents, subaccounts } = this.#state;
+    const number = this.#numberOf(at);
+    const isForNobody = !this.#reader.hasAccount(at) || this.#reader.isSender(words, at + OPERATION.account);
+    const key = new Uint32Array(SUBACCOUNT.keyWords);
+    copyWords(key, SUBACCOUNT.owner, words, at + OPERATION.account, ID_WORDS);
+    key[SUBACCOUNT.number] = number;
+    if (!isForNobody && subaccounts.find(key) === 0) return CODES.subaccountNotFound;
+    const sender = words.slice(PAYLOAD.sender, PAYLOAD.sender + ID_WORDS);
+    const served = agents.find(sender);
+    if (served !== 0) {
+      this.#endRights(served);
+      agents.end(served);
+    }
+    if (isForNobody) return ok;
+    const slot = agents.add(sender);
+    copyWords(agents.prepare(slot), recordOffset(slot) + AGENT.owner, key, 0, ID_WORDS);
+    agents.set(slot, AGENT.number, number);
+    return ok;
+  }
+
+  #endRights(agent: number): void {
+    const { agents, subaccounts } = this.#state;
+    if (agents.get(agent, AGENT.rights) === AGENT_RIGHTS.none) return;
+    const from = recordOffset(agent) + AGENT.owner;
+    const subaccount = subaccounts.find(agents.table.words(agent).slice(from, from + SUBACCOUNT.keyWords));
+    assert(subaccount !== 0, "X12: a subaccount stays while agents have rights there");
+    subaccounts.set(subaccount, SUBACCOUNT.agents, subaccounts.get(subaccount, SUBACCOUNT.agents) - 1);
+  }
+
+  /** Does the agent serve the sender's subaccount of this number? */
+  #isServed(agent: number, number: number): boolean {
+    const { agents } = this.#state;
+    return (
+      agents.get(agent, AGENT.number) === number && this.#reader.isSender(agents.table.words(agent), recordOffset(agent) + AGENT.owner)
+    );
+  }
+
+  #numberOf(at: number): number {
+    return (this.#words[at] as number) >>> 16;
+  }
+
+  /** Slot of the sender's account in an asset of the ledger; 0: it is not open. */
+  #accountOf(asset: number): number {
+    copyWords(this.#key, ACCOUNT.id, this.#words, PAYLOAD.sender, ID_WORDS);
+    this.#key[ACCOUNT.asset] = asset;
+    return this.#ledger.accounts.find(this.#key);
+  }
+
+  #vaultOf(asset: number): number {
+    this.#vaultKey[ACCOUNT.asset] = asset;
+    return this.#ledger.accounts.find(this.#vaultKey);
+  }
+
+  #costAccount(): number {
+    return this.#ledger.accounts.find(accountKey(this.#isDeposit ? STORAGE_DEPOSIT_ACCOUNT : FEE_ACCOUNT, this.#feeAsset));
+  }
+
+  #validateMove({ payer, payee, amount }: { readonly payer: number; readonly payee: number; readonly amount: Uint32Array }): number {
+    const { accounts } = this.#ledger;
+    if (payer === 0) return CODES.accountNotOpen;
+    if (!accounts.hasFunds(payer, amount, 0)) return CODES.fundsTooLow;
+    return accounts.canDebit(payer, amount, 0) && accounts.canCredit(payee, amount, 0) ? ok : CODES.balanceOverflow;
+  }
+
+  #move(payer: number, payee: number, amount: Uint32Array): void {
+    const isExact = this.#ledger.accounts.move(payer, payee, amount, 0);
+    assert(isExact, "L7: what was found in range does not carry");
+  }
+}
+
+assert(AGENT.number - AGENT.owner === SUBACCOUNT.number, "an agent's record holds the key of the subaccount that it serves");

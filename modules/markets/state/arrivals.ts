@@ -1,0 +1,31 @@
+/** Takers in the order in which a block accepted them, sealed ones apart (X21). What is taken back was never accepted. */
+
+import { NodeList } from "../../../ledger/tables/hash_batch.ts";
+import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
+
+const ACTION_SEALED = 1;
+const ACTION_OPEN = 2;
+
+export class Arrivals implements Undoable {
+  readonly sealed = new NodeList();
+  readonly open = new NodeList();
+  readonly #undo: UndoLog;
+
+  constructor(undo: UndoLog) {
+    this.#undo = undo;
+  }
+
+  add(order: number, isSealed: boolean): void {
+    (isSealed ? this.sealed : this.open).push(order);
+    this.#undo.saveAction(this, isSealed ? ACTION_SEALED : ACTION_OPEN, 0);
+  }
+
+  undo(action: number): void {
+    (action === ACTION_SEALED ? this.sealed : this.open).count--;
+  }
+
+  clear(): void {
+    this.sealed.count = 0;
+    this.open.count = 0;
+  }
+}

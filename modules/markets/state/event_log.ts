@@ -1,0 +1,102 @@
+/** Events of the block under way (X58), as words in the layout of types/markets/market_event.ts. */
+
+import { copyWords, writeInteger } from "../../../ledger/bank/amounts.ts";
+import type { RecordTable } from "../../../ledger/tables/record_table.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";
+import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { MARKET, ORDER } from "./market_layout.ts";
+
+/** One trade; orders by their slots, fees in grains. */
+export interface Fill {
+  readonly market: number;
+  readonly price: number;
+  readonly size: number;
+  readonly taker: keyof typeof EVENT_TAKERS;
+  readonly buyer: number;
+  readonly seller: number;
+  readonly buyerFee: number;
+  readonly sellerFee: number;
+}
+
+export class EventLog {
+  readonly #orders: RecordTable;
+  #words = new Uint32Array(1_024 * EVENT.words);
+  #count = 0;
+
+  constructor(orders: RecordTable) {
+    this.#orders = orders;
+  }
+
+  /** What happened so far, in an array of its own; the log is empty afterwards. */
+  take(): Uint8Array {
+    const bytes = new Uint8Array(this.#words.buffer, 0, this.#count * EVENT.words * 4).slice();
+    this.#words.fill(0, 0, this.#count * EVENT.words);
+    this.#count = 0;
+    return bytes;
+  }
+
+  /** Call after the orders' sizes were reduced. */
+  fill(fill: Fill): void {
+    const at = this.#open(MARKET_EVENT_TYPES.fill | (EVENT_TAKERS[fill.taker] << 8), fill.market);
+    const words = this.#words;
+    words[at + EVENT.price] = fill.price;
+    words[at + EVENT.size] = fill.size;
+    const buyer = this.#orders.words(fill.buyer);
+    const seller = this.#orders.words(fill.seller);
+    const buyerAt = recordOffset(fill.buyer);
+    const sellerAt = recordOffset(fill.seller);
+    words[at + EVENT.buyer] = buyer[buyerAt + ORDER.subaccount] as number;
+    words[at + EVENT.seller] = seller[sellerAt + ORDER.subaccount] as number;
+    copyWords(words, at + EVENT.buyerId, buyer, buyerAt + ORDER.id, 2);
+    copyWords(words, at + EVENT.sellerId, seller, sellerAt + ORDER.id, 2);
+    // Below zero the high word is the complement, as in any two's complement.
+    writeInteger(words, at + EVENT.buyerFee, fill.buyerFee);
+    writeInteger(words, at + EVENT.sellerFee, fill.sellerFee);
+    words[at + EVENT.buyerLeft] = buyer[buyerAt + ORDER.size] as number;
+    words[at + EVENT.sellerLeft] = seller[sellerAt + ORDER.size] as number;
+  }
+
+  rested(order: number): void {
+    const at = this.#order(MARKET_EVENT_TYPES.rested, order);
+    const words = this.#orders.words(order);
+    copyWords(this.#words, at + EVENT.place, words, recordOffset(order) + ORDER.place, 2);
+    copyWords(this.#words, at + EVENT.tillMs, words, recordOffset(order) + ORDER.tillMs, 2);
+  }
+
+  gone(order: number, reason: number): void {
+    this.#order(MARKET_EVENT_TYPES.gone | (reason << 16), order);
+  }
+
+  market(market: number, record: Uint32Array): void {
+    const at = this.#open(MARKET_EVENT_TYPES.market | ((record[MARKET.state] as number) << 16), market);
+    this.#words[at + EVENT.base] = record[MARKET.base] as number;
+    this.#words[at + EVENT.quote] = record[MARKET.quote] as number;
+    copyWords(this.#words, at + EVENT.lot, record, MARKET.lot, 2);
+    copyWords(this.#words, at + EVENT.tickValue, record, MARKET.tickValue, 2);
+  }
+
+  #order(head: number, order: number): number {
+    const words = this.#orders.words(order);
+    const from = recordOffset(order);
+    const side = (words[from + ORDER.flags] as number) & ORDER_OPTIONS.sell;
+    const at = this.#open(head | (side << 8), words[from + ORDER.market] as number);
+    this.#words[at + EVENT.price] = words[from + ORDER.price] as number;
+    this.#words[at + EVENT.size] = words[from + ORDER.size] as number;
+    this.#words[at + EVENT.subaccount] = words[from + ORDER.subaccount] as number;
+    copyWords(this.#words, at + EVENT.id, words, from + ORDER.id, 2);
+    return at;
+  }
+
+  #open(head: number, market: number): number {
+    const at = this.#count++ * EVENT.words;
+    if (at === this.#words.length) {
+      const larger = new Uint32Array(2 * at);
+      larger.set(this.#words);
+      this.#words = larger;
+    }
+    this.#words[at + EVENT.head] = head;
+    this.#words[at + EVENT.market] = market;
+    return at;
+  }
+}

@@ -1,0 +1,30 @@
+/** Fees by what a subaccount has traded lately (X27). */
+
+import type { FeeLevel } from "../../../types/markets/markets.ts";
+import { mulDivFloor, PPM } from "./integers.ts";
+
+export const FEE_PERIOD_MS = 30 * 24 * 3_600 * 1_000;
+
+export class FeeSchedule {
+  readonly #levels: readonly FeeLevel[];
+  /** The highest fee that any trade costs, in millionths. */
+  readonly ppmMax: number;
+
+  constructor(levels: readonly FeeLevel[]) {
+    this.#levels = levels;
+    this.ppmMax = Math.max(...levels.flatMap(({ takerPpm, makerPpm }) => [takerPpm, makerPpm]));
+  }
+
+  /** `volume` in grains, of which `unit` make one unit. */
+  levelOf(volume: number, unit: number): FeeLevel {
+    const levels = this.#levels;
+    let index = levels.length - 1;
+    while (index > 0 && volume < (levels[index] as FeeLevel).fromUnits * unit) index--;
+    return levels[index] as FeeLevel;
+  }
+}
+
+/** Of a value in grains. Fees and what makers are paid are both rounded down. */
+export function feeOf(value: number, ppm: number): number {
+  return ppm >= 0 ? mulDivFloor(value, ppm, PPM) : -mulDivFloor(value, -ppm, PPM);
+}

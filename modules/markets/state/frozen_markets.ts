@@ -1,0 +1,115 @@
+/** X60: the markets as they were after one height, for proofs against its root while execution goes on (types/markets/market_proof.ts). */
+
+import { readInteger } from "../../../ledger/bank/amounts.ts";
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { type HashPair, recordRoot } from "../../../ledger/proofs/state_root.ts";
+import { ZERO_ROOTS } from "../../../ledger/tables/pair_hasher.ts";
+import { idWords } from "../../../ledger/tables/record_layout.ts";
+import type { FrozenTable } from "../../../ledger/tables/record_table.ts";
+import { Height } from "../../../types/ids.ts";
+import {
+  CONTAINER_DEPTH,
+  HOLDINGS_DEPTH,
+  MARKET_FIELDS,
+  ORDERS_DEPTH,
+  type OrderProof,
+  type ProvenLeaf,
+  STATE_FIELDS,
+  SUBACCOUNTS_DEPTH,
+  type SubaccountProof,
+} from "../../../types/markets/market_proof.ts";
+import type { SubaccountId } from "../../../types/markets/markets.ts";
+import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+
+export interface FrozenMarkets {
+  readonly height: Height;
+  /** Records that are held for proofs. */
+  readonly count: number;
+  /** From the root of the list of heights up to the state's. */
+  readonly historySiblings: readonly Uint8Array[];
+  /** With all of its holdings; undefined: it was not open. */
+  proveSubaccount(id: SubaccountId): SubaccountProof | undefined;
+  /** Undefined: it was not open then, or is not any more. */
+  proveOrder(name: SubaccountId & { readonly id: number }): OrderProof | undefined;
+}
+
+/** Call between blocks, when the state's tree is up to date. Undefined: the chain has no markets. */
+export function freezeMarkets(state: LedgerState): FrozenMarkets | undefined {
+  const { markets, fields, meta } = state;
+  if (markets === undefined) return undefined;
+  const hashPair: HashPair = (left, right) => state.hashPair(left, right);
+  const subaccounts = markets.subaccounts.table.freeze();
+  const holdings = markets.holdings.records.table.freeze();
+  const orders = markets.orders.records.table.freeze();
+  const tables = [...markets.tables.map((table) => table.root()), recordRoot(markets.meta.bytes, hashPair), ZERO_ROOTS[0] as Uint8Array];
+  const { accounts, senders, pendings, assets, builders } = fields;
+  const inState = [accounts, senders, pendings, assets, fields.meta, builders, fields.markets, fields.history];
+  const above = siblingsIn(inState, STATE_FIELDS.markets, hashPair);
+  const ledUpFrom = (field: number): readonly Uint8Array[] => [...siblingsIn(tables, field, hashPair), ...above];
+
+  /** In the slot that it has now, if it had that then; 0: it had not. */
+  function findSubaccount({ owner, number }: SubaccountId): number {
+    const key = new Uint32Array(SUBACCOUNT.keyWords);
+    key.set(idWords(owner));
+    key[SUBACCOUNT.number] = number;
+    const slot = markets?.subaccounts.find(key) ?? 0;
+    if (slot === 0 || slot >= subaccounts.count) return 0;
+    const record = subaccounts.record(slot);
+    const isSame = key.every((word, at) => record[at] === word);
+    return isSame && record[SUBACCOUNT.status] === STATUS.open ? slot : 0;
+  }
+
+  return {
+    height: Height.of(meta.height),
+    historySiblings: siblingsIn(inState, STATE_FIELDS.history, hashPair),
+    count: subaccounts.count + holdings.count + orders.count,
+    proveOrder(name) {
+      const subaccount = findSubaccount(name);
+      const slot = markets.orders.find(subaccount, name.id);
+      if (slot === 0 || slot >= orders.count) return undefined;
+      const record = orders.record(slot);
+      if (record[ORDER.subaccount] !== subaccount || readInteger(record, ORDER.id) !== name.id) return undefined;
+      return {
+        subaccount: leafOf(subaccounts, subaccount, SUBACCOUNTS_DEPTH),
+        subaccountCount: subaccounts.count,
+        subaccountsSiblings: ledUpFrom(MARKET_FIELDS.subaccounts),
+        order: leafOf(orders, slot, ORDERS_DEPTH),
+        orderCount: orders.count,
+        ordersSiblings: ledUpFrom(MARKET_FIELDS.orders),
+      };
+    },
+    proveSubaccount(id) {
+      const slot = findSubaccount(id);
+      if (slot === 0) return undefined;
+      const own: ProvenLeaf[] = [];
+      let next = subaccounts.record(slot)[SUBACCOUNT.holding] as number;
+      for (; next !== 0; next = holdings.record(next)[HOLDING.next] as number) own.push(leafOf(holdings, next, HOLDINGS_DEPTH));
+      return {
+        ...{ subaccount: leafOf(subaccounts, slot, SUBACCOUNTS_DEPTH), subaccountCount: subaccounts.count, holdings: own },
+        holdingCount: holdings.count,
+        subaccountsSiblings: ledUpFrom(MARKET_FIELDS.subaccounts),
+        holdingsSiblings: ledUpFrom(MARKET_FIELDS.holdings),
+      };
+    },
+  };
+}
+
+/** Up to the depth of its list. */
+function leafOf(table: FrozenTable, slot: number, depth: number): ProvenLeaf {
+  const near = table.siblings(slot);
+  const siblings = [...near, ...ZERO_ROOTS.slice(near.length, depth)];
+  return { slot, record: new Uint8Array(table.record(slot).buffer), siblings };
+}
+
+/** Of a container of eight fields. */
+function siblingsIn(fields: readonly Uint8Array[], index: number, hashPair: HashPair): readonly Uint8Array[] {
+  const siblings: Uint8Array[] = [];
+  let level = fields;
+  for (let at = index; siblings.length < CONTAINER_DEPTH; at >>>= 1) {
+    siblings.push(level[at ^ 1] as Uint8Array);
+    const below = level;
+    const parentAt = (_: unknown, pair: number): Uint8Array => hashPair(below[2 * pair] as Uint8Array, below[2 * pair + 1] as Uint8Array);
+    level = Array.from({ length: below.length / 2 }, parentAt);
+  }
+  return siblings;
+}

@@ -1,0 +1,33 @@
+/** What a chain may choose for its markets (X8), in its genesis or later for all validators alike. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { marketParametersCodec } from "../../../types/genesis.ts";
+import type { MarketParameters } from "../../../types/markets/markets.ts";
+import { PPM } from "./integers.ts";
+import { GRAINS_MAX } from "./market_limits.ts";
+
+export type MarketsError = "marketsFee" | "marketsOrderMin" | "marketsBand" | "marketsFeeLevels";
+
+/** As for deposits: no number of subaccounts outgrows an account's 128 bits. */
+const SUBACCOUNT_FEE_MAX = 2n ** 64n - 1n;
+
+/** Stands in the state, so that nodes with other parameters have other roots from the first height with markets on. */
+export function hashMarketParameters(parameters: MarketParameters): string {
+  return toHex(sha256(marketParametersCodec.encode(parameters)));
+}
+
+/** Why markets cannot have these parameters, whoever the venue is; undefined: they can. */
+export function findMarketsError({ subaccountFee, orderUnitsMin, bandPpm, feeLevels }: MarketParameters): MarketsError | undefined {
+  if (subaccountFee === 0n || subaccountFee > SUBACCOUNT_FEE_MAX) return "marketsFee";
+  // X17: otherwise a quote without money would rest with size 0, and use up the trades of a block.
+  if (orderUnitsMin === 0) return "marketsOrderMin";
+  if (bandPpm === 0 || bandPpm >= PPM) return "marketsBand";
+  const isAscending = feeLevels.every(
+    ({ fromUnits }, index) => fromUnits > (feeLevels[index - 1]?.fromUnits ?? -1) && fromUnits < GRAINS_MAX,
+  );
+  const areRates = feeLevels.every(({ takerPpm, makerPpm }) => takerPpm >= 0 && takerPpm < PPM && makerPpm > -PPM && makerPpm < PPM);
+  // X27: what any maker gets is paid from what any taker pays.
+  const isCovered = Math.min(...feeLevels.map(({ takerPpm }) => takerPpm)) + Math.min(...feeLevels.map(({ makerPpm }) => makerPpm)) >= 0;
+  return feeLevels[0]?.fromUnits === 0 && isAscending && areRates && isCovered ? undefined : "marketsFeeLevels";
+}

@@ -1,0 +1,114 @@
+/** Hands each operation on markets to whoever carries it out, while transactions run (X7). What all kinds share is judged here: fields that a kind does not use are zero. */
+
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import type { ChainParameters } from "../../../types/genesis.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { AccountExecutor } from "./account_executor.ts";
+import type { MarketBlockContext } from "./market_block.ts";
+import { FIELD } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { OrderExecutor } from "./order_executor.ts";
+import { MarketParty } from "./party.ts";
+import { VenueExecutor } from "./venue_executor.ts";
+
+/** Words that a kind uses, and those of them of which it uses only the first byte. */
+interface Usage {
+  readonly hasSubaccount: boolean;
+  readonly words: readonly number[];
+  readonly byte?: number;
+}
+
+const { subject, options, price, size, tillMs, ask, askSize, rights, last, account, words: WORDS } = FIELD;
+const ownerWords = Array.from({ length: 8 }, (_, word) => account + word);
+const long = (word: number): readonly number[] => [word, word + 1];
+const MONEY: Usage = { hasSubaccount: true, words: [subject, ...long(last)] };
+
+const USAGES: Readonly<Record<keyof typeof KINDS, Usage>> = {
+  subaccountOpen: { hasSubaccount: true, words: [] },
+  subaccountClose: { hasSubaccount: true, words: [] },
+  deposit: MONEY,
+  withdraw: MONEY,
+  agentSet: { hasSubaccount: true, words: [subject, ...ownerWords, rights, ...long(last)], byte: rights },
+  agentServe: { hasSubaccount: true, words: ownerWords },
+  place: { hasSubaccount: true, words: [subject, options, price, size, ...long(tillMs), ...long(last)], byte: options },
+  cancel: { hasSubaccount: true, words: [subject, size, ...long(last)] },
+  cancelAll: { hasSubaccount: true, words: [subject, options], byte: options },
+  cancelAfter: { hasSubaccount: true, words: long(last) },
+  quote: {
+    hasSubaccount: true,
+    words: [subject, options, price, size, ...long(tillMs), ask, askSize, ...long(last)],
+    byte: options,
+  },
+  assetAdmit: { hasSubaccount: false, words: [subject, options, ...long(last)], byte: options },
+  marketSet: { hasSubaccount: false, words: [subject, options], byte: options },
+  marketOpen: { hasSubaccount: false, words: [subject, FIELD.base, FIELD.quote, ...long(FIELD.lot), ...long(FIELD.tickValue)] },
+};
+
+/** By kind and word: bits that must be zero. */
+const RESERVED = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
+for (const [name, { hasSubaccount, words, byte }] of Object.entries(USAGES)) {
+  const from = KINDS[name as keyof typeof KINDS] * WORDS;
+  for (const word of words) RESERVED[from + word] = word === byte ? 0xffff_ff00 : 0;
+  RESERVED[from] = hasSubaccount ? 0 : 0xffff_0000;
+}
+
+function hasReservedBits(words: Uint32Array, at: number, kind: number): boolean {
+  let bits = 0;
+  for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (RESERVED[kind * WORDS + word] as number);
+  return bits !== 0;
+}
+
+export class MarketExecutor {
+  readonly #words: Uint32Array;
+  readonly #party: MarketParty;
+  readonly #accounts: AccountExecutor;
+  readonly #orders: OrderExecutor;
+  readonly #venue: VenueExecutor;
+
+  constructor(options: {
+    readonly ledger: LedgerState;
+    readonly state: MarketsState;
+    readonly reader: TransactionReader;
+    readonly parameters: ChainParameters;
+  }) {
+    const { ledger, state, reader, parameters } = options;
+    this.#words = reader.words;
+    this.#party = new MarketParty(state, reader.words);
+    this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
+    this.#orders = new OrderExecutor({ state, undo: ledger.undo, reader, party: this.#party });
+    this.#venue = new VenueExecutor({ ledger, state, words: reader.words });
+  }
+
+  /** Call before anything of a block or a simulation runs. */
+  beginBlock(place: MarketBlockContext): void {
+    this.#accounts.beginBlock(place);
+    this.#orders.beginBlock(place);
+  }
+
+  /** Call when another transaction begins, and when something was taken back: nothing that was looked up before is true any more. */
+  forget(): void {
+    this.#party.forget();
+    this.#orders.forget();
+  }
+
+  /** Executes the operation at this word of the reader; its kind is one of the markets', and its flags are good. */
+  execute(kind: number, at: number): number {
+    if (hasReservedBits(this.#words, at, kind)) return OPERATION_CODES.reservedField;
+    if (kind === KINDS.quote) return this.#orders.quote(at);
+    if (kind === KINDS.place) return this.#orders.place(at);
+    if (kind === KINDS.cancel) return this.#orders.cancel(at);
+    if (kind === KINDS.cancelAll) return this.#orders.cancelAll(at);
+    if (kind === KINDS.cancelAfter) return this.#orders.cancelAfter(at);
+    this.forget();
+    if (kind === KINDS.deposit) return this.#accounts.deposit(at);
+    if (kind === KINDS.withdraw) return this.#accounts.withdraw(at);
+    if (kind === KINDS.subaccountOpen) return this.#accounts.open(at);
+    if (kind === KINDS.subaccountClose) return this.#accounts.close(at);
+    if (kind === KINDS.agentSet) return this.#accounts.setAgent(at);
+    if (kind === KINDS.agentServe) return this.#accounts.serve(at);
+    if (kind === KINDS.assetAdmit) return this.#venue.admitAsset(at);
+    return kind === KINDS.marketSet ? this.#venue.setMarket(at) : this.#venue.openMarket(at);
+  }
+}

@@ -1,0 +1,107 @@
+/** Layout of the markets' 128-byte records, in 32-bit little-endian words, as in ledger/tables/record_layout.ts; a field of two words is an integer below 2^53. X5: `status` and
+ *  `nextFree` stand at the same place in every table whose records are freed. A free record is zero but for `nextFree`, the one that was freed before it; of a
+ *  subaccount, owner and number stay until the record is taken again. */
+
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+
+export const POOLED = { nextFree: 30, status: 31 } as const;
+
+/** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings. */
+export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, ...POOLED, keyWords: 1 } as const;
+
+/** The slot is the market's number: there is no other key. */
+export const MARKET = { base: 0, quote: 1, lot: 2, tickValue: 4, state: 8, ...POOLED, keyWords: 0 } as const;
+
+/** Key: owner and number. `holding`: slot of the first one. `agents`: how many have rights. */
+export const SUBACCOUNT = {
+  owner: 0,
+  number: 8,
+  holding: 9,
+  agents: 10,
+  cancelAfter: 12,
+  quoteNumber: 14,
+  ...POOLED,
+  keyWords: 9,
+} as const;
+
+/** Key: slot of the subaccount, and asset. `next`: the subaccount's next holding. `period`: of 30 days, the one that `volume` was traded in. */
+export const HOLDING = {
+  subaccount: 0,
+  asset: 1,
+  next: 2,
+  period: 3,
+  volume: 4,
+  volumeBefore: 6,
+  free: 8,
+  reserved: 10,
+  ...POOLED,
+  keyWords: 2,
+} as const;
+
+/** Key: slot of the subaccount, and id. `size`: lots that are open. `base`, `quote`: slots of the holdings that it pays from and into. `reason`: why it ended. */
+export const ORDER = {
+  subaccount: 0,
+  id: 1,
+  market: 3,
+  base: 4,
+  quote: 5,
+  flags: 8,
+  price: 9,
+  size: 10,
+  reason: 11,
+  tillMs: 12,
+  place: 14,
+  ...POOLED,
+  keyWords: 3,
+} as const;
+
+/** Key: id of the agent. `market`: ALL_MARKETS or one. */
+export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, tillMs: 20, ...POOLED, keyWords: 8 } as const;
+
+export const STATUS = {
+  free: 0,
+  /** Of an order: it stands in the book. */
+  open: 1,
+  /** Freed at the end of the block. */
+  ended: 2,
+  /** Orders that this block accepted, until they meet the book: to rest only, or to take as well. Never in the state after a block. */
+  entering: 3,
+  taking: 4,
+} as const;
+
+/** Flags of an order: options as they were signed (X14), and whether it belongs to a quote. */
+export const ORDER_FLAG_QUOTE = 256;
+
+/** The record beside the tables. `parameters`: their hash. `place`: the next one in the books. The others are the records that were freed last; assets and
+ *  markets stay for ever. */
+export const MARKETS_META = {
+  parameters: 0,
+  place: 16,
+  freeAsset: 18,
+  freeMarket: 19,
+  freeSubaccount: 20,
+  freeHolding: 21,
+  freeOrder: 22,
+  freeAgent: 23,
+} as const;
+
+/** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */
+export const FIELD = {
+  subject: 1,
+  options: 2,
+  account: 2,
+  base: 2,
+  quote: 3,
+  price: 3,
+  size: 4,
+  lot: 4,
+  tillMs: 6,
+  tickValue: 6,
+  ask: 8,
+  askSize: 9,
+  rights: 10,
+  last: 14,
+  words: 16,
+} as const;
+
+export const isMarketKind = (kind: number): boolean => kind >= KINDS.subaccountOpen && kind <= KINDS.marketOpen;

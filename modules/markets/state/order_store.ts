@@ -1,0 +1,130 @@
+/** Orders from their acceptance to their end: found by subaccount and id, with the money that each may need reserved in the holding that it pays from (X11, X27).
+ *  Knows no book: where an order stands in line is the business of the block. */
+
+import { writeInteger } from "../../../ledger/bank/amounts.ts";
+import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
+import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import type { HoldingStore } from "./holding_store.ts";
+import { mulDivCeil, PPM } from "./integers.ts";
+import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
+import { MARKET_DEPTHS } from "./market_limits.ts";
+import { OrderLists } from "./order_lists.ts";
+
+/** An order as it is accepted. */
+export interface NewOrder {
+  readonly subaccount: number;
+  readonly id: number;
+  readonly market: number;
+  /** Slots of the holdings. */
+  readonly base: number;
+  readonly quote: number;
+  readonly flags: number;
+  readonly price: number;
+  readonly size: number;
+  readonly tillMs: number;
+  /** STATUS.entering or STATUS.taking. */
+  readonly status: number;
+}
+
+export class OrderStore {
+  readonly records: RecordStore;
+  readonly lists: OrderLists;
+  readonly #markets: RecordStore;
+  readonly #holdings: HoldingStore;
+  readonly #feePpmMax: number;
+  readonly #key = new Uint32Array(ORDER.keyWords);
+
+  /** `feePpmMax`: the highest fee that any trade costs, in millionths. */
+  constructor(
+    options: StoreOptions,
+    { markets, holdings, feePpmMax }: { readonly markets: RecordStore; readonly holdings: HoldingStore; readonly feePpmMax: number },
+  ) {
+    this.records = new RecordStore(options, { depth: MARKET_DEPTHS.orders, keyWords: ORDER.keyWords, freeHead: MARKETS_META.freeOrder });
+    this.lists = new OrderLists(this.records.table, options.undo);
+    this.#markets = markets;
+    this.#holdings = holdings;
+    this.#feePpmMax = feePpmMax;
+  }
+
+  /** The open order with this id; 0: there is none. */
+  find(subaccount: number, id: number): number {
+    this.#key[ORDER.subaccount] = subaccount;
+    writeInteger(this.#key, ORDER.id, id);
+    return this.records.find(this.#key);
+  }
+
+  /** Accepts an order and reserves what it needs. */
+  add(order: NewOrder): number {
+    const { subaccount, id, market, flags, price, size } = order;
+    this.#key[ORDER.subaccount] = subaccount;
+    writeInteger(this.#key, ORDER.id, id);
+    const slot = this.records.add(this.#key, order.status);
+    const words = this.records.table.words(slot);
+    const at = recordOffset(slot);
+    words[at + ORDER.market] = market;
+    words[at + ORDER.base] = order.base;
+    words[at + ORDER.quote] = order.quote;
+    words[at + ORDER.flags] = flags;
+    words[at + ORDER.price] = price;
+    words[at + ORDER.size] = size;
+    writeInteger(words, at + ORDER.tillMs, order.tillMs);
+    this.lists.link(slot);
+    this.#reserve(slot, this.need(market, flags, price, size));
+    return slot;
+  }
+
+  /** Another price and size. `more`: grains that they need beyond what is reserved; below zero: less. */
+  replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
+    const words = this.records.prepare(slot);
+    const at = recordOffset(slot);
+    words[at + ORDER.price] = price;
+    words[at + ORDER.size] = size;
+    this.#reserve(slot, more);
+  }
+
+  /** The order is over; what was reserved for it is free. */
+  end(slot: number, reason: number): void {
+    this.#reserve(slot, -this.needOf(slot));
+    this.lists.unlink(slot);
+    this.records.set(slot, ORDER.reason, reason);
+    this.records.end(slot);
+  }
+
+  /** Grains that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee included. */
+  need(market: number, flags: number, price: number, size: number): number {
+    if (size === 0) return 0;
+    const { table } = this.#markets;
+    if ((flags & ORDER_OPTIONS.sell) !== 0) return size * table.integer(market, MARKET.lot);
+    const value = price * size * table.integer(market, MARKET.tickValue);
+    return value + mulDivCeil(value, this.#feePpmMax, PPM);
+  }
+
+  needOf(slot: number): number {
+    const words = this.records.table.words(slot);
+    const at = recordOffset(slot);
+    const { market, flags, price, size } = ORDER;
+    return this.need(words[at + market] as number, words[at + flags] as number, words[at + price] as number, words[at + size] as number);
+  }
+
+  /** Slot of the holding that the order pays from. */
+  #payingHolding(slot: number): number {
+    const words = this.records.table.words(slot);
+    const at = recordOffset(slot);
+    const isSell = ((words[at + ORDER.flags] as number) & ORDER_OPTIONS.sell) !== 0;
+    return words[at + (isSell ? ORDER.base : ORDER.quote)] as number;
+  }
+
+  /** Finds the open orders of a loaded table. */
+  rebuild(): boolean {
+    if (!this.records.rebuild()) return false;
+    for (let slot = 1; slot < this.records.table.count; slot++) {
+      if (this.records.get(slot, ORDER.status) !== STATUS.free) this.lists.link(slot);
+    }
+    return true;
+  }
+
+  #reserve(slot: number, grains: number): void {
+    if (grains !== 0) this.#holdings.change(this.#payingHolding(slot), -grains, grains);
+  }
+}

@@ -1,0 +1,93 @@
+/** What the venue does (X13): admits assets, opens markets, sets their state. It can stop trading and list rubbish, and touches no money, order or fee. */
+
+import { readInteger } from "../../../ledger/bank/amounts.ts";
+import { accountKey } from "../../../ledger/genesis_state.ts";
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { ASSET_DECIMALS_MAX } from "../../../ledger/limits.ts";
+import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import { assert } from "../../../types/assert.ts";
+import { MARKET_STATES, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { MARKET_CODES as CODES } from "./market_codes.ts";
+import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
+import { GRAINS_MAX } from "./market_limits.ts";
+import type { MarketsState } from "./markets_state.ts";
+
+const { ok } = OPERATION_CODES;
+const STATES: readonly number[] = Object.values(MARKET_STATES);
+
+export class VenueExecutor {
+  readonly #ledger: LedgerState;
+  readonly #state: MarketsState;
+  readonly #words: Uint32Array;
+  /** X1: with a larger unit the highest fee level could not be counted in grains. */
+  readonly #unitMax: number;
+
+  constructor({ ledger, state, words }: { readonly ledger: LedgerState; readonly state: MarketsState; readonly words: Uint32Array }) {
+    this.#ledger = ledger;
+    this.#state = state;
+    this.#words = words;
+    const { feeLevels, orderUnitsMin } = state.parameters;
+    this.#unitMax = Math.floor((GRAINS_MAX - 1) / Math.max(1, orderUnitsMin, ...feeLevels.map(({ fromUnits }) => fromUnits)));
+  }
+
+  admitAsset(at: number): number {
+    const words = this.#words;
+    const { assets, limits } = this.#state;
+    const asset = words[at + FIELD.subject] as number;
+    const grainDigits = words[at + FIELD.options] as number;
+    const unit = readInteger(words, at + FIELD.last);
+    if (grainDigits > ASSET_DECIMALS_MAX || unit > this.#unitMax) return CODES.termsOutOfRange;
+    if (!this.#isVenue()) return CODES.notVenue;
+    if (!this.#ledger.assets.has(asset)) return CODES.assetNotRegistered;
+    const key = Uint32Array.of(asset);
+    if (assets.find(key) !== 0) return CODES.assetAdmitted;
+    const vault = accountKey(MARKETS_ACCOUNT, asset);
+    const hasVault = this.#ledger.accounts.find(vault) !== 0;
+    if (assets.count >= limits.assetsMax || (!hasVault && this.#ledger.isAccountTableFull)) return CODES.noRoom;
+    if (!hasVault) this.#ledger.openAccount(vault, { isIssuer: false });
+    const slot = assets.add(key);
+    assets.set(slot, MARKET_ASSET.grainDigits, grainDigits);
+    assets.setInteger(slot, MARKET_ASSET.unit, unit);
+    return ok;
+  }
+
+  openMarket(at: number): number {
+    const words = this.#words;
+    const { assets, markets, holdings, limits, venueSubaccount } = this.#state;
+    const [base, quote] = [words[at + FIELD.base] as number, words[at + FIELD.quote] as number];
+    const [lot, tickValue] = [readInteger(words, at + FIELD.lot), readInteger(words, at + FIELD.tickValue)];
+    if (lot === 0 || lot >= GRAINS_MAX || tickValue === 0 || tickValue >= GRAINS_MAX) return CODES.termsOutOfRange;
+    if (base === quote) return CODES.sameAsset;
+    if (!this.#isVenue()) return CODES.notVenue;
+    const quoteAsset = assets.find(Uint32Array.of(quote));
+    if (quoteAsset === 0 || assets.find(Uint32Array.of(base)) === 0) return CODES.assetNotAdmitted;
+    if (assets.getInteger(quoteAsset, MARKET_ASSET.unit) === 0) return CODES.assetWithoutUnit;
+    if (words[at + FIELD.subject] !== markets.count + 1) return CODES.marketNumberWrong;
+    if (markets.count >= limits.marketsMax) return CODES.noRoom;
+    const market = markets.add(new Uint32Array(MARKET.keyWords));
+    assert(market === words[at + FIELD.subject], "X2: a market's number is its slot");
+    markets.set(market, MARKET.base, base);
+    markets.set(market, MARKET.quote, quote);
+    markets.setInteger(market, MARKET.lot, lot);
+    markets.setInteger(market, MARKET.tickValue, tickValue);
+    holdings.open(venueSubaccount, quote);
+    return ok;
+  }
+
+  setMarket(at: number): number {
+    const words = this.#words;
+    const { markets } = this.#state;
+    const state = words[at + FIELD.options] as number;
+    if (!STATES.includes(state)) return CODES.optionUnknown;
+    if (!this.#isVenue()) return CODES.notVenue;
+    const market = words[at + FIELD.subject] as number;
+    if (market === 0 || market > markets.count) return CODES.marketNotFound;
+    markets.set(market, MARKET.state, state);
+    return ok;
+  }
+
+  #isVenue(): boolean {
+    return this.#state.isVenue(this.#words, PAYLOAD.sender);
+  }
+}

@@ -1,0 +1,84 @@
+/** What each block does to the members around its transactions: seats that begin and end, bonds that come free, members that are gone (E13, E14). */
+
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { ExecutableBlock, ValidatorSetUpdate } from "../../../types/application.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { isBarred, type Member, sharesKey } from "../../../types/members/members.ts";
+import { validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { MemberBonds } from "./member_bonds.ts";
+import { MemberExecutor, type MemberRules } from "./member_executor.ts";
+import { activeValidatorsIn, MemberSlashing, PRESENT } from "./member_slashing.ts";
+import { MemberStore } from "./member_store.ts";
+
+export interface Members {
+  readonly store: MemberStore;
+  readonly executor: MemberExecutor;
+  /** Before and after the transactions of a block. */
+  readonly begin: (block: ExecutableBlock) => void;
+  readonly end: (block: ExecutableBlock) => void;
+}
+
+export function createMembers(
+  { genesis, fromHeight = 0, ...rules }: MemberRules & { readonly genesis: Genesis; readonly fromHeight?: number | undefined },
+  state: () => LedgerState,
+): Members {
+  const store = new MemberStore(() => state().meta, fromHeight);
+  const bonds = new MemberBonds({ store, state, parameters: rules.parameters, chain: genesis.parameters });
+  const conduct = new MemberSlashing(store, bonds, rules);
+  const executor = new MemberExecutor(store, { bonds, conduct }, rules);
+
+  /** The voices that brought a member to its seat, or took it away, have done their part. */
+  function reseat(seated: readonly AccountId[]): void {
+    const changed = store.all.flatMap((member): Member[] => {
+      const isSeated = seated.includes(member.id);
+      if (isSeated === member.isSeated) return [];
+      const isAdmitted = isSeated || !executor.areQuorum(member.expelling);
+      return [{ ...member, isSeated, isAdmitted, admitting: [], expelling: [] }];
+    });
+    for (const member of changed) store.put(member);
+  }
+
+  function advance(seats: ValidatorSetUpdate, timeMs: number): void {
+    const weights = new Map<AccountId, number>();
+    for (const seat of activeValidatorsIn(seats))
+      weights.set(validatorIndexOf(seat).member, Math.max(seat.weight, weights.get(validatorIndexOf(seat).member) ?? 0));
+    for (const member of store.all) {
+      const activeWeight = weights.get(member.id) ?? 0;
+      const hasLeft = member.leavingMs > 0 && activeWeight === 0;
+      if (hasLeft && member.bond > 0n) bonds.unbond(member, member.bond);
+      else if (hasLeft && member.unbonding === 0n) store.remove(member.id);
+      else bonds.release(member, { activeWeight, timeMs });
+    }
+  }
+
+  return {
+    store,
+    executor,
+    begin({ epoch, height, timeMs }) {
+      if (epoch === undefined) return;
+      if (store.count === 0) executor.begin(genesis, timeMs);
+      conduct.beginBlock({ height, timeMs, seats: epoch.seats });
+    },
+    end({ epoch, timeMs }) {
+      if (epoch === undefined) return;
+      if (epoch.seated !== undefined) reseat(epoch.seated);
+      welcome(store, epoch.seats);
+      advance(epoch.seats, timeMs);
+      store.write(epoch.digest);
+    },
+  };
+}
+
+/** E22: who has asked for its seat again, and sits with good keys, is a member like any other. E23: a new machine does not answer for the old one's turns. */
+function welcome(store: MemberStore, { before, after }: ValidatorSetUpdate): void {
+  for (const seat of after.set.validators) {
+    const member = store.get(validatorIndexOf(seat).member);
+    if (member === undefined) continue;
+    const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isConvicted(seat);
+    const isNew =
+      after.hash !== before.hash &&
+      !before.set.validators.some((old) => sharesKey(old, seat) && validatorIndexOf(old).store === validatorIndexOf(seat).store);
+    if (isCleared || isNew) store.put({ ...member, ...(isCleared ? { convictedMs: 0 } : {}), ...(isNew ? PRESENT : {}) });
+  }
+}

@@ -1,0 +1,176 @@
+/** What members ask for (E13, E14), once the fee is paid. Each request checks everything before it changes anything, in the order of the codes (L5). Nothing
+ *  here changes the present set: it says what the next cut will find. */
+
+import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import { type AccountId, type ChainId, TimestampMs } from "../../../types/ids.ts";
+import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
+import {
+  type AdmissionVote,
+  ANY_STORE,
+  FIRST_STANDING,
+  MEMBERS_MAX,
+  type Member,
+  type MembersParameters,
+  sharesKey,
+} from "../../../types/members/members.ts";
+import type { BlsSuite, VerifyEd25519 } from "../../../types/suites.ts";
+import { isQuorum, type Validator } from "../../../types/votes/validator_set.ts";
+import type { MemberBonds } from "./member_bonds.ts";
+import { type MemberSlashing, PRESENT } from "./member_slashing.ts";
+import type { MemberStore } from "./member_store.ts";
+
+/** How the keys of members are checked. */
+export interface MemberSuites {
+  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession">;
+  readonly verifyEd25519: VerifyEd25519;
+}
+
+export interface MemberRules extends MemberSuites {
+  readonly chainId: ChainId;
+  readonly parameters: MembersParameters;
+}
+
+type OperationOf<Type extends MemberRequest["operation"]["type"]> = Extract<MemberRequest["operation"], { readonly type: Type }>;
+
+export class MemberExecutor {
+  readonly #members: MemberStore;
+  readonly #rules: MemberRules;
+  readonly #bonds: MemberBonds;
+  readonly conduct: MemberSlashing;
+
+  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly conduct: MemberSlashing }, rules: MemberRules) {
+    this.#bonds = parts.bonds;
+    this.conduct = parts.conduct;
+    this.#members = members;
+    this.#rules = rules;
+  }
+
+  /** The validators of genesis are members from the start, each owned by the account of its Ed25519 key. */
+  begin({ validators }: Pick<Genesis, "validators">, timeMs: number): void {
+    for (const { seat: _, weight: __, ...keys } of validators) {
+      this.#members.put({
+        ...this.#newMember(keys.ed25519PublicKey as string as AccountId, keys, timeMs),
+        isSeated: true,
+        isAdmitted: true,
+      });
+    }
+    this.#bonds.begin();
+  }
+
+  execute({ member: request }: ParsedTransaction, timeMs: number): number {
+    assert(request !== undefined, "only requests of members are executed here");
+    const { sender, operation } = request;
+    if (operation.type === "register") return this.#register(sender, operation, timeMs);
+    const own = this.#members.ownedBy(sender);
+    if (own === undefined) return CODES.memberNotFound;
+    switch (operation.type) {
+      case "rotate":
+        return this.#rotate(own, operation, timeMs);
+      case "leave":
+        return this.#change(own, { leavingMs: TimestampMs.of(timeMs) });
+      case "address":
+        return this.#change(own, { address: operation.address });
+      case "owner": {
+        const isTaken = this.#members.ownedBy(operation.owner) !== undefined || this.#members.get(operation.owner) !== undefined;
+        return isTaken && operation.owner !== own.id ? CODES.memberExists : this.#change(own, { owner: operation.owner });
+      }
+      case "bond":
+        return this.#bonds.bond(own, operation.amount);
+      case "unbond":
+        return this.#bonds.unbond(own, operation.amount);
+      case "approve":
+        return this.#approve(own, operation, timeMs);
+    }
+  }
+
+  /** E14: are these of more than two thirds of the seats? */
+  areQuorum(voices: readonly AdmissionVote[]): boolean {
+    const counted = voices.filter(({ member }) => this.#members.get(member)?.isSeated === true);
+    return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
+  }
+
+  #change(member: Member, change: Partial<Member>): number {
+    this.#members.put({ ...member, ...change });
+    return CODES.ok;
+  }
+
+  #register(sender: AccountId, change: OperationOf<"register">, timeMs: number): number {
+    const { keys, address } = change;
+    const known = this.#members.ownedBy(sender) ?? this.#members.get(sender);
+    if (known !== undefined && (known.owner !== sender || (known.isSeated && known.leavingMs === 0))) return CODES.memberExists;
+    const error = this.#findError(sender, change, known?.id);
+    if (error !== CODES.ok) return error;
+    if (known === undefined && !this.#makeRoom(timeMs)) return CODES.memberTableFull;
+    const member = known ?? this.#newMember(sender, keys, timeMs);
+    // Voices are for the keys that were shown, too.
+    return this.#ask({ ...member, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
+  }
+
+  #rotate(member: Member, change: OperationOf<"rotate">, timeMs: number): number {
+    const error = this.#findError(member.owner, change, member.id);
+    if (error !== CODES.ok) return error;
+    return this.#ask(member, change, timeMs);
+  }
+
+  /** E22: not from jail. E23: whoever has lost its seat by absence is asked for an answer again. */
+  #ask(member: Member, { keys, store }: KeyChange, timeMs: number): number {
+    if (member.convictedMs > 0 && timeMs < member.convictedMs + this.#rules.parameters.jailMs) return CODES.memberJailed;
+    return this.#change(member, { keys, store, requestedMs: TimestampMs.of(timeMs), ...(member.isSeated ? {} : PRESENT) });
+  }
+
+  /** E14. */
+  #approve(own: Member, { member: id, isExpulsion }: OperationOf<"approve">, timeMs: number): number {
+    const about = this.#members.get(id);
+    if (about === undefined) return CODES.memberNotFound;
+    if (!own.isSeated) return CODES.notSeated;
+    if (this.#rules.parameters.bondMin !== undefined) return CODES.otherAdmission;
+    const side = isExpulsion ? "expelling" : "admitting";
+    const vote: AdmissionVote = { member: own.id, timeMs: TimestampMs.of(timeMs) };
+    const others = about[side].filter((other) => other.member !== own.id && this.#counts(other, timeMs));
+    const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, vote]));
+    return this.#change(about, { isAdmitted, [side]: [...others, vote].sort((left, right) => (left.member < right.member ? -1 : 1)) });
+  }
+
+  #findError(owner: AccountId, { keys, store, proof }: KeyChange, id: AccountId | undefined): number {
+    const { bls, verifyEd25519, chainId } = this.#rules;
+    const message = keyProofBytes({ chainId, owner, store });
+    const isProven =
+      bls.verifyPossession(keys.blsPublicKey, keys.blsPossession) &&
+      bls.verify(keys.blsPublicKey, message, proof.bls) &&
+      verifyEd25519(fromHex(keys.ed25519PublicKey), message, proof.ed25519);
+    if (!isProven) return CODES.badKeyProof;
+    if (this.#members.isConvicted(keys)) return CODES.keyInUse;
+    return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? CODES.keyInUse : CODES.ok;
+  }
+
+  /** A full table forgets the oldest of those without seat, voice or money, so strangers keep nobody out for long. */
+  #makeRoom(timeMs: number): boolean {
+    if (this.#members.count < MEMBERS_MAX) return true;
+    const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
+      this.#rules.parameters.bondMin === undefined
+        ? isAdmitted || admitting.some((vote) => this.#counts(vote, timeMs))
+        : bond + unbonding > 0n;
+    const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
+    waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
+    // A seat without a member could never be taken away.
+    const oldest = waiting.find(({ id }) => !this.conduct.isInSet(id));
+    if (oldest !== undefined) this.#members.remove(oldest.id);
+    return oldest !== undefined;
+  }
+
+  #counts(vote: AdmissionVote, timeMs: number): boolean {
+    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
+  }
+
+  #newMember(id: AccountId, keys: Omit<Validator, "weight" | "seat">, timeMs: number): Member {
+    return {
+      ...{ ...FIRST_STANDING, sinceMs: timeMs, weight: this.#bonds.weightOf(0n) },
+      ...{ id, owner: id, keys, store: ANY_STORE, address: "", isSeated: false },
+      ...{ requestedMs: TimestampMs.of(timeMs), leavingMs: TimestampMs.of(0), admitting: [], expelling: [] },
+    };
+  }
+}

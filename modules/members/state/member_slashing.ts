@@ -1,0 +1,155 @@
+/** How validators have behaved: evidence (E21), conviction (E22) and absence (E23). Marks members in the table; their seats go with the next cut (E15). */
+
+import { validateEvidence } from "../../../crypto/evidence.ts";
+import { validatorSetContext } from "../../../crypto/hashes.ts";
+import type { ValidatorSetUpdate } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { Accusation, Report } from "../../../types/members/member_report.ts";
+import type { LiableSet } from "../../../types/members/member_table.ts";
+import { type Member, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
+import { offenceOf } from "../../../types/votes/evidence.ts";
+import { domainOf } from "../../../types/votes/signing.ts";
+import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import type { MemberBonds } from "./member_bonds.ts";
+import type { MemberRules } from "./member_executor.ts";
+import type { MemberStore } from "./member_store.ts";
+
+/** E23. */
+const LOST_TURNS_MAX = 8;
+
+export const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
+
+interface CheckedBlock {
+  readonly height: number;
+  readonly timeMs: number;
+  readonly seats: ValidatorSetUpdate;
+}
+
+/** An accusation that would count if its signatures hold. */
+interface Charge {
+  readonly accused: Validator;
+  readonly validators: ValidatorSetContext;
+  readonly liable: LiableSet;
+}
+
+export class MemberSlashing {
+  readonly #store: MemberStore;
+  readonly #bonds: MemberBonds;
+  readonly #rules: MemberRules;
+  #block: CheckedBlock | undefined;
+
+  constructor(store: MemberStore, bonds: MemberBonds, rules: MemberRules) {
+    this.#store = store;
+    this.#bonds = bonds;
+    this.#rules = rules;
+  }
+
+  /** Call before the transactions of each block. */
+  beginBlock(block: CheckedBlock): void {
+    this.#block = block;
+    this.#noteSets(block);
+    this.#noteTurns(block);
+  }
+
+  /** Has it a seat in this block's set, or in the one that waits? */
+  isInSet(id: AccountId): boolean {
+    return this.#block !== undefined && activeValidatorsIn(this.#block.seats).some((seat) => validatorIndexOf(seat).member === id);
+  }
+
+  /** Would it count at this time, if all its signatures hold? Cheap, and changes nothing. */
+  isNew(report: Report, timeMs: number): boolean {
+    const { content } = report;
+    return (content.type === "back" ? this.#returning(report, timeMs) : this.#chargeOf(content, timeMs)) !== undefined;
+  }
+
+  /** False: it has changed nothing. */
+  execute(report: Report): boolean {
+    assert(this.#block !== undefined, "reports are executed in blocks that bring news of epochs");
+    if (report.content.type === "accusation") return this.#convict(report.content, this.#block);
+    const member = this.#returning(report, this.#block.timeMs);
+    if (member !== undefined) this.#store.put({ ...member, ...PRESENT });
+    return member !== undefined;
+  }
+
+  #returning({ key, content }: Report, timeMs: number): Member | undefined {
+    if (content.type !== "back" || timeMs < content.absentMs + this.#rules.parameters.absentMs) return undefined;
+    return this.#store.all.find(
+      ({ keys, isSeated, absentMs }) => keys.ed25519PublicKey === key && !isSeated && absentMs === content.absentMs,
+    );
+  }
+
+  #chargeOf({ evidence, set }: Accusation, timeMs: number): Charge | undefined {
+    const { validator, view } = offenceOf(evidence);
+    const validators = validatorSetContext(set);
+    const accused = set.validators[validator];
+    const liable = this.#store.sets.find(({ hash }) => hash === validators.hash);
+    if (accused === undefined || liable === undefined || view < liable.firstView || !this.#isLiable(liable, timeMs)) return undefined;
+    const hasSigned = (keys: SigningKeys): boolean =>
+      evidence.type === "doubleVote"
+        ? bytesEqual(keys.blsPublicKey, accused.blsPublicKey)
+        : keys.ed25519PublicKey === accused.ed25519PublicKey;
+    return this.#store.convictions.some(hasSigned) ? undefined : { accused, validators, liable };
+  }
+
+  #convict(accusation: Accusation, { height, timeMs, seats }: CheckedBlock): boolean {
+    const charge = this.#chargeOf(accusation, timeMs);
+    if (charge === undefined) return false;
+    const { accused, validators, liable } = charge;
+    const context = { ...this.#rules, validators, domain: domainOf(this.#rules.chainId, validators) };
+    if (validateEvidence(accusation.evidence, context) === undefined) return false;
+    const store = this.#store;
+    const { member } = validatorIndexOf(accused);
+    const named = store.get(member);
+    // Who came into the table after that epoch only has the name of a member that has left.
+    const offender = named !== undefined && (liable.endMs === 0 || named.sinceMs <= liable.endMs) ? named : undefined;
+    const fine = offender === undefined ? 0n : this.#bonds.fine(offender);
+    const { epoch, view } = offenceOf(accusation.evidence);
+    store.convict({ member, blsPublicKey: accused.blsPublicKey, ed25519PublicKey: accused.ed25519PublicKey, epoch, view, height, fine });
+    // The keys may have moved to another member since.
+    const holders = activeValidatorsIn(seats).flatMap((seat) => (sharesKey(seat, accused) ? [validatorIndexOf(seat).member] : []));
+    for (const each of store.all) {
+      if (each.id === offender?.id || holders.includes(each.id) || sharesKey(each.keys, accused))
+        store.put({ ...each, convictedMs: timeMs });
+    }
+    return true;
+  }
+
+  #isLiable({ endMs }: LiableSet, timeMs: number): boolean {
+    return endMs === 0 || timeMs < endMs + this.#rules.parameters.evidenceMs;
+  }
+
+  #noteSets({ timeMs, seats: { before, after, parentView } }: CheckedBlock): void {
+    const store = this.#store;
+    if (store.sets.length === 0) store.sets = [{ hash: before.hash, firstView: parentView + 1, endMs: 0 }];
+    if (after.hash === before.hash) return;
+    const ended = store.sets.map((set) => (set.endMs === 0 ? { ...set, endMs: timeMs } : set));
+    store.sets = [...ended.filter((set) => this.#isLiable(set, timeMs)), { hash: after.hash, firstView: 0, endMs: 0 }];
+  }
+
+  /** E23: views are the turns of the seats in rotation, and those between a block and its parent were lost. The table changes only where one was. */
+  #noteTurns({ height, timeMs, seats: { before, view, parentView, proposer } }: CheckedBlock): void {
+    const { validators } = before.set;
+    for (const [place, validator] of validators.entries()) {
+      const member = this.#store.get(validatorIndexOf(validator).member);
+      if (member === undefined) continue;
+      if (place === proposer) {
+        if (member.lostTurns > 0) this.#store.put({ ...member, ...PRESENT });
+        continue;
+      }
+      const roundOf = (some: number): number => Math.floor((some - place) / validators.length);
+      const lostTurns = Math.min(LOST_TURNS_MAX, member.lostTurns + roundOf(view - 1) - roundOf(parentView));
+      const lostHeight = member.lostTurns === 0 ? height : member.lostHeight;
+      const isAbsent = lostTurns === LOST_TURNS_MAX && height >= lostHeight + this.#rules.parameters.absenceHeights;
+      const absentMs = isAbsent && member.absentMs === 0 ? timeMs : member.absentMs;
+      if (lostTurns !== member.lostTurns || absentMs !== member.absentMs) this.#store.put({ ...member, lostTurns, lostHeight, absentMs });
+    }
+  }
+}
+
+/** Of the present set and of the one that waits. */
+export const activeValidatorsIn = ({ after, next }: ValidatorSetUpdate): readonly Validator[] => [
+  ...after.set.validators,
+  ...(next?.set.validators ?? []),
+];

@@ -1,0 +1,121 @@
+/** Members (E13): who may have a seat. Small and rarely changed, so they are kept as they are read; the state names the hash of their encoding in its meta
+ *  record. Moves no money and decides nothing: which members sit follows from this table elsewhere (E15). */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import type { MetaRecord } from "../../../ledger/tables/meta_record.ts";
+import { META } from "../../../ledger/tables/record_layout.ts";
+import type { MembersTable } from "../../../types/application.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import {
+  LIABLE_SETS_MAX,
+  type LiableSet,
+  memberTableCodec,
+  SLASH_RECORDS_MAX,
+  type SlashRecord,
+} from "../../../types/members/member_table.ts";
+import { type Member, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
+
+const HASH_WORDS = 8;
+
+export class MemberStore implements MembersTable {
+  readonly fromHeight: number;
+  readonly #meta: () => MetaRecord;
+  #byId = new Map<AccountId, Member>();
+  #sets: readonly LiableSet[] = [];
+  #convictions: readonly SlashRecord[] = [];
+  /** Made anew after a change. */
+  #all: readonly Member[] | undefined;
+  #root: Uint8Array | undefined;
+
+  constructor(meta: () => MetaRecord, fromHeight: number) {
+    this.fromHeight = fromHeight;
+    this.#meta = meta;
+  }
+
+  get all(): readonly Member[] {
+    this.#all ??= [...this.#byId.values()].sort((left, right) => (left.id < right.id ? -1 : 1));
+    return this.#all;
+  }
+
+  get count(): number {
+    return this.#byId.size;
+  }
+
+  get(id: AccountId): Member | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** The member that this account speaks for. */
+  ownedBy(owner: AccountId): Member | undefined {
+    return this.all.find((member) => member.owner === owner);
+  }
+
+  put(member: Member): void {
+    this.#byId.set(member.id, member);
+    this.#forget();
+  }
+
+  remove(id: AccountId): void {
+    this.#byId.delete(id);
+    this.#forget();
+  }
+
+  get sets(): readonly LiableSet[] {
+    return this.#sets;
+  }
+
+  set sets(sets: readonly LiableSet[]) {
+    this.#sets = sets.slice(-LIABLE_SETS_MAX);
+    this.#forget();
+  }
+
+  get convictions(): readonly SlashRecord[] {
+    return this.#convictions;
+  }
+
+  convict(slashRecord: SlashRecord): void {
+    this.#convictions = [...this.#convictions, slashRecord].slice(-SLASH_RECORDS_MAX);
+    this.#forget();
+  }
+
+  /** E22: has one of these keys ended? */
+  isConvicted(keys: SigningKeys): boolean {
+    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
+  }
+
+  get epochDigest(): Uint8Array | undefined {
+    const digest = this.#read(META.epochs);
+    return digest.some((byte) => byte !== 0) ? digest : undefined;
+  }
+
+  /** Puts the table and what the block brought of epochs into the state. */
+  write(epochDigest: Uint8Array): void {
+    this.#root ??= sha256(this.encode());
+    this.#meta().words.set(new Uint32Array(epochDigest.slice().buffer), META.epochs);
+    this.#meta().words.set(new Uint32Array(this.#root.slice().buffer), META.members);
+  }
+
+  encode(): Uint8Array {
+    return memberTableCodec.encode({ members: this.all, sets: this.#sets, convictions: this.#convictions });
+  }
+
+  restore(bytes: Uint8Array): boolean {
+    const decoded = memberTableCodec.decode(bytes);
+    if (!decoded.ok || !bytesEqual(sha256(bytes), this.#read(META.members))) return false;
+    this.#sets = decoded.value.sets;
+    this.#convictions = decoded.value.convictions;
+    this.#byId = new Map(decoded.value.members.map((member) => [member.id, member]));
+    this.#forget();
+    return true;
+  }
+
+  #read(word: number): Uint8Array {
+    return new Uint8Array(this.#meta().words.slice(word, word + HASH_WORDS).buffer);
+  }
+
+  #forget(): void {
+    this.#all = undefined;
+    this.#root = undefined;
+  }
+}
