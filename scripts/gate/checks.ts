@@ -26,7 +26,7 @@ export interface CheckResult {
 }
 
 /** Folders whose promises typescript-eslint watches. */
-const ADAPTER_FOLDERS = ["storage", "p2p", "node", "client", "simulator", "testnet", "scripts"];
+const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
 const CHECK_DEADLINE_MS = 480_000;
 /** On real processes. The quick gate's is about messages; these are about connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];

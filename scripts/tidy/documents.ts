@@ -118,7 +118,9 @@ function checkRule(project: Project, rule: SpecificationRule, titles: readonly s
   const home = folderOf(rule.path);
   const isNamed = new RegExp(`\\b${rule.id}\\b`);
   const folders = rule.folders.length > 0 ? rule.folders : [home];
-  const silent = folders.filter((folder) => !project.sources.some((file) => file.folder === folder && isNamed.test(file.text)));
+  const silent = folders.filter(
+    (folder) => !project.sources.some((file) => file.folder === folder && !file.path.endsWith(".test.ts") && isNamed.test(file.text)),
+  );
   const findings = silent.map((folder) => findingAt(rule, `${rule.id} is named by no code in ${folder}`));
   if (!titles.some((title) => isNamed.test(title))) findings.push(findingAt(rule, `${rule.id} is named in no title of a test`));
   return findings;

@@ -3,10 +3,11 @@
 
 import { posix } from "node:path";
 import ts from "typescript";
+import { findPartError, partOf, ROWS_OF_PARTS } from "./module_parts.ts";
 import { type Finding, folderOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
 
 /** Rows that hold no clock, randomness, network, file, log, timer, promise or `async`. */
-export const PURE_FOLDERS = [
+const PURE_FOLDERS = [
   "types",
   "crypto",
   "consensus",
@@ -56,6 +57,8 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "client/dashboard"] },
 ];
 
+/** Outside `modules/`, only these import a module. */
+const MODULE_IMPORTERS = ["scripts", "test"];
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];
 
 interface Import {
@@ -89,28 +92,46 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
 
 function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
-  if (!specifier.startsWith(".")) return validatePackage(file, specifier, refuse);
+  const row = rowOf(file);
+  if (!specifier.startsWith(".")) return validatePackage(row, specifier, refuse);
   const target = posix.join(posix.dirname(file.path), specifier);
   const folder = folderOf(target);
   if (folder === "..") return refuse("import-direction", `${specifier} is outside of the project`);
-  if (folder === file.folder) return [];
-  const allowed = MAY_IMPORT[file.folder];
-  if (allowed === undefined) return refuse("import-direction", `folder ${file.folder || "(root)"} has no row in the map`);
+  if (partOf(target) !== undefined) {
+    const isAllowed = partOf(file.path) !== undefined || MODULE_IMPORTERS.includes(row);
+    const error = isAllowed
+      ? findPartError({ from: file.path, to: target })
+      : `${row} may not import a module: take the list as an argument`;
+    return error === undefined ? [] : refuse("import-direction", `${error} (${specifier})`);
+  }
+  // A module's commands are clients of a node.
+  if (folder === row || (partOf(file.path) === "node" && folder === "client")) return [];
+  const allowed = MAY_IMPORT[row];
+  if (allowed === undefined) return refuse("import-direction", `folder ${row || "(root)"} has no row in the map`);
   if (allowed.values.includes(folder)) return [];
-  if (!allowed.typesOnly.includes(folder)) return refuse("import-direction", `${file.folder} may not import ${folder} (${specifier})`);
-  return isTypeOnly
-    ? []
-    : refuse("import-direction", `${file.folder} may import only types from ${folder}: use \`import type\` (${specifier})`);
+  if (!allowed.typesOnly.includes(folder)) return refuse("import-direction", `${row} may not import ${folder} (${specifier})`);
+  return isTypeOnly ? [] : refuse("import-direction", `${row} may import only types from ${folder}: use \`import type\` (${specifier})`);
 }
 
-function validatePackage(file: SourceFile, specifier: string, refuse: (rule: string, message: string) => Finding[]): Finding[] {
-  if (FOLDERS_WITHOUT_OWNERSHIP.includes(file.folder)) return [];
-  const isPure = PURE_FOLDERS.some((folder) => folder === file.folder);
-  if (specifier.startsWith("node:")) return isPure ? refuse("purity", `${file.folder} may not import ${specifier}`) : [];
+/** The row of the map whose rules a file follows. */
+function rowOf({ path, folder }: SourceFile): string {
+  const part = partOf(path);
+  return part === undefined ? folder : ROWS_OF_PARTS[part];
+}
+
+export function isPure(file: SourceFile): boolean {
+  return isPureRow(rowOf(file));
+}
+
+const isPureRow = (row: string): boolean => PURE_FOLDERS.some((folder) => folder === row);
+
+function validatePackage(row: string, specifier: string, refuse: (rule: string, message: string) => Finding[]): Finding[] {
+  if (FOLDERS_WITHOUT_OWNERSHIP.includes(row)) return [];
+  if (specifier.startsWith("node:")) return isPureRow(row) ? refuse("purity", `${row} may not import ${specifier}`) : [];
   const name = specifier.startsWith("@") ? specifier.split("/").slice(0, 2).join("/") : (specifier.split("/")[0] ?? specifier);
   const owner = PACKAGE_OWNERS.find(({ pattern }) => pattern.test(name));
   if (owner === undefined) return refuse("package-owner", `${name} has no owner: name one in scripts/tidy/imports.ts`);
-  if (owner.folders.includes(file.folder)) return [];
+  if (owner.folders.includes(row)) return [];
   return refuse("package-owner", `${name} is imported only in ${owner.folders.join(", ")}`);
 }
 

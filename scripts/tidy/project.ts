@@ -15,7 +15,7 @@ export interface Finding {
 export interface SourceFile {
   /** Relative to the project, with forward slashes. */
   readonly path: string;
-  /** The row of the map that it belongs to: the first part of its path, or one of NESTED_FOLDERS. Empty for a file in the root. */
+  /** The row of the map that it belongs to: the first part of its path, a module, or one of NESTED_FOLDERS. Empty for a file in the root. */
   readonly folder: string;
   readonly text: string;
   readonly tree: ts.SourceFile;
@@ -38,7 +38,7 @@ const FOLDERS_LEFT_OUT = new Set(["node_modules", "bench-results", "coverage", "
 const NESTED_FOLDERS = ["engine/mempool", "engine/sealing", "engine/builder", "engine/replica", "node/command", "client/dashboard"];
 
 export function folderOf(path: string): string {
-  const nested = NESTED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));
+  const nested = /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? NESTED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));
   return nested ?? (path.includes("/") ? (path.split("/")[0] ?? "") : "");
 }
 

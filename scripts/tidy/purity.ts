@@ -2,7 +2,7 @@
  *  syntax tree. A name counts when it is the global one: properties, and names that the file itself declares, do not. */
 
 import ts from "typescript";
-import { PURE_FOLDERS } from "./imports.ts";
+import { isPure } from "./imports.ts";
 import { type Finding, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
 
 const GLOBALS_REFUSED = new Set([
@@ -29,8 +29,7 @@ const GLOBALS_REFUSED = new Set([
 const MEMBERS_REFUSED = new Set(["Math.random", "Atomics.wait", "Atomics.waitAsync"]);
 
 export function checkPurity(project: Project): Finding[] {
-  const pure = project.sources.filter((file) => PURE_FOLDERS.some((folder) => folder === file.folder));
-  return pure.flatMap(checkFile);
+  return project.sources.filter(isPure).flatMap(checkFile);
 }
 
 function checkFile(file: SourceFile): Finding[] {

@@ -1,0 +1,56 @@
+/** Import rules inside `modules/`. A module's folder has parts that run in different places, and each part may import only what is there too. */
+
+export type ModulePart = "list" | "api" | "state" | "browser" | "node" | "sim" | "test";
+
+const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
+  state: "state",
+  client: "browser",
+  panel: "browser",
+  node: "node",
+  commands: "node",
+  sim: "sim",
+  test: "test",
+};
+
+/** The part that a file belongs to, by the file or folder name below its module. Undefined outside `modules/`. */
+export function partOf(path: string): ModulePart | undefined {
+  const [top, , name] = path.split("/");
+  if (top !== "modules") return undefined;
+  if (name === undefined) return "list";
+  const stem = name.replace(/\..*/, "");
+  return Object.hasOwn(PARTS_BY_NAME, stem) ? PARTS_BY_NAME[stem] : "api";
+}
+
+/** The row of the map whose import rules a part follows outside `modules/`; it may import that row too. */
+export const ROWS_OF_PARTS: Readonly<Record<ModulePart, string>> = {
+  list: "testnet",
+  api: "crypto",
+  state: "ledger",
+  browser: "client/dashboard",
+  node: "node",
+  sim: "testnet",
+  test: "test",
+};
+
+const PARTS_ALLOWED: Readonly<Record<ModulePart, readonly ModulePart[]>> = {
+  list: ["list", "api", "state", "browser", "node", "sim"],
+  api: ["api"],
+  state: ["api", "state"],
+  browser: ["api", "browser"],
+  node: ["api", "state", "browser", "node"],
+  sim: ["api", "state", "browser", "node", "sim"],
+  test: ["list", "api", "state", "browser", "node", "sim", "test"],
+};
+
+/** Why one file of `modules/` may not import another; undefined if it may. */
+export function findPartError({ from, to }: { readonly from: string; readonly to: string }): string | undefined {
+  const [own, other] = [partOf(from), partOf(to)];
+  if (own === undefined || other === undefined) return undefined;
+  if (!PARTS_ALLOWED[own].includes(other)) return `a module's ${own} part may not import a ${other} part`;
+  if (own === "sim" && other === "state" && /\/sim\/.*model/.test(from)) return "a model is independent: it may not import state/";
+  const isOtherModule = from.split("/")[1] !== to.split("/")[1];
+  if (own === "state" && other === "state" && isOtherModule && !to.endsWith("/state/service.ts")) {
+    return "a module's state may import only the service.ts of another module";
+  }
+  return undefined;
+}
