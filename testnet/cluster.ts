@@ -13,6 +13,7 @@ import { TOKEN_VARIABLE } from "./control/token.ts";
 import type { RunDirectory } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import type { Watch } from "./facts/watches.ts";
+import { launcherOf } from "./launcher_program.ts";
 import type { GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import type { ApplicationName } from "./options.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
@@ -97,7 +98,6 @@ export interface ClusterOptions {
   readonly onCrash: (exit: ProcessExit) => void;
 }
 
-const LAUNCHER = "testnet/launcher.ts";
 const READY_DEADLINE_MS = 60_000;
 const STOP_DEADLINE_MS = 5_000;
 /** Another program may take a port between our look and the validator's: then all start again on other ports. */
@@ -297,7 +297,8 @@ function planOf(layout: Layout, index: number): ProcessPlan {
   return {
     ...{ index, name, runtime, input, logPath: join(own, "log") },
     get commandLine() {
-      const line = commandLineOf(runtime, LAUNCHER, args, layout.checkoutOf?.(index));
+      const checkout = layout.checkoutOf?.(index);
+      const line = commandLineOf(runtime, launcherOf(checkout), args, checkout);
       return layout.smallDisks?.includes(index) === true ? onSmallDisk(line, join(own, "data")) : line;
     },
   };

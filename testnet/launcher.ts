@@ -11,6 +11,7 @@ import { createInterface } from "node:readline";
 import { CommandFailure, reportFailure } from "../node/command/failure.ts";
 import { ignoreStraySignals } from "../node/command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
+import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 
 ignoreStraySignals();
@@ -28,10 +29,10 @@ const LOADED = Promise.all([
 /** Not loaded where no faults are wanted. */
 const FAULTS = CONTROL < 0 ? undefined : Promise.all([import("./faults/faulty_parts.ts"), import("./control/wire.ts")]);
 
-async function run(line: string): Promise<number> {
+async function run(line: string, modules: readonly NodeModuleEntry[]): Promise<number> {
   const [{ runCommandLine }] = await LOADED;
   const args = JSON.parse(line) as string[];
-  return runCommandLine(args, await withWatch(await withBids(await partsOf(args))));
+  return runCommandLine(args, { modules, ...(await withWatch(await withBids(await partsOf(args)))) });
 }
 
 /** `--unheld-bids`: of a builder. What it tells is what leaves. */
@@ -71,11 +72,14 @@ function endAlone(): void {
   process.kill(process.pid, "SIGTERM");
 }
 
-const lines = createInterface({ input: process.stdin });
-lines.once("line", (line) => {
-  run(line).then(
-    (exitCode) => process.exit(exitCode),
-    (error: unknown) => process.exit(reportFailure(error)),
-  );
-});
-lines.once("close", endAlone);
+/** Waits for the arguments on standard input, then runs a node with these modules. */
+export function launch(modules: readonly NodeModuleEntry[]): void {
+  const lines = createInterface({ input: process.stdin });
+  lines.once("line", (line) => {
+    run(line, modules).then(
+      (exitCode) => process.exit(exitCode),
+      (error: unknown) => process.exit(reportFailure(error)),
+    );
+  });
+  lines.once("close", endAlone);
+}

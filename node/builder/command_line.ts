@@ -16,6 +16,7 @@ import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { requireStartable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 
 export const RUN_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration (node/OPERATING.md)" },
@@ -74,14 +75,14 @@ const helpText = (): string =>
 export type BuilderNodeConfig = NodeConfig & { readonly builder: BuilderConfig };
 
 /** Runs one command and returns its exit code. Never rejects. */
-export async function runBuilderCommandLine(arguments_: readonly string[]): Promise<number> {
+export async function runBuilderCommandLine(arguments_: readonly string[], modules: readonly NodeModuleEntry[]): Promise<number> {
   if (asksForHelp(arguments_)) {
     process.stdout.write(`${helpText()}\n`);
     return EXIT_CODES.ok;
   }
   try {
     const [command, ...rest] = arguments_;
-    return command === "keygen" ? await keygen(rest) : await run(arguments_);
+    return command === "keygen" ? await keygen(rest) : await run(arguments_, modules);
   } catch (error) {
     return reportFailure(error);
   }
@@ -97,7 +98,7 @@ export async function readBuilderConfig(file: string, warn?: Warn): Promise<Buil
   return { ...config, builder };
 }
 
-async function run(arguments_: readonly string[]): Promise<number> {
+async function run(arguments_: readonly string[], modules: readonly NodeModuleEntry[]): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
@@ -106,7 +107,7 @@ async function run(arguments_: readonly string[]): Promise<number> {
   if (values.check === true) return check(config, passphraseFile, warnings);
   // Loaded here: making keys needs no network stack.
   const [{ runValidator }, { PRODUCTION_PARTS }] = await Promise.all([import("../operator/validator_process.ts"), import("../node.ts")]);
-  return runValidator({ configFile, passphraseFile, acceptMissingCounter: false, resumeSigning: false, parts: PRODUCTION_PARTS });
+  return runValidator({ modules, configFile, passphraseFile, acceptMissingCounter: false, resumeSigning: false, parts: PRODUCTION_PARTS });
 }
 
 async function check(config: BuilderNodeConfig, passphraseFile: string | undefined, warnings: string[]): Promise<number> {

@@ -13,7 +13,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/validator.ts",
   "scripts/programs/builder.ts",
   "scripts/programs/testnet.ts",
-  "testnet/launcher.ts",
+  "scripts/programs/launcher.ts",
   "testnet/control/host.ts",
 ] as const;
 
@@ -21,8 +21,19 @@ export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
 /** Whatever a prebuilt program imports of the project lies in these. */
 export const PREBUILT_FOLDERS: readonly string[] = [
-  ...["types", "crypto", "consensus", "engine", "ledger"],
-  ...["storage", "p2p", "node", "client", "simulator", "testnet", "scripts"],
+  "types",
+  "crypto",
+  "consensus",
+  "engine",
+  "ledger",
+  "storage",
+  "p2p",
+  "node",
+  "client",
+  "simulator",
+  "testnet",
+  "modules",
+  "scripts",
 ];
 
 export const PREBUILDS = join(CACHE, "prebuilds");

@@ -34,6 +34,7 @@ import { CommandFailure, messageOf } from "../command/failure.ts";
 import { withMembers } from "../config/chain_members.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { AccountAnswer } from "../rpc/core.ts";
 import { type CertifiedState, createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
@@ -85,11 +86,16 @@ export interface ApplicationChain {
   readonly membersSwitch: MembersSwitch | undefined;
   /** E16: read where genesis has an origin. */
   readonly stateFile: string;
+  readonly modules: readonly NodeModuleEntry[];
 }
 
-export function chainOf(genesis: Genesis, config: Pick<NodeConfig, "genesis" | "markets" | "members">): ApplicationChain {
+export function chainOf(
+  genesis: Genesis,
+  config: Pick<NodeConfig, "genesis" | "markets" | "members">,
+  modules: readonly NodeModuleEntry[],
+): ApplicationChain {
   const { markets: marketsSwitch, members: membersSwitch } = config;
-  return { genesis, chainId: chainIdOf(genesis), marketsSwitch, membersSwitch, stateFile: stateFileOf(config.genesis) };
+  return { genesis, chainId: chainIdOf(genesis), marketsSwitch, membersSwitch, stateFile: stateFileOf(config.genesis), modules };
 }
 
 /** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for markets or members that the

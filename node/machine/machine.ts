@@ -25,6 +25,7 @@ import { openFailure } from "../driver/store_errors.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import { type NodeMarkets, startMarkets } from "../markets/setup.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
@@ -37,6 +38,7 @@ import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.
 import { createSealingOptions } from "./sealing_setup.ts";
 
 export interface MachineOptions {
+  readonly modules: readonly NodeModuleEntry[];
   readonly passphrase: string | Passphrase;
   readonly log: Logger;
   /** The operator vouches that the data directory is the newest: its missing counter is written again. */
@@ -81,7 +83,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const application = await createApplication(chainOf(genesis, config), log);
+  const application = await createApplication(chainOf(genesis, config, options.modules), log);
   const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,

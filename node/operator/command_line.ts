@@ -31,6 +31,7 @@ import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
@@ -107,8 +108,13 @@ const helpText = (): string =>
     }),
   ].join("\n\n");
 
-/** Runs one command and returns its exit code. Never rejects. `parts` stand in place of production parts where a testnet's launcher gives some. */
-export async function runCommandLine(arguments_: readonly string[], parts: Partial<ReplaceableParts> = {}): Promise<number> {
+type Modules = readonly NodeModuleEntry[];
+
+/** The module list, and the production parts that a testnet's launcher replaces. */
+export type CommandLineOptions = Partial<ReplaceableParts> & { readonly modules: Modules };
+
+/** Runs one command and returns its exit code. Never rejects. */
+export async function runCommandLine(arguments_: readonly string[], options: CommandLineOptions): Promise<number> {
   if (asksForHelp(arguments_)) {
     process.stdout.write(`${helpText()}\n`);
     return EXIT_CODES.ok;
@@ -116,33 +122,40 @@ export async function runCommandLine(arguments_: readonly string[], parts: Parti
   try {
     const [command, ...rest] = arguments_;
     if (command === "keygen") return await keygen(rest);
-    if (command === "genesis") return await makeGenesis(rest);
-    return await run(arguments_, parts);
+    if (command === "genesis") return await makeGenesis(rest, options.modules);
+    return await run(arguments_, options);
   } catch (error) {
     return reportFailure(error);
   }
 }
 
-async function run(arguments_: readonly string[], parts: Partial<ReplaceableParts>): Promise<number> {
+async function run(arguments_: readonly string[], { modules, ...parts }: CommandLineOptions): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
-  if (values.check === true) return check(configFile, passphraseFile);
+  if (values.check === true) return check(configFile, passphraseFile, modules);
   const acceptMissingCounter = values["accept-missing-counter"] === true;
   // Loaded here: making keys needs no network stack.
   const [{ runValidator }, { PRODUCTION_PARTS }] = await Promise.all([import("./validator_process.ts"), import("../node.ts")]);
   const resumeSigning = values["resume-signing"] === true;
-  return runValidator({ configFile, passphraseFile, acceptMissingCounter, resumeSigning, parts: { ...PRODUCTION_PARTS, ...parts } });
+  return runValidator({
+    modules,
+    configFile,
+    passphraseFile,
+    acceptMissingCounter,
+    resumeSigning,
+    parts: { ...PRODUCTION_PARTS, ...parts },
+  });
 }
 
-async function check(configFile: string, passphraseFile: string | undefined): Promise<number> {
+async function check(configFile: string, passphraseFile: string | undefined, modules: Modules): Promise<number> {
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
   const config = await readConfig(configFile, warn);
   const genesis = await readGenesis(config.genesis, warn);
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
-  await createApplication(chainOf(genesis, config), { info: () => undefined, warn: () => undefined });
+  await createApplication(chainOf(genesis, config, modules), { info: () => undefined, warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, keyFile, dataDirectory, listen, rpc } = config;
   const validator = observer ? null : (findValidatorIndex({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);
@@ -182,7 +195,7 @@ async function keygen(arguments_: readonly string[]): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-async function makeGenesis(arguments_: readonly string[]): Promise<number> {
+async function makeGenesis(arguments_: readonly string[], modules: Modules): Promise<number> {
   const { values, words } = readOptionsAndWords(arguments_, GENESIS_OPTIONS);
   const path = required(values.out, "--out FILE");
   const name = required(values.name, "--name NAME");
@@ -192,7 +205,7 @@ async function makeGenesis(arguments_: readonly string[]): Promise<number> {
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn);
   const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
-  const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path });
+  const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = {
     ...template,
     timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
@@ -216,6 +229,7 @@ async function readSuccessor(given: {
   readonly configFile: string;
   readonly templateFile: string | undefined;
   readonly path: string;
+  readonly modules: Modules;
 }): Promise<Successor> {
   const { configFile, templateFile, path } = given;
   if (templateFile !== undefined)
@@ -223,5 +237,5 @@ async function readSuccessor(given: {
   // It may be the old genesis, without which no old store can be read.
   if (existsSync(path)) throw new CommandFailure("usage", `${path} exists, and --from-store replaces no genesis; name another file`);
   const { successorOf } = await import("./successor.ts");
-  return successorOf(await readConfig(configFile));
+  return successorOf(await readConfig(configFile), given.modules);
 }

@@ -23,6 +23,7 @@ import { startEpochMachine } from "../machine/epochs.ts";
 import { recoverFromStore } from "../machine/recovery_start.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createLogger } from "./logger.ts";
 
 export interface Successor {
@@ -31,7 +32,7 @@ export interface Successor {
 }
 
 /** `config`: of a node of the old chain that does not run. Throws CommandFailure. */
-export async function successorOf(config: NodeConfig): Promise<Successor> {
+export async function successorOf(config: NodeConfig, modules: readonly NodeModuleEntry[]): Promise<Successor> {
   const old = await readGenesis(config.genesis);
   if (old.application !== "ledger") throw new CommandFailure("usage", "only a ledger has a state to begin with; make a plain genesis");
   const chainId = chainIdOf(old);
@@ -39,7 +40,7 @@ export async function successorOf(config: NodeConfig): Promise<Successor> {
   try {
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
-    const application = await execute(store, old, config);
+    const application = await execute(store, old, config, modules);
     const state = { ...application.snapshot(), members: application.members?.encode() };
     const { height, root: stateRoot } = state;
     const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
@@ -70,9 +71,9 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
 }
 
 /** As a full node does at its start. */
-async function execute(store: Store, genesis: Genesis, config: NodeConfig): Promise<Application> {
+async function execute(store: Store, genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): Promise<Application> {
   const { log } = createLogger({ level: "warn", name: config.dataDirectory });
-  const { application } = await createApplication(chainOf(genesis, config), log);
+  const { application } = await createApplication(chainOf(genesis, config, modules), log);
   const { chainId } = application;
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };

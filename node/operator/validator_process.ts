@@ -9,6 +9,7 @@ import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import { type RunningNode, startNode } from "../node.ts";
 import type { NodeExit } from "../shutdown.ts";
 import { requireFreeSpace, waitForFreeSpace } from "./free_space.ts";
@@ -16,6 +17,7 @@ import { createLogger, type Logger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 
 export interface ValidatorProcessOptions {
+  readonly modules: readonly NodeModuleEntry[];
   readonly configFile: string;
   /** Read instead of the environment variable that the configuration names. */
   readonly passphraseFile: string | undefined;
@@ -58,11 +60,11 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   // Listened for from the beginning: a stop that is asked for during the start is obeyed after it.
   const asked = nextSignal();
   const passphrase = await readPassphrase(config.passphraseEnv, options.passphraseFile);
-  const { acceptMissingCounter, resumeSigning, parts } = options;
+  const { acceptMissingCounter, resumeSigning, parts, modules } = options;
   const vouched = { acceptMissingCounter, resumeSigning };
   // What the operator vouched for was true of the store that was there then.
   const start = (port: number, vouchedFor = { acceptMissingCounter: false, resumeSigning: false }): Promise<RunningNode> =>
-    startNode({ ...config, rpc: { ...config.rpc, port } }, { passphrase, log, ...vouchedFor, ...parts });
+    startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
   for (let node = await start(config.rpc.port, vouched); ; ) {
     process.stdout.write(`${readyLine(node)}\n`);

@@ -10,6 +10,7 @@ import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { bodyRootOf, genesisBlockHash, hashHeader, hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { parseBody } from "../../engine/replica/blocks/recovery.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
+import { MODULES } from "../../modules/index.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { type NodeIdentity, readIdentity } from "../../node/config/identity.ts";
 import { accountsOf, createContents } from "../../node/history/contents.ts";
@@ -99,7 +100,14 @@ export async function growChain(configFiles: readonly string[], size: ChainSize,
   assert(config !== undefined, "there is a validator");
   const cleanups: Cleanup[] = [];
   try {
-    const options = { ...PRODUCTION_PARTS, passphrase: TESTNET_PASSPHRASE, log, acceptMissingCounter: false, resumeSigning: false };
+    const options = {
+      ...PRODUCTION_PARTS,
+      modules: MODULES,
+      passphrase: TESTNET_PASSPHRASE,
+      log,
+      acceptMissingCounter: false,
+      resumeSigning: false,
+    };
     // A save has hundreds of heights, and a node syncs its logs every hundred or so.
     const openStore: typeof options.openStore = (store) => openFileStore({ ...store, limits: { framesPerLazySync: 1 } });
     const machine = await buildMachine(config, { ...options, openStore }, cleanups);

@@ -4,6 +4,7 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { MODULES } from "../../modules/index.ts";
 import { reportFailure } from "../../node/command/failure.ts";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
@@ -29,7 +30,11 @@ function run({ configPath, commonHeightsApart, restFile }: PruningValidatorPlan)
     return store;
   }
   const snapshotBlocks = Math.min(HEIGHT_DISTANCES.snapshotBlocks, commonHeightsApart);
-  return runCommandLine(["--config", configPath], { openStore, distances: { ...HEIGHT_DISTANCES, snapshotBlocks, commonHeightsApart } });
+  return runCommandLine(["--config", configPath], {
+    modules: MODULES,
+    openStore,
+    distances: { ...HEIGHT_DISTANCES, snapshotBlocks, commonHeightsApart },
+  });
 }
 
 const lines = createInterface({ input: process.stdin });

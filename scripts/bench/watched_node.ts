@@ -7,6 +7,7 @@ import fs from "node:fs";
 import os from "node:os";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { MODULES } from "../../modules/index.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { PRODUCTION_PARTS, startNode } from "../../node/node.ts";
 import { createLogger } from "../../node/operator/logger.ts";
@@ -99,6 +100,7 @@ async function run({ configFile, isOnlyReader = false }: NodePlan): Promise<void
   };
   const options = {
     ...PRODUCTION_PARTS,
+    modules: MODULES,
     openStore,
     passphrase: TESTNET_PASSPHRASE,
     log,

@@ -1,6 +1,7 @@
 /** The validator as a command: it runs, makes keys or a genesis, or changes its seat. */
 
 import process from "node:process";
+import { MODULES } from "../../modules/index.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { isMemberCommand } from "../sealstone/member_names.ts";
@@ -8,5 +9,6 @@ import { isMemberCommand } from "../sealstone/member_names.ts";
 const isAboutMembers = isMemberCommand(process.argv[2]);
 await runCommand({
   name: "validator",
-  run: async (args) => (isAboutMembers ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args)),
+  run: async (args) =>
+    isAboutMembers ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args, { modules: MODULES }),
 });

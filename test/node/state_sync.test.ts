@@ -19,6 +19,7 @@ import { writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { snapshotOf } from "../storage/fixtures.ts";
+import { MODULES } from "../support/modules.ts";
 
 t.setTimeout(120_000);
 
@@ -77,7 +78,12 @@ const openWithSlowBlocks: typeof createNetwork = async (options) => {
 };
 
 async function start(configPath: string, distances = DISTANCES, open = openStore): Promise<RunningNode> {
-  const parts = { ...PRODUCTION_PARTS, openStore: open, openNetwork: distances === DISTANCES ? openWithSlowBlocks : openNetwork };
+  const parts = {
+    ...PRODUCTION_PARTS,
+    modules: MODULES,
+    openStore: open,
+    openNetwork: distances === DISTANCES ? openWithSlowBlocks : openNetwork,
+  };
   const options = { passphrase: TESTNET_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   return startNode(await readConfig(configPath), { ...options, ...parts, distances });
 }

@@ -8,6 +8,7 @@ import { genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
+import { MODULES } from "../support/modules.ts";
 import { said } from "./local_nodes.ts";
 
 const readJson = (file: string): unknown => JSON.parse(readFileSync(file, "utf8"));
@@ -18,7 +19,9 @@ const READERS = {
   async templates(file: string, directory: string) {
     const out = join(directory, "made.json");
     const validators = [0, 1, 2, 3].map((index) => join(directory, `validator${index}.json`));
-    const { code, text } = await said(() => runCommandLine(["genesis", "--out", out, "--name", "n", "--template", file, ...validators]));
+    const { code, text } = await said(() =>
+      runCommandLine(["genesis", "--out", out, "--name", "n", "--template", file, ...validators], { modules: MODULES }),
+    );
     return code === 0 ? { chainId: chainIdOf(await readGenesis(out)), genesis: readJson(out) } : text;
   },
   async genesis(file: string) {

@@ -12,6 +12,7 @@ import { runRegistration } from "../../scripts/builder_registration.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
 import { parseTwinsOptions } from "../../simulator/twins/options.ts";
 import { parseOptions } from "../../testnet/options.ts";
+import { MODULES } from "../support/modules.ts";
 
 const ROUTES = [
   ...["POST /v1/transactions", "POST /v1/transactions/batch", "GET /v1/transactions/:hash", "GET /v1/status", "GET /v1/sealing"],
@@ -93,23 +94,23 @@ t.test("release 35ac78c: its commands take their flags", async (t) => {
   const cases: readonly (readonly [string, () => Promise<number>, RegExp])[] = [
     [
       "validator",
-      () => runCommandLine(["--config", none, ...secret, "--check", "--accept-missing-counter"]),
+      () => runCommandLine(["--config", none, ...secret, "--check", "--accept-missing-counter"], { modules: MODULES }),
       /configuration .* does not exist/,
     ],
     [
       "validator keygen",
-      () => runCommandLine(["keygen", "--out", none, ...secret, "--weight", "2", "--cost", "10"]),
+      () => runCommandLine(["keygen", "--out", none, ...secret, "--weight", "2", "--cost", "10"], { modules: MODULES }),
       /passphrase file .* does not exist/,
     ],
     [
       "validator genesis",
-      () => runCommandLine(["genesis", "--out", none, "--name", "n", "--template", none, none]),
+      () => runCommandLine(["genesis", "--out", none, "--name", "n", "--template", none, none], { modules: MODULES }),
       /template .* does not exist/,
     ],
-    ["builder", () => runBuilderCommandLine(["--config", none, ...secret, "--check"]), /configuration .* does not exist/],
+    ["builder", () => runBuilderCommandLine(["--config", none, ...secret, "--check"], MODULES), /configuration .* does not exist/],
     [
       "builder keygen",
-      () => runBuilderCommandLine(["keygen", "--out", none, ...secret, "--cost", "10"]),
+      () => runBuilderCommandLine(["keygen", "--out", none, ...secret, "--cost", "10"], MODULES),
       /passphrase file .* does not exist/,
     ],
     ["builder register", () => runRegistration("register", register), /configuration .* does not exist/],

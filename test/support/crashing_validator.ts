@@ -13,6 +13,7 @@ import type { Signer } from "../../node/driver/signer.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { CREATION_IDENTITY } from "./creation_identity.ts";
+import { MODULES } from "./modules.ts";
 
 const [target, records, kill = ""] = process.argv.slice(2);
 if (target === undefined || records === undefined) throw new Error("usage: crashing_validator.ts TARGET RECORDS [KILL]");
@@ -74,6 +75,7 @@ async function runWhole(configFile: string): Promise<number> {
   // Loaded here: opening a store needs no network stack, and there are many kills in it.
   const { runValidator } = await import("../../node/operator/validator_process.ts");
   return runValidator({
+    modules: MODULES,
     configFile,
     passphraseFile: undefined,
     acceptMissingCounter: false,

@@ -7,6 +7,7 @@ import { PRODUCTION_PARTS } from "../../node/node.ts";
 import { runValidator } from "../../node/operator/validator_process.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
+import { MODULES } from "./modules.ts";
 
 const [configFile, disk] = process.argv.slice(2);
 if (configFile === undefined || disk === undefined) throw new Error("usage: full_disk_validator.ts CONFIG DISK");
@@ -21,6 +22,7 @@ function onDurableWrite(_ordinal: number, label: string): void {
 
 process.exit(
   await runValidator({
+    modules: MODULES,
     configFile,
     passphraseFile: undefined,
     acceptMissingCounter: false,

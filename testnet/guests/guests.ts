@@ -4,6 +4,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
+import { launcherOf } from "../launcher_program.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { createSupervisor, describeExit, ProcessEnded, type Supervisor } from "../processes.ts";
 import type { RpcClient } from "../rpc_client.ts";
@@ -64,7 +65,7 @@ export function createGuests(options: {
     const name = `${kind}${guests.filter((guest) => guest.name.startsWith(kind)).length}`;
     const end = Promise.withResolvers<TwinEnd>();
     const config = writeGuestFiles({ directory, validators, name, twinOf });
-    const commandLine = commandLineOf(options.runtime, "testnet/launcher.ts", ["--control", control.socket]);
+    const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket]);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config]);
     const supervisor = createSupervisor({

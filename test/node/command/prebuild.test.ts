@@ -54,11 +54,11 @@ t.test("prebuildNameOf: whatever a prebuild is made of changes its name, and not
 });
 
 t.test("runProgram: from the prebuild where it has the program, otherwise from the sources", async (t) => {
-  const place = t.testdir({ "testnet_launcher.mjs": 'process.env.RAN_FROM = "prebuild";' });
+  const place = t.testdir({ "scripts_programs_launcher.mjs": 'process.env.RAN_FROM = "prebuild";' });
   const fromSources = async (): Promise<void> => void Object.assign(process.env, { RAN_FROM: "sources" });
-  await runProgram("testnet/launcher.ts", fromSources, place);
+  await runProgram("scripts/programs/launcher.ts", fromSources, place);
   t.equal(process.env.RAN_FROM, "prebuild");
-  await runProgram("testnet/launcher.ts", fromSources, join(place, "gone"));
+  await runProgram("scripts/programs/launcher.ts", fromSources, join(place, "gone"));
   t.equal(process.env.RAN_FROM, "sources");
 });
 
@@ -92,10 +92,10 @@ t.test("providePrebuild: where none can be made, there is none and no error", as
 
 t.test("commandLineOf: validators of a testnet run the prebuild, unless the sources are asked for", ONLY_WITH_PREBUILDS, async (t) => {
   await providePrebuild();
-  const fileOf = (checkout?: string) => commandLineOf(OWN_RUNTIME, "testnet/launcher.ts", [], checkout).args.at(-1);
-  t.equal(fileOf(), join(prebuildDirectory() ?? "", "testnet_launcher.mjs"));
-  t.equal(fileOf("/other"), join("/other", "testnet/launcher.ts"), "another release");
+  const fileOf = (checkout?: string) => commandLineOf(OWN_RUNTIME, "scripts/programs/launcher.ts", [], checkout).args.at(-1);
+  t.equal(fileOf(), join(prebuildDirectory() ?? "", "scripts_programs_launcher.mjs"));
+  t.equal(fileOf("/other"), join("/other", "scripts/programs/launcher.ts"), "another release");
   process.env.SEALSTONE_SOURCES = "1";
   t.teardown(() => void Reflect.deleteProperty(process.env, "SEALSTONE_SOURCES"));
-  t.equal(fileOf(), join(PROJECT_ROOT, "testnet/launcher.ts"));
+  t.equal(fileOf(), join(PROJECT_ROOT, "scripts/programs/launcher.ts"));
 });

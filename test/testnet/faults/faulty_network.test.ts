@@ -10,6 +10,7 @@ import { withFaults } from "../../../testnet/faults/faulty_network.ts";
 import type { ActiveFault } from "../../../testnet/faults/port.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
+import { MODULES } from "../../support/modules.ts";
 
 const PEERS = ["self", "one", "two", "three"].map((name) => name as PeerKey);
 const senderOf = (validator: number): Sender => ({
@@ -101,7 +102,7 @@ t.test("TN8: a configuration with addresses beyond this machine does not start w
 });
 
 t.test("TN8: scripts/validator.ts does not know the option that opens the port", async (t) => {
-  t.equal(await runCommandLine(["--config", "config.json", "--control", "socket"]), 1);
+  t.equal(await runCommandLine(["--config", "config.json", "--control", "socket"], { modules: MODULES }), 1);
 });
 
 /** This is node 4 of five. Behind the links 1, 2 and 3 stand the nodes 3, 1 and 0. */

@@ -1,0 +1,6 @@
+/** The process of one validator or builder in a testnet. */
+
+import { MODULES } from "../../modules/index.ts";
+import { launch } from "../../testnet/launcher.ts";
+
+launch(MODULES);

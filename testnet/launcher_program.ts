@@ -1,0 +1,13 @@
+/** Which script runs the process of a validator in a testnet. */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+
+const LAUNCHER = "scripts/programs/launcher.ts";
+/** Releases without modules run this file directly. */
+const OLDER_LAUNCHER = "testnet/launcher.ts";
+
+/** Relative to `checkout`, which is the folder of another release; without one, to this project. */
+export function launcherOf(checkout?: string): string {
+  return checkout === undefined || existsSync(join(checkout, LAUNCHER)) ? LAUNCHER : OLDER_LAUNCHER;
+}
