@@ -1,11 +1,11 @@
-/** Runs random operations through the ledger's markets and through their model: `npm run markets`, see simulator/markets/README.md. */
+/** Runs random operations through the ledger's markets and through their model: `npm run markets`, see modules/markets/sim/README.md. */
 
 import process from "node:process";
+import { compareMarkets } from "../modules/markets/sim/comparison.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { createOutput } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
-import { compareMarkets } from "../simulator/markets/comparison.ts";
 
 const OPERATIONS = 1_000_000;
 /** A ledger that lives long has seen all; a new one brings other markets. */

@@ -4,13 +4,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { baseAssetOf } from "../modules/markets/sim/testnet/parameters.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { readJson } from "../node/config/json_text.ts";
 import { decodeText } from "../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../storage/copying.ts";
 import type { FileLock } from "../storage/files/files.ts";
 import { createRealFiles } from "../storage/files/real_files.ts";
-import { baseAssetOf } from "./markets/parameters.ts";
 
 export interface RunDirectory {
   readonly path: string;

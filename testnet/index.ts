@@ -5,6 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import { createRpc } from "../client/rpc.ts";
+import { NO_MARKETS } from "../modules/markets/sim/testnet/options.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -13,7 +14,6 @@ import { claimDirectory, placeOf } from "./control/directories.ts";
 import { keepTestnet } from "./control/keeper.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { readAccounts } from "./kept_network.ts";
-import { NO_MARKETS } from "./markets/options.ts";
 import { runningMs } from "./running_time.ts";
 
 export type { LiveStatus } from "./control/status.ts";

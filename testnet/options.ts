@@ -1,10 +1,10 @@
 /** Command line of the testnet. Every mistake is named with what is allowed; nothing is guessed. */
 
+import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "../modules/markets/sim/testnet/options.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
-import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "./markets/options.ts";
 
 export type ApplicationName = "ledger" | "null";
 

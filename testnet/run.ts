@@ -1,6 +1,8 @@
 /** One run of the testnet from the first file to the last: start, wait for the first final block, load, watch, drill, compare,
  *  stop, clean up, summary. TN7 However it ends, no process and (without --keep) no file stays behind. */
 
+import { genesisMarketsOf } from "../modules/markets/sim/testnet/options.ts";
+import type { MarketsRun } from "../modules/markets/sim/testnet/run.ts";
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
 import { type BuildersContext, type BuildersRun, beginBuilders, killBuildersHalfway, withBids } from "./builders_run.ts";
@@ -9,8 +11,6 @@ import { type Dashboard, openDashboard } from "./dashboard/server.ts";
 import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
-import type { MarketsRun } from "./markets/markets_run.ts";
-import { genesisMarketsOf } from "./markets/options.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { FundedAccount, NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -183,7 +183,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
       parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) =>
         files.accounts.slice(from, from + count),
       );
-      const { beginMarkets } = await import("./markets/markets_run.ts");
+      const { beginMarkets } = await import("../modules/markets/sim/testnet/run.ts");
       parts.markets = await untilEnded(
         context,
         beginMarkets({ ...sealedContext(context, parts, { cluster, monitor, files }), output: context.output }),

@@ -5,6 +5,7 @@ import { readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
+import { beginMarkets } from "../../modules/markets/sim/testnet/run.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { END_SIGNALS } from "../../node/command/run.ts";
@@ -12,7 +13,6 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { prepareDirectory } from "../../testnet/directory.ts";
-import { beginMarkets } from "../../testnet/markets/markets_run.ts";
 import { createMonitor, type Monitor, type MonitorTarget } from "../../testnet/monitor.ts";
 import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { requireAgreement } from "../../testnet/observed_agreement.ts";

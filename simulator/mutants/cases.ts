@@ -1,10 +1,10 @@
 /** What is run against a planted bug, in order. Clusters: the scenario corpus, what finds most for its time first, then seeds 1, 2, 3 and so on. Markets: random operations
  *  through the ledger and its model, seed after seed. Loads the product, so it is imported only once the bug is planted. */
 
+import { compareMarkets } from "../../modules/markets/sim/comparison.ts";
 import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
 import { PLAYBILL } from "../epochs/catalog.ts";
-import { compareMarkets } from "../markets/comparison.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";

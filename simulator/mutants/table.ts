@@ -1,6 +1,7 @@
 /** All planted bugs. The harness is measured by how many of them it finds, and how fast: one that survives is a hole in checkers,
  *  workload or faults, never a reason to weaken the bug. */
 
+import { MARKET_MUTANTS } from "../../modules/markets/sim/mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
@@ -12,7 +13,6 @@ import { EPOCH_RULES_MUTANTS } from "./table_epoch_rules.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
 import { LINK_MUTANTS } from "./table_links.ts";
-import { MARKET_MUTANTS } from "./table_markets.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
 import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
 import { REPLICA_MUTANTS } from "./table_replica.ts";

@@ -2,6 +2,7 @@
  *  audited chain alone. Reads every submission itself: what is malformed or badly signed is a lie, whoever calls it otherwise. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { readMemberRequest } from "../../modules/members/sim/requests.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
@@ -10,7 +11,6 @@ import type { TransactionPayload } from "../../types/transactions/transaction.ts
 import { sinceStart } from "../checks/violations.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";
-import { readMemberRequest } from "./member_requests.ts";
 import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
 import { messageOf, readTransaction } from "./transaction_bytes.ts";
 

@@ -15,6 +15,7 @@
  *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
 
 import { describeCode } from "../../ledger/transactions/result_codes.ts";
+import { createMembersSide } from "../../modules/members/sim/module_model.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
@@ -36,7 +37,6 @@ import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
-import { createMembersSide } from "./members_side.ts";
 import { type AuditedBlock, createPredictor, type Predictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";

@@ -2,13 +2,13 @@
  *  Fixture accounts are rich or poor in just the way that brings the rarer result codes within reach (CW4). Never used for real value. */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import { marketFiguresOf } from "../../modules/markets/sim/compared_chain.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type ChainParameters, FIRST_RULES_PARAMETERS, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { MarketParameters } from "../../types/markets/markets.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { marketFiguresOf } from "../markets/compared_chain.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 

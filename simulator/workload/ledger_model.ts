@@ -3,12 +3,12 @@
  *  all that fail and takes the lowest number. Its root is computed by @chainsafe/ssz (`ledger_model_root.ts`). */
 
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import { ModelBuilders } from "../../modules/builders/sim/model.ts";
+import { type BlockHashes, MarketsSide } from "../../modules/markets/sim/module_model.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
-import { type BlockHashes, MarketsSide } from "../markets/ledger_side.ts";
-import { ModelBuilders } from "./ledger_model_builders.ts";
 import {
   type Actions,
   imbalancesOf,

@@ -1,5 +1,6 @@
 /** What the ledger's model keeps, record by record. Shares nothing with `ledger/`. */
 
+import type { ModelMarketLimits } from "../../modules/markets/sim/model_records.ts";
 import type { ChainParameters, Genesis } from "../../types/genesis.ts";
 import {
   BUILDER_BOND_ACCOUNT,
@@ -8,7 +9,6 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
-import type { ModelMarketLimits } from "../markets/model_records.ts";
 
 export interface ModelLimits {
   readonly markets: ModelMarketLimits;

@@ -3,6 +3,8 @@
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
+import { findMarketsError } from "../../modules/markets/sim/checks.ts";
+import type { MembersSide } from "../../modules/members/sim/module_model.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
@@ -10,10 +12,8 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
-import { findMarketsError } from "../markets/checks.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
-import type { MembersSide } from "./members_side.ts";
 
 /** One transaction of a final block. `payload` is undefined for the null application, whose bytes mean nothing. */
 export interface AuditedTransaction {

@@ -2,6 +2,8 @@
  *  If receipts are true, nobody but an issuer is ever overdrawn, nothing is posted that is not pending, and the supply of an asset
  *  changes by its issuer alone. Knows nothing of result codes but success, and nothing of the model. */
 
+import { createMarketMoney, type MarketMoney } from "../../modules/markets/sim/receipt_rules.ts";
+import { isMemberRequest } from "../../modules/members/sim/requests.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
@@ -16,8 +18,6 @@ import {
 } from "../../types/transactions/transaction.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
-import { createMarketMoney, type MarketMoney } from "./market_money.ts";
-import { isMemberRequest } from "./member_requests.ts";
 import type { AuditedBlock } from "./predictors.ts";
 
 /** The fee was charged and operations ran. */

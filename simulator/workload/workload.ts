@@ -3,6 +3,8 @@
  *  followed until it is final, refused for good or expired. Never predicts an outcome and never reads a clock. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { startMarketTraffic } from "../../modules/markets/sim/traffic.ts";
+import { type KeyChangeOf, startMemberTraffic } from "../../modules/members/sim/traffic.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
 import { type MemberChange, type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
@@ -11,8 +13,6 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
-import { startMarketTraffic } from "./market_traffic.ts";
-import { type KeyChangeOf, startMemberTraffic } from "./member_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";

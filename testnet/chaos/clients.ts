@@ -3,13 +3,13 @@
 
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
+import { readMemberRequest } from "../../modules/members/sim/requests.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import type { MemberChange, Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
-import { readMemberRequest } from "../../simulator/workload/member_requests.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { readTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { createWorkload, type Submission } from "../../simulator/workload/workload.ts";

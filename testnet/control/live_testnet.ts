@@ -1,6 +1,7 @@
 /** A testnet that runs until it is told to end, and does what it is told meanwhile: faults between validators, processes that die, wait and
  *  return, and a load that changes. Nothing that happens to its validators ends it. */
 
+import type { MarketOptions } from "../../modules/markets/sim/testnet/options.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { type ChainTiming, type Cluster, createCluster, type ServingBuilder, type ServingValidator } from "../cluster.ts";
@@ -12,8 +13,6 @@ import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { createGuests } from "../guests/guests.ts";
 import type { Load } from "../load.ts";
-import { createLiveMarkets } from "../markets/live_markets.ts";
-import type { MarketOptions } from "../markets/options.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
 import type { FundedAccount, GivenChain, NetworkFiles } from "../network_files.ts";
 import { describeDivergence } from "../observed_agreement.ts";
@@ -27,6 +26,7 @@ import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
+import { createLiveMarkets } from "./live_modules.ts";
 import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
 import { storeFaultsOf, storeOf } from "./store_faults.ts";
 

@@ -1,0 +1,55 @@
+/** What holds in the markets after every block, in the model: MC1 what subaccounts hold of an asset is what was deposited and not withdrawn, and the ledger has
+ *  it; MC2 what is reserved is what open orders need; MC3 the book is not crossed, and nobody holds less than nothing. */
+
+import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import type { MarketsModel } from "./model.ts";
+import { assetPaid } from "./model_money.ts";
+
+/** The first flaw; undefined: there is none. */
+export function findMarketsError(ledger: Pick<LedgerModel, "markets" | "account">): string | undefined {
+  const markets = ledger.markets?.model;
+  return markets && (findSumsError(ledger, markets) ?? findReservesError(markets) ?? findBooksError(markets));
+}
+
+/** MC1. Who sends money to the vault without a deposit has lost it. */
+function findSumsError(ledger: Pick<LedgerModel, "account">, { assets, holdings }: MarketsModel): string | undefined {
+  for (const { asset, digits, held } of assets.all()) {
+    const own = holdings.all().filter((holding) => holding.asset === asset);
+    const sum = own.reduce((total, { free, reserved }) => total + free + reserved, 0n);
+    if (sum !== held) return `MC1: subaccounts hold ${sum} grains of asset ${asset}, and ${held} were deposited`;
+    const vault = ledger.account(MARKETS_ACCOUNT, asset);
+    const lies = vault === undefined ? 0n : vault.creditsPosted - vault.debitsPosted;
+    const owed = held * 10n ** BigInt(digits);
+    if (lies < owed) return `MC1: ${lies} of asset ${asset} lie in the vault, and subaccounts hold ${owed}`;
+  }
+  return undefined;
+}
+
+/** MC2, and balances of MC3. */
+function findReservesError(model: MarketsModel): string | undefined {
+  const { orders, holdings, money } = model;
+  const needed = new Map<string, bigint>();
+  for (const order of orders.all()) {
+    const market = model.marketOf(order);
+    const name = `${order.subaccount}/${assetPaid(order.side, market)}`;
+    needed.set(name, (needed.get(name) ?? 0n) + money.reserveOf(order, market));
+  }
+  for (const { subaccount, asset, free, reserved } of holdings.all()) {
+    const name = `${subaccount}/${asset}`;
+    if (free < 0n) return `MC3: ${name} has ${free}`;
+    if (reserved !== (needed.get(name) ?? 0n)) return `MC2: ${name} reserves ${reserved} for orders that need ${needed.get(name) ?? 0n}`;
+  }
+  return undefined;
+}
+
+/** MC3 */
+function findBooksError({ markets, orders }: MarketsModel): string | undefined {
+  for (const { market } of markets.all()) {
+    const own = orders.all().filter((order) => order.market === market);
+    const bids = own.filter(({ side }) => side === "buy").map(({ price }) => price);
+    const asks = own.filter(({ side }) => side === "sell").map(({ price }) => price);
+    if (bids.some((bid) => asks.some((ask) => bid >= ask))) return `MC3: the book of market ${market} is crossed`;
+  }
+  return undefined;
+}

@@ -1,0 +1,109 @@
+/** The chain on which the ledger's markets are compared with their model: who takes part, and what they do before anybody trades. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import { LEDGER_LIMITS, type LedgerLimits } from "../../../ledger/limits.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
+import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
+import { type AccountId, Epoch, TimestampMs } from "../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../../types/markets/markets.ts";
+import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
+
+const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
+export const VENUE = personOf("venue");
+/** Pays what nobody else has. */
+export const ISSUER = personOf("issuer");
+export const TRADERS = Array.from({ length: 6 }, (_, index) => personOf(`trader ${index}`));
+export const PROPOSER = "11".repeat(32) as AccountId;
+export const ASSETS = [1, 2, 3] as const;
+/** Registered, and admitted late or never. */
+const LATE_ASSET = 4;
+const FUNDS = 10n ** 12n;
+/** Of the first trader: more than the markets can hold. */
+const FORTUNE = 10n ** 19n;
+const DEPOSIT_GRAINS = 40_000_000;
+
+/** Trade becomes cheaper soon, so that runs reach every level of fees. */
+export function marketFiguresOf(venue: AccountId): MarketParameters {
+  return {
+    ...{ venue, subaccountFee: 7n, orderUnitsMin: 10, bandPpm: 100_000 },
+    feeLevels: [
+      { fromUnits: 0, takerPpm: 4_500, makerPpm: 1_000 },
+      { fromUnits: 1_000, takerPpm: 4_000, makerPpm: 0 },
+      { fromUnits: 4_000, takerPpm: 3_000, makerPpm: -2_500 },
+    ],
+  };
+}
+
+/** So low that random traders reach all of them. */
+export const NARROW_LIMITS: LedgerLimits = {
+  ...LEDGER_LIMITS,
+  markets: {
+    ...{ assetsMax: 3, marketsMax: 3, subaccountsMax: 17, holdingsMax: 48 },
+    ...{ ordersMax: 60, ordersCrowded: 45, subaccountOrdersMax: 12, subaccountAgentsMax: 1, undoableCancelsMax: 6, looksMax: 8 },
+    ...{ fillOrKillOrdersMax: 4, vainLooksMax: 5, fillOrKillOrdersMin: 1, tradesMax: 6, marketTradesMax: 4, expiriesMax: 4 },
+  },
+};
+
+/** `hasDeposits`: accounts cost one, and so do subaccounts. */
+export function comparedGenesis({ hasDeposits }: { readonly hasDeposits: boolean }): Genesis {
+  const storage = hasDeposits
+    ? ({ rules: 2, accountDeposit: 30n, assetDeposit: 400n, feeBurnPercent: 40 } as const)
+    : FIRST_RULES_PARAMETERS;
+  const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
+  return {
+    ...{ name: "markets", application: "ledger", timeMs: TimestampMs.of(1_000_000), epoch: Epoch.ZERO },
+    parameters: {
+      ...{ deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, feeAsset: 1, feePerTransaction: 2, feePerOperation: 1 },
+      ...{ sealingSuite: 1, keygenWindowMs: 1_000, builderBondMin: 10n, ...storage },
+    },
+    validators: [{ ...keys, ed25519PublicKey: PROPOSER, weight: 1 }],
+    assets: [...ASSETS, LATE_ASSET].map((asset) => ({ asset, decimals: 6, issuer: ISSUER })),
+    // The last trader has no account in the last asset.
+    balances: [VENUE, ...TRADERS]
+      .flatMap((account) => ASSETS.map((asset) => ({ account, asset, amount: account === TRADERS[0] ? FORTUNE : FUNDS })))
+      .slice(0, -1),
+    markets: marketFiguresOf(VENUE),
+  };
+}
+
+export interface Beginning {
+  readonly sender: AccountId;
+  readonly operations: readonly Operation[];
+}
+
+/** Block by block. */
+export function beginningOfTrade(): readonly (readonly Beginning[])[] {
+  const asked = (...operations: readonly MarketOperation[]): Operation[] => operations.map(encodeMarketOperation);
+  const markets = [
+    { type: "marketOpen", market: 1, base: 2, quote: 1, lot: 3, tickValue: 1 },
+    { type: "marketOpen", market: 2, base: 3, quote: 1, lot: 1, tickValue: 2 },
+  ] as const;
+  const admitted = [
+    { type: "assetAdmit", asset: 1, grainDigits: 1, unit: 100 },
+    { type: "assetAdmit", asset: 2, grainDigits: 0, unit: 0 },
+    { type: "assetAdmit", asset: 3, grainDigits: 2, unit: 10 },
+  ] as const;
+  const openings = [0, 1].map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const);
+  const deposits = openings.flatMap(({ subaccount }) =>
+    ASSETS.map((asset) => ({ type: "deposit", subaccount, asset, grains: DEPOSIT_GRAINS }) as const),
+  );
+  const register: Operation = {
+    ...{
+      kind: OPERATION_KINDS.builderRegister,
+      flags: 0,
+      index: 0,
+      asset: 0,
+      account: TRADERS[0] as AccountId,
+      amount: 1_000n,
+      reference: 0,
+    },
+  };
+  return [
+    [
+      { sender: VENUE, operations: asked(...admitted, ...markets) },
+      { sender: TRADERS[0] as AccountId, operations: [register] },
+    ],
+    [...TRADERS, ISSUER].map((sender) => ({ sender, operations: asked(...openings, ...deposits) })),
+  ];
+}

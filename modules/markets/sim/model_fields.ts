@@ -1,0 +1,84 @@
+/** Fields of market operations, read from their 64 bytes by the table of the rules; and whether a byte is set that the kind does not use. Shares nothing
+ *  with `ledger/`. */
+
+import { fromHex, toHex } from "../../../types/bytes.ts";
+import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
+
+/** Where a field begins, and its bytes. */
+export type ModelField = readonly [at: number, length: number];
+
+const SUBACCOUNT: ModelField = [2, 2];
+const FOUR: ModelField = [4, 4];
+const LAST: ModelField = [56, 8];
+
+/** By kind, from 32 on, beside kind and flags. */
+const KINDS = [
+  ["subaccountOpen", { subaccount: SUBACCOUNT }],
+  ["subaccountClose", { subaccount: SUBACCOUNT }],
+  ["deposit", { subaccount: SUBACCOUNT, asset: FOUR, grains: LAST }],
+  ["withdraw", { subaccount: SUBACCOUNT, asset: FOUR, grains: LAST }],
+  ["agentSet", { subaccount: SUBACCOUNT, market: FOUR, key: [8, 32], rights: [40, 1], till: LAST }],
+  ["agentServe", { subaccount: SUBACCOUNT, owner: [8, 32] }],
+  ["place", { subaccount: SUBACCOUNT, market: FOUR, options: [8, 1], price: [12, 4], size: [16, 4], till: [24, 8], id: LAST }],
+  ["cancel", { subaccount: SUBACCOUNT, market: FOUR, size: [16, 4], id: LAST }],
+  ["cancelAll", { subaccount: SUBACCOUNT, market: FOUR, sides: [8, 1] }],
+  ["cancelAfter", { subaccount: SUBACCOUNT, height: LAST }],
+  [
+    "quote",
+    {
+      ...{ subaccount: SUBACCOUNT, market: FOUR, layer: [8, 1], bid: [12, 4], bidSize: [16, 4], till: [24, 8] },
+      ...{ ask: [32, 4], askSize: [36, 4], number: LAST },
+    },
+  ],
+  ["assetAdmit", { asset: FOUR, digits: [8, 1], unit: LAST }],
+  ["marketSet", { market: FOUR, state: [8, 1] }],
+  ["marketOpen", { market: FOUR, base: [8, 4], quote: [12, 4], lot: [16, 8], tickValue: [24, 8] }],
+] as const satisfies readonly (readonly [string, Readonly<Record<string, ModelField>>])[];
+
+export type ModelOperationName = (typeof KINDS)[number][0];
+type KeysOf<Fields> = Fields extends unknown ? keyof Fields : never;
+export type ModelFieldName = KeysOf<(typeof KINDS)[number][1]>;
+
+export interface ModelFields {
+  readonly name: ModelOperationName;
+  /** As a number; 0 where the kind has no such field. */
+  value(field: ModelFieldName): bigint;
+  /** In hex, as ids are written. */
+  id(field: ModelFieldName): string;
+  readonly usesReserved: boolean;
+}
+
+const FIRST_KIND = 32;
+
+/** Undefined: no market operation. */
+export function readFields(operation: Operation): ModelFields | undefined {
+  const known = KINDS[operation.kind - FIRST_KIND];
+  if (known === undefined) return undefined;
+  const [name, fields] = known as readonly [ModelOperationName, Readonly<Partial<Record<ModelFieldName, ModelField>>>];
+  const bytes = bytesOf(operation);
+  const slice = (field: ModelFieldName): Uint8Array => {
+    const [at, length] = fields[field] ?? [0, 0];
+    return bytes.subarray(at, at + length);
+  };
+  const unused = bytes.slice();
+  for (const [at, length] of [[0, 2], ...Object.values(fields)] as const) unused.fill(0, at, at + length);
+  return {
+    name,
+    value: (field) => slice(field).reduceRight((sum, byte) => (sum << 8n) + BigInt(byte), 0n),
+    id: (field) => toHex(slice(field)),
+    usesReserved: unused.some((byte) => byte !== 0),
+  };
+}
+
+function bytesOf({ kind, flags, index, asset, account, amount, reference }: Operation): Uint8Array {
+  const bytes = new Uint8Array(OPERATION_BYTES);
+  const view = new DataView(bytes.buffer);
+  bytes.set([kind, flags]);
+  view.setUint16(2, index, true);
+  view.setUint32(4, asset, true);
+  bytes.set(fromHex(account), 8);
+  view.setBigUint64(40, BigInt.asUintN(64, amount), true);
+  view.setBigUint64(48, amount >> 64n, true);
+  view.setBigUint64(56, BigInt(reference), true);
+  return bytes;
+}

@@ -1,0 +1,64 @@
+/** What judging an operation on markets begins with: conditions are collected, all that fail. */
+
+import { MARKET_CODES as CODES } from "../state/market_codes.ts";
+import type { MarketsModel } from "./model.ts";
+import type { ModelFields } from "./model_fields.ts";
+import type { ModelMarket, ModelSubaccount } from "./model_records.ts";
+
+/** Of the ledger around the markets: accounts and what moves between them. */
+export interface MarketsLedger {
+  readonly feeAsset: number;
+  readonly accountDeposit: bigint;
+  hasAsset(asset: number): boolean;
+  /** Undefined: the account is not open. */
+  canPay(account: string, asset: number, amount: bigint): boolean | undefined;
+  /** Would a balance leave its range? */
+  overflows(way: Way, amount: bigint): boolean;
+  move(way: Way, amount: bigint): void;
+  open(account: string, asset: number): void;
+}
+
+export interface Way {
+  readonly payer: string;
+  readonly payee: string;
+  readonly asset: number;
+}
+
+export interface Acting {
+  readonly sender: string;
+  readonly isSealed?: true;
+  /** May all of it be taken back: in a linked chain, or in a group? */
+  readonly isUndoable?: boolean;
+}
+
+export class ModelValidation {
+  protected readonly model: MarketsModel;
+  protected acting: Acting = { sender: "" };
+  /** Of the operation at hand. */
+  protected failing: number[] = [];
+
+  constructor(model: MarketsModel) {
+    this.model = model;
+  }
+
+  protected failIf(condition: boolean, code: number): void {
+    if (condition) this.failing.push(code);
+  }
+
+  protected get isFine(): boolean {
+    return this.failing.length === 0;
+  }
+
+  /** One of the sender's own. */
+  protected own(fields: ModelFields): ModelSubaccount | undefined {
+    const found = this.model.subaccounts.get(`${this.acting.sender}/${fields.value("subaccount")}`);
+    this.failIf(found === undefined, CODES.subaccountNotFound);
+    return found;
+  }
+
+  protected marketIn(fields: ModelFields): ModelMarket | undefined {
+    const market = this.model.markets.get(String(fields.value("market")));
+    this.failIf(market === undefined, CODES.marketNotFound);
+    return market;
+  }
+}

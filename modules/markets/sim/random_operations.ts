@@ -1,0 +1,275 @@
+/** Random operations on markets, from one stream: mostly such that succeed on the model's state, the others wrong in every way. */
+
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../types/markets/market_operation.ts";
+import {
+  type AgentRights,
+  ALL_MARKETS,
+  MARKET_STATES,
+  type MarketState,
+  ORDER_ID_MAX,
+  QUOTE_LAYERS,
+  type Side,
+} from "../../../types/markets/markets.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
+
+/** What traders look at before they act: the model's state, or what they remember of their own doings. */
+export interface MarketsView {
+  readonly height: number;
+  readonly timeMs: number;
+  readonly parameters: { readonly venue: AccountId };
+  readonly markets: { all(): readonly unknown[] };
+  readonly agents: { get(key: string): ViewedAgent | undefined; all(): readonly ViewedAgent[] };
+  readonly orders: { all(): readonly ViewedOrder[] };
+}
+
+/** Who serves somebody, and with which rights. */
+export interface ViewedAgent {
+  readonly key: string;
+  readonly owner: string;
+  readonly number: number;
+  readonly rights: AgentRights;
+}
+
+export interface ViewedOrder {
+  readonly owner: string;
+  /** Owner/number. */
+  readonly subaccount: string;
+  readonly market: number;
+  readonly id: number;
+  readonly size: bigint;
+  readonly mode: OrderMode | "quote";
+}
+
+export interface RandomTraders {
+  readonly model: MarketsView;
+  readonly stream: Stream;
+  /** Who trades; the venue is none of them. */
+  readonly people: readonly AccountId[];
+  readonly assets: readonly number[];
+}
+
+export const NOBODY = "0".repeat(64) as AccountId;
+const SUBACCOUNTS = 2;
+/** Around which prices and sizes lie. */
+const PRICE = 1_000;
+const SIZE = 40;
+const IDS = 24;
+const MARKETS_MAX = 4;
+const UNKNOWN_ASSET = 99;
+/** Where the ledger has it, the venue can admit it beside those that are traded. */
+const ANOTHER_ASSET = 4;
+const MODES: readonly OrderMode[] = ["limit", "limit", "immediateOrCancel", "fillOrKill", "postOnly", "postOnly"];
+const STATES = Object.keys(MARKET_STATES) as MarketState[];
+
+type Maker = (traders: RandomTraders, sender: AccountId) => MarketOperation;
+
+/** By how often they come. */
+const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
+  [40, place],
+  [22, quote],
+  [10, cancel],
+  [1, cancelAll],
+  [1, cancelAfter],
+  [3, moveMoney],
+  [1, agentSet],
+  [0.6, agentServe],
+  [0.5, ({ stream }) => ({ type: stream.chance(0.7) ? "subaccountOpen" : "subaccountClose", subaccount: stream.below(SUBACCOUNTS + 1) })],
+];
+const WEIGHT = MAKERS.reduce((sum, [weight]) => sum + weight, 0);
+
+export function randomOperation(traders: RandomTraders, sender: AccountId): Operation {
+  const { stream } = traders;
+  const operation = encodeMarketOperation(chosen(traders, sender));
+  return stream.chance(0.01) ? spoilt(operation, stream) : operation;
+}
+
+function chosen(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream, model } = traders;
+  if (stream.chance(sender === model.parameters.venue ? 0.7 : 0.003)) return asVenue(traders);
+  // Whoever serves trades for somebody else alone, so nobody does for long.
+  const served = model.agents.get(sender);
+  if (served !== undefined && stream.chance(served.rights === "none" ? 0.1 : 0.03))
+    return { type: "agentServe", subaccount: 0, owner: NOBODY };
+  const isAwaited = model.agents.all().some(({ owner, rights }) => owner === sender && rights === "none");
+  if (isAwaited && stream.chance(0.2)) return agentSet(traders, sender);
+  let rest = stream.real() * WEIGHT;
+  for (const [weight, make] of MAKERS) {
+    rest -= weight;
+    if (rest < 0) return make(traders, sender);
+  }
+  return place(traders, sender);
+}
+
+/** One to a few, some of them linked. */
+export function randomOperations(traders: RandomTraders, sender: AccountId): Operation[] {
+  const { stream } = traders;
+  const count = stream.chance(0.5) ? 1 : stream.between(2, 5);
+  const isLinked = stream.chance(0.4);
+  return Array.from({ length: count }, (_, index) => {
+    const operation = randomOperation(traders, sender);
+    const isOpen = index === count - 1 && !stream.chance(0.01);
+    return isLinked && !isOpen ? { ...operation, flags: operation.flags | OPERATION_FLAG_LINKED } : operation;
+  });
+}
+
+/** One that the sender trades for. */
+function someSubaccount({ stream, model }: RandomTraders, sender: AccountId): number {
+  const served = model.agents.get(sender);
+  return stream.chance(0.02) ? SUBACCOUNTS + 3 : (served?.number ?? stream.below(SUBACCOUNTS));
+}
+
+function inMarket(traders: RandomTraders, sender: AccountId): { readonly subaccount: number; readonly market: number } {
+  const { stream, model } = traders;
+  const count = model.markets.all().length;
+  const market = stream.chance(0.02) ? stream.pick([0, count + 1, ALL_MARKETS]) : 1 + stream.below(Math.max(1, count));
+  return { subaccount: someSubaccount(traders, sender), market };
+}
+
+/** Near the middle, so that orders meet; now and then far away, so that they leave the band. */
+function somePrice(stream: Stream): number {
+  if (stream.chance(0.01)) return stream.pick([0, 1, 2 ** 30 - 1, 2 ** 30]);
+  return PRICE + (stream.chance(0.08) ? stream.between(-400, 400) : stream.between(-6, 6));
+}
+
+/** Those that rest leave the middle free most of the time. */
+function limitOf(stream: Stream, { side, mode }: { readonly side: Side; readonly mode: OrderMode }): number {
+  const isAside = mode === "postOnly" && stream.chance(0.9);
+  return isAside ? PRICE + (side === "buy" ? -1 : 1) * stream.between(2, 9) : somePrice(stream);
+}
+
+const someSize = (stream: Stream): number => (stream.chance(0.01) ? stream.pick([0, 2 ** 32 - 1]) : stream.between(1, SIZE));
+/** A few sweep the book, or are larger than any order may be. */
+function termsOf(
+  stream: Stream,
+  kind: { readonly side: Side; readonly mode: OrderMode },
+): { readonly price: number; readonly size: number } {
+  const roll = stream.real();
+  if (roll < 0.01) return { price: PRICE + (kind.side === "buy" ? 400 : -400), size: 100 * SIZE };
+  if (roll < 0.014) return { price: 2 ** 30 - 1, size: 2 ** 32 - 1 };
+  return { price: limitOf(stream, kind), size: someSize(stream) };
+}
+
+const someEnd = ({ stream, model }: RandomTraders): number => (stream.chance(0.7) ? 0 : model.timeMs + stream.between(-2, 80));
+
+function place(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream } = traders;
+  const kind = { side: stream.pick(["buy", "sell"] as const), mode: stream.pick(MODES) };
+  return {
+    ...{ type: "place", ...inMarket(traders, sender), ...kind, ...termsOf(stream, kind), tillMs: someEnd(traders) },
+    id: stream.chance(0.005) ? ORDER_ID_MAX : stream.below(IDS),
+  };
+}
+
+function quote(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream, model } = traders;
+  const middle = stream.chance(0.1) ? somePrice(stream) : PRICE + stream.between(-1, 1);
+  const [bidSize, askSize] = [stream.chance(0.1) ? 0 : someSize(stream), stream.chance(0.1) ? 0 : someSize(stream)];
+  const width = stream.between(stream.chance(0.05) ? 0 : 2, 8);
+  return {
+    ...{
+      type: "quote",
+      ...inMarket(traders, sender),
+      layer: stream.chance(0.01) ? QUOTE_LAYERS : stream.below(3),
+      tillMs: someEnd(traders),
+    },
+    ...{ bid: bidSize === 0 ? 0 : Math.max(0, middle - width), bidSize, ask: askSize === 0 ? 0 : middle + width, askSize },
+    number: Math.max(0, model.height + stream.between(-1, 1)),
+  };
+}
+
+/** Mostly of an order that there is. */
+function cancel(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream, model } = traders;
+  const own = model.orders.all().filter(({ owner, mode }) => owner === sender && mode !== "quote");
+  const order = own.length === 0 ? undefined : stream.pick(own);
+  if (order === undefined || stream.chance(0.1))
+    return { type: "cancel", ...inMarket(traders, sender), id: stream.below(IDS), openSize: 0 };
+  const subaccount = Number(order.subaccount.split("/")[1]);
+  const openSize = stream.chance(0.3) ? Number(order.size) + (stream.chance(0.2) ? 1 : 0) : 0;
+  return { type: "cancel", subaccount, market: order.market, id: order.id, openSize };
+}
+
+function cancelAll(traders: RandomTraders, sender: AccountId): MarketOperation {
+  return { type: "cancelAll", ...inMarket(traders, sender), sides: traders.stream.pick(["buy", "sell", "both"]) };
+}
+
+function cancelAfter(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream, model } = traders;
+  const height = stream.chance(0.4) ? 0 : Math.max(0, model.height + stream.between(0, 20));
+  return { type: "cancelAfter", subaccount: someSubaccount(traders, sender), height };
+}
+
+/** Some have more agents than others. */
+function agentServe({ stream, people }: RandomTraders): MarketOperation {
+  const [popular = NOBODY] = people;
+  const isPopular = stream.chance(0.5);
+  return {
+    type: "agentServe",
+    subaccount: isPopular ? 0 : stream.below(SUBACCOUNTS),
+    owner: isPopular ? popular : stream.pick([NOBODY, ...people]),
+  };
+}
+
+function moveMoney(traders: RandomTraders): MarketOperation {
+  const { stream, assets } = traders;
+  const subaccount = stream.below(SUBACCOUNTS + (stream.chance(0.02) ? 3 : 0));
+  const grains = stream.chance(0.1) ? stream.pick([0, 2 ** 52, 2 ** 53 - 1]) : stream.between(1, 2_000_000);
+  const asset = stream.chance(0.05) ? stream.pick([ANOTHER_ASSET, UNKNOWN_ASSET]) : stream.pick(assets);
+  return { type: stream.chance(0.6) ? "deposit" : "withdraw", subaccount, asset, grains };
+}
+
+/** Mostly of somebody who serves the sender. */
+function agentSet(traders: RandomTraders, sender: AccountId): MarketOperation {
+  const { stream, people, model } = traders;
+  const market = stream.chance(0.5) ? ALL_MARKETS : inMarket(traders, sender).market;
+  const rights = stream.pick(["none", "cancel", "trade", "trade", "trade"] as const);
+  const serving = model.agents.all().filter(({ owner }) => owner === sender);
+  const agent = serving.length === 0 || stream.chance(0.1) ? undefined : stream.pick(serving);
+  const key = (agent?.key as AccountId | undefined) ?? stream.pick(people);
+  return {
+    type: "agentSet",
+    subaccount: agent?.number ?? 0,
+    market,
+    key,
+    rights,
+    tillMs: stream.chance(0.7) ? 0 : model.timeMs + stream.between(30, 200),
+  };
+}
+
+/** Markets are open most of the time. */
+function asVenue({ stream, model, assets }: RandomTraders): MarketOperation {
+  const count = model.markets.all().length;
+  const roll = stream.real();
+  if (roll < 0.08)
+    return {
+      type: "assetAdmit",
+      asset: stream.pick([...assets, ANOTHER_ASSET, UNKNOWN_ASSET]),
+      grainDigits: stream.below(41),
+      unit: stream.below(3) * 10,
+    };
+  if (roll < 0.18 && count < MARKETS_MAX) {
+    const [base, quoted] = stream.chance(0.1)
+      ? [assets[0], assets[0]]
+      : stream.shuffled([...assets, ...(stream.chance(0.1) ? [UNKNOWN_ASSET] : [])]);
+    const terms = { lot: stream.between(stream.chance(0.3) ? 0 : 1, 9), tickValue: 1 };
+    return { type: "marketOpen", market: count + (stream.chance(0.9) ? 1 : 2), base: base as number, quote: quoted as number, ...terms };
+  }
+  const state = stream.chance(0.75) ? "open" : stream.pick(STATES);
+  return { type: "marketSet", market: stream.chance(0.02) ? count + 1 : 1 + stream.below(Math.max(1, count)), state };
+}
+
+/** A field that the kind may not use says something. */
+function spoilt(operation: Operation, stream: Stream): Operation {
+  const changes: readonly Partial<Operation>[] = [
+    { flags: stream.pick([2, 128]) },
+    { index: stream.below(2 ** 16) },
+    { asset: stream.uint32() },
+    { amount: BigInt(stream.uint32()) << BigInt(stream.below(96)) },
+    { reference: stream.uint32() * 2 ** 20 },
+    { account: (stream.uint32().toString(16).padStart(8, "0") + operation.account.slice(8)) as AccountId },
+    { kind: stream.between(30, 50) },
+  ];
+  return { ...operation, ...stream.pick(changes) };
+}

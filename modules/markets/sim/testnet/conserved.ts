@@ -1,0 +1,68 @@
+/** Is all the money of the markets there? What every subaccount holds, and what lies in the vault, each proven against the same certified state: nothing of it
+ *  is taken from a validator's word. */
+
+import { verifyAccount } from "../../../../client/account_proof.ts";
+import type { Answer } from "../../../../client/http.ts";
+import { verifyHoldings } from "../../../../client/market_proof.ts";
+import type { Rpc } from "../../../../client/rpc.ts";
+import type { TrustOf } from "../../../../testnet/chain_trust.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/markets.ts";
+
+const ATTEMPTS = 60;
+const PAUSE_MS = 250;
+
+/** `owners`: all that may have a subaccount, with number 0. Who has none has no money there: a node that hides one makes too little, never enough. `assets`: in which a grain is the smallest unit. False also where no state with all of it can be had. */
+export async function isConserved(
+  rpc: Pick<Rpc, "subaccount" | "account">,
+  { owners, assets, trustOf }: { readonly owners: readonly AccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
+): Promise<boolean> {
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const sums = await readSums(rpc, { owners, assets, trustOf });
+    if (sums !== undefined) return sums.every(({ held, vault }) => held === vault);
+    // The chain moved on while it was read: proofs of one state are needed.
+    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  }
+  return false;
+}
+
+const isMissing = (answer: Answer<unknown>): boolean =>
+  !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound";
+
+interface AssetSums {
+  readonly held: bigint;
+  readonly vault: bigint;
+}
+
+async function readSums(
+  rpc: Pick<Rpc, "subaccount" | "account">,
+  { owners, assets, trustOf }: Parameters<typeof isConserved>[1],
+): Promise<readonly AssetSums[] | undefined> {
+  const [shown, vaults] = await Promise.all([
+    Promise.all(owners.map((owner) => rpc.subaccount({ owner, number: 0 }))),
+    Promise.all(assets.map((asset) => rpc.account({ account: MARKETS_ACCOUNT, asset }))),
+  ]);
+  const [first] = vaults;
+  const known = await trustOf(first?.ok === true ? first.value.certified : undefined);
+  if (!known.ok) return undefined;
+  const { trust } = known;
+  const heights = new Set<number>();
+  const held = new Map<number, bigint>();
+  for (const [index, answer] of shown.entries()) {
+    if (isMissing(answer)) continue;
+    const owner = owners[index] as AccountId;
+    const proven = verifyHoldings({ owner, number: 0, certified: answer.ok ? answer.value.certified : undefined }, trust);
+    if (!proven.ok) return undefined;
+    heights.add(proven.header.executedHeight);
+    for (const { asset, free, reserved } of proven.value) held.set(asset, (held.get(asset) ?? 0n) + BigInt(free) + BigInt(reserved));
+  }
+  const sums: AssetSums[] = [];
+  for (const [index, answer] of vaults.entries()) {
+    const asset = assets[index] as number;
+    const proven = verifyAccount({ account: MARKETS_ACCOUNT, asset, certified: answer.ok ? answer.value.certified : undefined }, trust);
+    if (!proven.ok || proven.available === undefined) return undefined;
+    heights.add(proven.header.executedHeight);
+    sums.push({ held: held.get(asset) ?? 0n, vault: proven.available });
+  }
+  return heights.size === 1 ? sums : undefined;
+}

@@ -1,0 +1,96 @@
+/** What the traders of a testnet achieve, as one validator's events tell it: quotes that counted, trades, and how long orders and transfers waited. */
+
+import type { ChainEvent } from "../../../../client/events.ts";
+import type { MarketsSummary } from "../../../../testnet/summary.ts";
+import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
+import type { TransactionHash } from "../../../../types/ids.ts";
+import { TICK_VALUE, UNIT } from "./parameters.ts";
+
+export interface MarketCounters {
+  /** Orders and sides of quotes that validators took. */
+  orders: number;
+  /** Executed open transactions of traders. */
+  open: number;
+}
+
+/** A maker's transaction has one operation in front of its quotes. */
+export type Sent =
+  | { readonly type: "quotes" | "transfer"; readonly hash: TransactionHash }
+  | { readonly type: "order"; readonly owner: string; readonly id: number };
+
+export interface MarketTally {
+  readonly counters: MarketCounters;
+  noteSent(sent: Sent, nowMs: number): void;
+  noteEvent(event: ChainEvent, nowMs: number): void;
+  summary(): Omit<MarketsSummary, "conserved">;
+}
+
+const UNDER_WAY_MAX = 16_384;
+/** Medians are of the latest ones. */
+const WAITS_MAX = 4_096;
+const LATEST_MS = 10_000;
+
+export function createMarketTally(): MarketTally {
+  const counters: MarketCounters = { orders: 0, open: 0 };
+  const underWay = createBoundedMap<string, { readonly type: Sent["type"]; readonly atMs: number }>(UNDER_WAY_MAX);
+  const waitsMs: Record<Sent["type"], number[]> = { quotes: [], transfer: [], order: [] };
+  const totals = { quotes: 0, fills: 0, volume: 0 };
+  /** Quotes that were executed, the oldest first. */
+  const latest: { readonly atMs: number; readonly quotes: number }[] = [];
+  let firstMs: number | undefined;
+  let lastMs = 0;
+
+  /** Undefined: it is none of ours, or has ended before. */
+  function end(name: string, nowMs: number): Sent["type"] | undefined {
+    const sent = underWay.peek(name);
+    if (sent === undefined) return undefined;
+    underWay.delete(name);
+    if (waitsMs[sent.type].push(nowMs - sent.atMs) > WAITS_MAX) waitsMs[sent.type].shift();
+    return sent.type;
+  }
+
+  function noteQuotes(quotes: number, atMs: number): void {
+    totals.quotes += quotes;
+    latest.push({ atMs, quotes });
+    while ((latest[0]?.atMs ?? atMs) <= atMs - LATEST_MS) latest.shift();
+  }
+
+  const latestQuotes = (): number => latest.reduce((sum, { atMs, quotes }) => (atMs > lastMs - LATEST_MS ? sum + quotes : sum), 0);
+  /** Over the last `spanMs`, or the whole run if that is shorter. */
+  const perSecond = (count: number, spanMs: number): number =>
+    Math.round((1_000 * count) / Math.max(1, Math.min(spanMs, lastMs - (firstMs ?? lastMs))));
+
+  return {
+    counters,
+    noteSent(sent, nowMs) {
+      firstMs ??= nowMs;
+      lastMs = nowMs;
+      underWay.set(sent.type === "order" ? `${sent.owner}/${sent.id}` : sent.hash, { type: sent.type, atMs: nowMs });
+    },
+    noteEvent(event, nowMs) {
+      lastMs = nowMs;
+      if (event.type === "fill") {
+        totals.fills += 1;
+        totals.volume += (event.price * event.size * TICK_VALUE) / UNIT;
+        for (const { owner, id } of [event.buyer, event.seller]) end(`${owner}/${id}`, nowMs);
+      }
+      if (event.type !== "receipt") return;
+      const type = end(event.hash, nowMs);
+      if (type !== undefined) counters.open += 1;
+      if (type === "quotes") noteQuotes(event.operationCodes.slice(1).filter((code) => code === 0).length, nowMs);
+    },
+    summary: () => ({
+      orders: counters.orders,
+      fills: totals.fills,
+      volume: Math.round(totals.volume),
+      quotesPerSecond: perSecond(totals.quotes, Number.POSITIVE_INFINITY),
+      latestQuotesPerSecond: perSecond(latestQuotes(), LATEST_MS),
+      medianMs: { quote: medianOf(waitsMs.quotes), fill: medianOf(waitsMs.order), transfer: medianOf(waitsMs.transfer) },
+    }),
+  };
+}
+
+function medianOf(values: readonly number[]): number | null {
+  const median = values.toSorted((left, right) => left - right)[values.length >> 1];
+  return median === undefined ? null : Math.round(10 * median) / 10;
+}

@@ -1,0 +1,269 @@
+/** Automatic traders on the markets of a testnet: makers quote around a price that walks at random, takers buy and sell with sealed orders. Everything is signed
+ *  and sent as a user's program would do it. */
+
+import { followEvents } from "../../../../client/events.ts";
+import type { Account } from "../../../../client/keys.ts";
+import { cancelAfter, deposit, openSubaccount, placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
+import { type PreparedTransaction, signOpen } from "../../../../client/open.ts";
+import { transfer } from "../../../../client/operations.ts";
+import { createRpc, type Rpc } from "../../../../client/rpc.ts";
+import { feeFor, type Sealer, sealTransaction } from "../../../../client/seal.ts";
+import { createTrader, type TradeResult } from "../../../../client/trader.ts";
+import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../../../../crypto/hashes.ts";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import type { LoadTarget } from "../../../../testnet/load.ts";
+import type { FundedAccount, NetworkFiles } from "../../../../testnet/network_files.ts";
+import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import { retryAfterStandstill, runningMs } from "../../../../testnet/running_time.ts";
+import { assert } from "../../../../types/assert.ts";
+import { Height } from "../../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
+import type { SealingKey } from "../../../../types/sealing/sealing.ts";
+import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "./parameters.ts";
+import { createRandomWalk } from "./random_walk.ts";
+import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
+
+export interface MarketTraffic {
+  readonly tally: MarketTally;
+  start(): void;
+  /** The tally follows the events of one validator from now on. */
+  count(): void;
+  stop(): Promise<void>;
+}
+
+export interface MarketTrafficOptions {
+  readonly files: NetworkFiles;
+  readonly markets: number;
+  /** Two-sided quotes of all makers in a second; 0: at their own pace. */
+  readonly quotes: number;
+  readonly makers: readonly FundedAccount[];
+  readonly takers: readonly FundedAccount[];
+  readonly targets: () => readonly LoadTarget[];
+  readonly finalHeight: () => number;
+  readonly key: SealingKey;
+  readonly suite: Sealer;
+}
+
+const REQUEST_DEADLINE_MS = 5_000;
+const QUOTE_INTERVAL_MS = 250;
+const TAKE_INTERVAL_MS = 1_000;
+const PAY_INTERVAL_MS = 2_000;
+const LATE_MS_MAX = 1_000;
+const LAYERS = 4;
+/** Between layers, in ticks. */
+const SPACING = 5;
+const SIZES = { quote: 20_000, step: 500, steps: 16, order: 4_000 } as const;
+const EXPIRES_AFTER = 200;
+/** A maker that is not heard of for so many heights has no orders left. */
+const SILENCE_HEIGHTS = 100;
+/** L3: a long fault loses more transactions than the window of nonces forgives, and a validator that is behind tells an old nonce. */
+const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld", "nonceReplayed"]);
+
+/** Opens the markets, and gives every trader a subaccount with money. Throws CommandFailure "liveness" where that does not happen. */
+export async function openMarkets({ files, markets, makers, takers, targets, suite }: MarketTrafficOptions): Promise<void> {
+  const chainId = chainIdOf(files.genesis);
+  const rpc = rpcOf(targets, 0);
+  const send = (who: FundedAccount, operations: readonly Operation[]): Promise<void> =>
+    retryAfterStandstill(async () => {
+      const result = await createTrader({ rpc, chainId, account: accountOf(who), suite }).send(operations);
+      if (!isDone(result)) throw new CommandFailure("liveness", `a trader cannot begin: ${JSON.stringify(result)}`);
+    });
+  const numbers = Array.from({ length: markets }, (_, index) => index + 1);
+  await send(files.issuer, [
+    encodeMarketOperation({ type: "assetAdmit", asset: FEE_ASSET, grainDigits: 0, unit: UNIT }),
+    ...numbers.flatMap((market) => [
+      encodeMarketOperation({ type: "assetAdmit", asset: baseAssetOf(market), grainDigits: 0, unit: 0 }),
+      encodeMarketOperation({ type: "marketOpen", market, base: baseAssetOf(market), quote: FEE_ASSET, lot: LOT, tickValue: TICK_VALUE }),
+    ]),
+  ]);
+  const assets = [FEE_ASSET, ...numbers.map(baseAssetOf)];
+  const money = assets.map((asset) => deposit({ asset, grains: DEPOSIT }));
+  await Promise.all([...makers, ...takers].map((who) => send(who, [openSubaccount(), ...money])));
+}
+
+/** Also where an earlier run of the same network has begun already. */
+const isDone = (result: TradeResult): boolean =>
+  result.type === "executed" && result.status.operationCodeNames.every((name) => DONE.has(name));
+const DONE: ReadonlySet<string> = new Set(["ok", "assetAdmitted", "marketNumberWrong", "subaccountExists"]);
+
+const accountOf = ({ account: id, seed }: FundedAccount): Account => ({ id, sign: createEd25519Signer(seed) });
+
+function rpcOf(targets: () => readonly LoadTarget[], index: number): Rpc {
+  const serving = targets();
+  const target = serving[index % serving.length];
+  if (target === undefined) throw new CommandFailure("liveness", "no validator serves");
+  return createRpc({ baseUrl: target.rpc, deadlineMs: REQUEST_DEADLINE_MS });
+}
+
+export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffic {
+  const { files, markets, makers, takers, targets, finalHeight } = options;
+  const chainId = chainIdOf(files.genesis);
+  const tally = createMarketTally();
+  const pace = quotePaceOf(options);
+  const walks = Array.from({ length: markets }, () => createRandomWalk(FIRST_PRICE));
+  const prices = walks.map(() => FIRST_PRICE);
+  const ending = new AbortController();
+  const running: Promise<void>[] = [];
+
+  /** By a schedule, so that a slow answer lowers no rate; what is more than a second late is left out. */
+  async function repeat(intervalMs: number, act: () => Promise<void>): Promise<void> {
+    for (let dueMs = runningMs(); !ending.signal.aborted; ) {
+      await act();
+      dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), runningMs() - LATE_MS_MAX);
+      await pause(Math.max(0, dueMs - runningMs()), ending.signal);
+    }
+  }
+
+  /** While no validator serves, nothing is sent. */
+  async function submit(trader: Trader, { bytes, sent, orders }: Submission): Promise<void> {
+    if (targets().length === 0) return;
+    tally.noteSent(sent, runningMs());
+    const rpc = rpcOf(targets, trader.index);
+    const answer = await rpc.submit(bytes, { signal: ending.signal });
+    if (answer.ok) tally.counters.orders += orders;
+    else if (answer.failure.type === "refused" && NONCE_REFUSALS.has(answer.failure.code)) await askNonce(trader, rpc);
+  }
+
+  async function askNonce(trader: Trader, rpc: Rpc): Promise<void> {
+    const shown = await rpc.account({ account: trader.account.id, asset: FEE_ASSET }, { signal: ending.signal });
+    const nonces = shown.ok ? shown.value.nonces : undefined;
+    if (nonces !== undefined) trader.nonce = (nonces.used.at(-1) ?? nonces.base - 1) + 1;
+  }
+
+  function signed(account: Account, nonce: number, operations: readonly Operation[]): PreparedTransaction {
+    const expiryHeight = Height.of(finalHeight() + EXPIRES_AFTER);
+    const made = signOpen({ account, chainId, nonce, expiryHeight, operations, feeMax: feeIn(files, operations.length) });
+    assert(made.ok, "what traders send can be signed");
+    return made.transaction;
+  }
+
+  function startMaker(who: FundedAccount, maker: number): Promise<void> {
+    const trader = traderOf(who, maker);
+    return repeat(pace.intervalMs, () => {
+      const nonce = trader.nonce++;
+      const quotes = prices.flatMap((price, at) => quotesOf({ market: at + 1, price, maker, layers: pace.layers, round: nonce }));
+      const { bytes, hash } = signed(trader.account, nonce, [
+        cancelAfter({ height: Height.of(finalHeight() + SILENCE_HEIGHTS) }),
+        ...quotes,
+      ]);
+      return submit(trader, { bytes, sent: { type: "quotes", hash }, orders: 2 * quotes.length });
+    });
+  }
+
+  /** It also pays now and then, so that the wait for a trade can be held against that for a transfer. */
+  function startTaker(who: FundedAccount, index: number): readonly Promise<void>[] {
+    const trader = traderOf(who, index);
+    const { account } = trader;
+    const take = async (): Promise<void> => {
+      const id = trader.nonce++;
+      const market = 1 + Math.floor(Math.random() * markets);
+      const side = Math.random() < 0.5 ? "buy" : "sell";
+      const price = Math.round((prices[market - 1] ?? FIRST_PRICE) * (side === "buy" ? 1.01 : 0.99));
+      const size = 1 + SIZES.order + Math.floor(Math.random() * SIZES.order);
+      const operations = [placeOrder({ market, side, price, size, id, mode: "immediateOrCancel" })];
+      const terms = {
+        gasLimit: GAS_LIMIT,
+        sizeClass: 0,
+        fee: Number(feeIn(files, GAS_LIMIT)),
+        expiryHeight: Height.of(finalHeight() + EXPIRES_AFTER),
+      };
+      const sealed = sealTransaction({ account, chainId, key: options.key, suite: options.suite, nonce: id, operations, ...terms });
+      if (sealed.ok) await submit(trader, { bytes: sealed.transaction.bytes, sent: { type: "order", owner: account.id, id }, orders: 1 });
+    };
+    const pay = (): Promise<void> => {
+      const { bytes, hash } = signed(account, trader.nonce++, [transfer({ to: files.issuer.account, asset: FEE_ASSET, amount: 1n })]);
+      return submit(trader, { bytes, sent: { type: "transfer", hash }, orders: 0 });
+    };
+    return [repeat(TAKE_INTERVAL_MS, take), repeat(PAY_INTERVAL_MS, pay)];
+  }
+
+  async function listen(baseUrl: string, from: Height): Promise<void> {
+    const events = followEvents({ baseUrl, from, types: ["fill", "receipt"], signal: ending.signal });
+    for await (const event of events) tally.noteEvent(event, runningMs());
+  }
+
+  return {
+    tally,
+    start() {
+      const walk = setInterval(() => {
+        for (const [at, next] of walks.entries()) prices[at] = next();
+      }, QUOTE_INTERVAL_MS);
+      ending.signal.addEventListener("abort", () => clearInterval(walk), { once: true });
+      running.push(...makers.map(startMaker), ...takers.flatMap(startTaker));
+    },
+    count() {
+      const [witness] = targets();
+      if (witness !== undefined) running.push(listen(witness.rpc, Height.of(finalHeight() + 1)));
+    },
+    async stop() {
+      ending.abort();
+      await Promise.allSettled(running);
+    },
+  };
+}
+
+/** X28 */
+const GAS_LIMIT = 3;
+
+interface Trader {
+  readonly account: Account;
+  /** Chooses the validator that it turns to. */
+  readonly index: number;
+  /** Of its next transaction. */
+  nonce: number;
+}
+
+interface Submission {
+  readonly bytes: Uint8Array;
+  readonly sent: Sent;
+  readonly orders: number;
+}
+
+/** Opening its subaccount took one nonce. */
+const traderOf = (who: FundedAccount, index: number): Trader => ({ account: accountOf(who), index, nonce: who.firstNonce + 1 });
+
+const feeIn = ({ genesis }: NetworkFiles, gasLimit: number): bigint => BigInt(feeFor(genesis.parameters, { gasLimit }));
+
+function quotePaceOf({ quotes, markets, makers }: MarketTrafficOptions): { readonly layers: number; readonly intervalMs: number } {
+  if (quotes === 0) return { layers: LAYERS, intervalMs: QUOTE_INTERVAL_MS };
+  const books = markets * makers.length;
+  const layers = Math.min(QUOTE_LAYERS, Math.ceil((quotes * QUOTE_INTERVAL_MS) / 1_000 / books));
+  return { layers, intervalMs: (1_000 * books * layers) / quotes };
+}
+
+/** Makers stand beside each other, layer by layer. Sizes change with each round, so that every quote moves both of its orders. */
+function quotesOf({
+  market,
+  price,
+  maker,
+  layers,
+  round,
+}: Readonly<Record<"market" | "price" | "maker" | "layers" | "round", number>>): readonly Operation[] {
+  return Array.from({ length: layers }, (_, layer) => {
+    const distance = 1 + maker + SPACING * layer;
+    const size = SIZES.quote + SIZES.step * ((round + 3 * layer + 5 * maker) % SIZES.steps);
+    return quoteLayer({
+      market,
+      layer,
+      bid: { price: price - distance, size },
+      ask: { price: price + distance, size },
+      number: Date.now(),
+    });
+  });
+}
+
+function pause(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, ms);
+    signal.addEventListener("abort", end, { once: true });
+    if (signal.aborted) end();
+  });
+}

@@ -1,0 +1,156 @@
+/** Markets of a testnet, with its own traders, and beside them somebody who does what docs/trading.md says, word by word. */
+
+import { execFile, spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import t, { type Test } from "tap";
+import { perform } from "../../../client/dashboard/proof/trading.ts";
+import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../../client/index.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { checkTrading } from "../../../test/testnet/dashboard_journeys.ts";
+import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
+import { fromHex } from "../../../types/bytes.ts";
+
+t.setTimeout(240_000);
+
+const PAGE = readFileSync(join(PROJECT_ROOT, "docs", "trading.md"), "utf8");
+const CLIENT = pathToFileURL(join(PROJECT_ROOT, "client", "index.ts")).href;
+
+interface Told {
+  readonly type: string;
+  readonly rpc?: string;
+  readonly address?: string;
+}
+
+/** What the script prints, wherever it lies. Rejects where it fails. */
+function run(script: string, words: readonly string[], own: NodeJS.ProcessEnv): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const options = { cwd: PROJECT_ROOT, env: { ...process.env, ...own }, timeout: 60_000 };
+    const [first = "", ...rest] = scriptArgs(OWN_RUNTIME, script, words);
+    const args = OWN_RUNTIME === "deno" ? [first, "--config", join(PROJECT_ROOT, "deno.json"), ...rest] : [first, ...rest];
+    execFile(process.execPath, args, options, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout);
+      else reject(new Error(`${script} ${words.join(" ")}: ${stdout}${stderr}`));
+    });
+  });
+}
+
+t.test("testnet: --markets, traders trade, a bot of the manual as well, and no money is missing", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "sealstone-trading-"));
+  t.teardown(() => rmSync(folder, { recursive: true, force: true }));
+  const data = join(folder, "venue");
+  const options = ["--json", "--validators", "1", "--markets", "1", "--makers", "1", "--takers", "1", "--data", data];
+  const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", options);
+  const testnet = spawn(command, args, { cwd: PROJECT_ROOT, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "ignore"] });
+  t.teardown(() => testnet.kill("SIGKILL"));
+  const reported: Told[] = [];
+  createInterface({ input: testnet.stdout }).on("line", (line) => reported.push(JSON.parse(line) as Told));
+  const ended = new Promise((resolve) => testnet.on("close", resolve));
+
+  const urlOf = () => reported.find(({ type }) => type === "ready")?.rpc;
+  const isTrading = async (): Promise<boolean> => {
+    const book = await createRpc({ baseUrl: urlOf() ?? "http://127.0.0.1:0", deadlineMs: 5_000 }).book({ market: 1 });
+    return book.ok && book.value.bids.length > 0;
+  };
+  while (urlOf() === undefined || !(await isTrading())) await pause(200);
+
+  const { accounts } = JSON.parse(readFileSync(join(data, "accounts.json"), "utf8")) as {
+    readonly accounts: readonly { readonly seed: string }[];
+  };
+  const own = { SEALSTONE_NODE: urlOf(), SEALSTONE_SEED: accounts[0]?.seed };
+
+  const [, program = ""] = /```js\n([\s\S]*?)```/.exec(PAGE) ?? [];
+  const bot = join(folder, "bot.mjs");
+  writeFileSync(bot, program.replace('"sealstone"', JSON.stringify(CLIENT)));
+  t.match(await run(bot, [], own), /^height \d+: ok, ok\nheight \d+: ok\nheight \d+: ok\nbought \d+ at \d+\nproven\n$/);
+
+  await t.test("the trade page: a first deposit that fails", (t) => checkFirstDeposit(t, urlOf() ?? "", accounts[4]?.seed ?? ""));
+
+  // What the commands print is the same on both, and each takes a second to start.
+  if (OWN_RUNTIME === "node") await checkCommands(t, own);
+  if (OWN_RUNTIME === "node") await checkAgent(t, { url: urlOf() ?? "", seeds: accounts.map(({ seed }) => seed) });
+  const address = reported.find(({ type }) => type === "dashboard")?.address ?? "";
+  await t.test("the dashboard: a sealed order, its trade and the proof of it", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, (t) =>
+    checkTrading(t, { address, seed: own.SEALSTONE_SEED ?? "" }),
+  );
+
+  // Not by its handle: Deno would give the signal as its end, whatever it does.
+  process.kill(testnet.pid ?? 0, "SIGINT");
+  t.equal(await ended, 0);
+  t.match(reported.at(-1), {
+    type: "summary",
+    ok: true,
+    markets: {
+      conserved: true,
+      fills: Number,
+      orders: Number,
+      quotesPerSecond: /^[1-9]/,
+      medianMs: { quote: Number },
+    },
+  });
+});
+
+/** By the code that the page runs, for an account that has never traded. */
+async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promise<void> {
+  const rpc = createRpc({ baseUrl, deadlineMs: 10_000 });
+  const [genesis, account] = [await rpc.genesis(), accountFromSeed(fromHex(seed))];
+  if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
+  const deposit = (grains: number) => perform({ type: "deposit", seed, asset: 1, grains }, { rpc, chainId: genesis.value.chainId });
+  const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });
+  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: "refused: the account has less than this" });
+  t.match(await subaccount(), { ok: false, failure: { code: "notFound" } }, "no subaccount is paid for");
+  t.match(await deposit(5), { isDone: true });
+  t.match(await subaccount(), { ok: true }, "the next deposit opens it");
+}
+
+async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
+  const typed = PAGE.split("\n").flatMap((line) => /^sealstone ([^#]+)/.exec(line)?.[1]?.trim() ?? []);
+  const expected: readonly (readonly [start: string, printed: RegExp])[] = [
+    ["markets", /open\n/],
+    ["deposit", /^ok at height/],
+    ["book", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["place buy", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
+    ["fills --prove", /bought 2000 at \d+ {2}proven\n/],
+    ["place buy", /^ok at height \d+; order \d+ is open, 0 filled/],
+    ["orders", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
+    ["cancel", /^ok at height/],
+    ["withdraw", /^ok at height/],
+  ];
+  t.equal(typed.length, expected.length);
+  for (const [index, [start, printed]] of expected.entries()) {
+    const line = typed[index] ?? "";
+    t.ok(line.startsWith(start));
+    t.match(await run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(/\s+/), own), printed, line);
+  }
+  const tooMuch = run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["withdraw", "--asset", "1", "--grains", "999999999999999"], own);
+  await t.rejects(tooMuch, { message: /freeTooLow at height \d+\nThe subaccount has less free than this needs\. Deposit/ });
+  const stranger = { ...own, SEALSTONE_SEED: "11".repeat(32) };
+  await t.rejects(run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["cancel"], stranger), { message: /is not open in asset 1/ });
+  const noAsset = ["deposit", "--subaccount", "5", "--asset", "99", "--grains", "1"];
+  await t.rejects(
+    run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), noAsset, own),
+    { message: /linkedOperationFailed, assetNotAdmitted/ },
+    "no subaccount is paid for",
+  );
+}
+
+/** X10: the second account trades for the first one, which has money in its subaccount. */
+async function checkAgent(t: Test, { url, seeds }: { readonly url: string; readonly seeds: readonly string[] }): Promise<void> {
+  const rpc = createRpc({ baseUrl: url, deadlineMs: 30_000 });
+  const [owner, agent] = seeds.slice(0, 2).map((seed) => accountFromSeed(fromHex(seed)));
+  const chain = await rpc.genesis();
+  if (!chain.ok || owner === undefined || agent === undefined) throw new Error("a testnet answers, and has accounts");
+  const { chainId } = chain.value;
+  await createTrader({ rpc, chainId, account: agent }).send([serve({ owner: owner.id })]);
+  await createTrader({ rpc, chainId, account: owner }).send([setAgent({ key: agent.id, rights: "trade" })]);
+  const sealstone = (line: string) =>
+    run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
+  t.match(await sealstone("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"), /; order 77 is open, 0 filled/);
+  t.match(await sealstone("orders"), /77 +1 +buy +2000 +9000\n$/);
+  await createTrader({ rpc, chainId, account: agent }).send([cancelAllOrders({})]);
+}

@@ -1,0 +1,288 @@
+/** The change of epochs again, from E1 to E4, E15, E16, E19 and E41 to E44, for seats of equal weight. Shares no code with `engine/replica/epochs/`. Whether the next set has its
+ *  shares it asks a key generation of its own, which is the shipped one. */
+
+import { validatorSetContext } from "../../../crypto/hashes.ts";
+import type { EpochState } from "../../../engine/replica/epochs/epoch_state.ts";
+import type { Custody, Keygen } from "../../../engine/sealing/keygen/interface.ts";
+import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
+import type { SignedSeatAnswer } from "../../../types/members/member_request.ts";
+import type { AdmissionVote, Member, MembersParameters } from "../../../types/members/members.ts";
+import { type Validator, type ValidatorSet, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { KeyModel } from "./key_model.ts";
+
+type Seats = readonly Validator[];
+
+/** One seat less, one more, or one for another. Tried in ascending order of `turn`. */
+interface Wish {
+  readonly member: AccountId;
+  readonly turn: readonly [rank: number, sinceMs: number];
+  /** Undefined: it goes. */
+  readonly seat: Validator | undefined;
+  readonly isAbsence?: boolean;
+}
+
+interface SetSelection {
+  readonly next: ValidatorSetContext;
+  readonly timeMs: TimestampMs;
+  readonly newcomers: readonly ValidatorIndex[];
+  readonly answered: Set<string>;
+  /** E43: of all void selections in a row before it. */
+  down: Seats;
+  readyHeight: Height | undefined;
+}
+
+/** E43: who has done its part in a selection that is void, and who has not. */
+interface Lesson {
+  readonly proven: Seats;
+  readonly down: Seats;
+}
+
+/** E3. */
+const SEALED_HEIGHTS = 16;
+
+export class EpochModel {
+  present: ValidatorSetContext;
+  readonly #parameters: MembersParameters;
+  readonly #keygen: Keygen | undefined;
+  readonly #custody: Custody | undefined;
+  /** Undefined: epoch rules 1. */
+  #key: KeyModel | undefined;
+  #hasSelected = false;
+  #start: Pick<EpochState, "startHeight" | "startView" | "startMs" | "newcomers">;
+  #cut: SetSelection | undefined;
+  /** Until when. */
+  #passedOver = new Map<AccountId, TimestampMs>();
+  #retryMs = TimestampMs.of(0);
+
+  constructor(
+    first: { readonly set: ValidatorSet; readonly timeMs: TimestampMs },
+    parameters: MembersParameters,
+    keygen: Keygen | undefined,
+  ) {
+    this.present = validatorSetContext(first.set);
+    this.#parameters = parameters;
+    this.#keygen = keygen;
+    this.#custody = keygen?.custody;
+    this.#start = { startHeight: Height.ZERO, startView: 0, startMs: first.timeMs, newcomers: [] };
+  }
+
+  get waiting(): Seats {
+    return this.#cut?.next.set.validators ?? [];
+  }
+
+  get state(): Omit<EpochState, "custody"> {
+    const cut = this.#cut;
+    const down = this.present.set.validators.flatMap((seat) => (hasKey(cut?.down ?? [], seat) ? [seat.ed25519PublicKey] : [])).sort();
+    const absent = [...this.#passedOver].map(([member, untilMs]) => ({ member, untilMs }));
+    return {
+      ...{ ...this.#start, set: this.present.set, retryMs: this.#retryMs },
+      cut: cut && { timeMs: cut.timeMs, nextSet: cut.next.set, answered: [...cut.answered].sort(), down, readyHeight: cut.readyHeight },
+      absent: absent.sort((left, right) => (left.member < right.member ? -1 : 1)),
+      ...(this.#key && { rules2: { fromHeight: Height.of(this.#parameters.epochRules2FromHeight ?? 0), keyHolders: this.#key.state } }),
+    };
+  }
+
+  /** E41: before the block's answers. */
+  begin({ height }: BlockHeader): void {
+    if (height < (this.#parameters.epochRules2FromHeight ?? Number.POSITIVE_INFINITY)) return;
+    this.#key ??= new KeyModel({ isKnown: this.#keygen === undefined || !this.#hasSelected });
+  }
+
+  /** E2: does it count? */
+  answer({ answer: { epoch, nextSetHash, cutMs, key } }: SignedSeatAnswer): boolean {
+    const cut = this.#cut;
+    if (cut?.next.hash !== nextSetHash || cut.timeMs !== cutMs || cut.next.set.epoch !== epoch) return false;
+    const isAwaited = this.#silent().some(({ ed25519PublicKey }) => ed25519PublicKey === key);
+    if (isAwaited) cut.answered.add(key);
+    return isAwaited;
+  }
+
+  /** After the block's answers. `members`: before the block. */
+  take(header: BlockHeader, members: readonly Member[]): void {
+    const { height, view, timeMs } = header;
+    if (isClosing(header) && this.#cut !== undefined) {
+      this.#key?.close({
+        next: this.waiting,
+        status: this.#keygen?.status,
+        present: this.present.set.validators,
+        isDealt: this.#isDealt(),
+      });
+      this.present = this.#cut.next;
+      this.#start = { startHeight: height, startView: view, startMs: timeMs, newcomers: this.#cut.newcomers };
+      this.#cut = undefined;
+      return this.#custody?.takeOver(height);
+    }
+    const isLate = this.#cut !== undefined && timeMs - this.#cut.timeMs >= this.#parameters.answerMs;
+    if (isLate && this.#cut?.readyHeight === undefined && !this.#isProven()) this.#giveUp(this.#silent(), timeMs, members);
+    if (timeMs >= this.#retryMs) this.#cut ??= this.#cutAt(timeMs, members);
+    const cut = this.#cut;
+    if (cut?.readyHeight !== undefined) return;
+    if (cut === undefined || !this.#isProven()) return this.#custody?.abandon();
+    if (this.#custody === undefined) cut.readyHeight = height;
+    else this.#handOver(cut, header, members);
+  }
+
+  #handOver(cut: SetSelection, { height, timeMs }: BlockHeader, members: readonly Member[]): void {
+    const [status, isDealt] = [this.#keygen?.status, this.#isDealt()];
+    const isFresh = this.#key?.isSpent({ next: this.waiting, present: this.present.set.validators, status }) === true;
+    const outcome = this.#custody?.handOver({ ...cut, height, timeMs, patienceMs: this.#parameters.answerMs, isFresh });
+    if (outcome?.type === "settled") cut.readyHeight = Height.plus(height, SEALED_HEIGHTS);
+    if (outcome?.type !== "failed") return;
+    const failed = [...outcome.absent];
+    const tried = status?.handover;
+    if (this.#key !== undefined && tried !== undefined) {
+      if (isDealt) this.#key.add(this.waiting, tried);
+      if (!isDealt || tried.phase === "answering") failed.push(...tried.missing, ...(isDealt ? [] : tried.barred));
+    }
+    this.#giveUp(this.#activeValidatorsAt(failed), timeMs, members);
+  }
+
+  /** Does the handover under way deal the present key? */
+  #isDealt(): boolean {
+    return this.#custody?.nextSharing !== undefined;
+  }
+
+  #activeValidatorsAt(places: readonly number[]): Seats {
+    return this.waiting.filter((_, place) => places.includes(place));
+  }
+
+  #newcomers(): Seats {
+    return this.#activeValidatorsAt(this.#cut?.newcomers ?? []);
+  }
+
+  #silent(): Seats {
+    const asked = this.#key === undefined ? this.#newcomers() : this.waiting;
+    const isOpen = this.#cut?.readyHeight === undefined;
+    return asked.filter(({ ed25519PublicKey }) => isOpen && !this.#cut?.answered.has(ed25519PublicKey));
+  }
+
+  /** E2, E42. */
+  #isProven(): boolean {
+    const silent = this.#silent();
+    return !this.#newcomers().some((seat) => silent.includes(seat)) && canDoWithout(this.waiting, silent);
+  }
+
+  #giveUp(silent: Seats, nowMs: TimestampMs, members: readonly Member[]): void {
+    const newcomers = this.#newcomers();
+    const down = silent.filter((seat) => !newcomers.includes(seat));
+    const downBefore = this.#cut?.down ?? [];
+    const lacksProofs = !this.#isProven();
+    const isHopeless = !canDoWithout(this.waiting, down);
+    const untilMs = isHopeless ? nowMs : TimestampMs.of(nowMs + this.#parameters.absentMs);
+    this.#cut = undefined;
+    if (silent.length === 0) {
+      this.#retryMs = untilMs;
+      return;
+    }
+    for (const seat of newcomers) if (silent.includes(seat)) this.#passedOver.set(validatorIndexOf(seat).member, untilMs);
+    for (const [member, ms] of this.#passedOver) {
+      if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
+    }
+    if (this.#key === undefined) return;
+    const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down: [...downBefore, ...down] };
+    this.#cut = this.#cutAt(nowMs, members, lesson);
+    if (lacksProofs) this.#cut ??= this.#removalAt(nowMs, members);
+  }
+
+  /** E43: the convicted go by themselves, and turns count for proofs. */
+  #removalAt(timeMs: TimestampMs, members: readonly Member[]): SetSelection | undefined {
+    const down = this.present.set.validators.filter((seat) =>
+      members.some((row) => row.lostTurns > 0 && isActiveValidator([seat], row.id)),
+    );
+    const convicted = members.filter(({ convictedMs }) => convictedMs > 0);
+    const cut = this.#cutAt(timeMs, convicted, { proven: [], down });
+    const seats = cut?.next.set.validators ?? [];
+    if (cut !== undefined) cut.down = [];
+    for (const seat of seats) if (!hasKey(down, seat)) cut?.answered.add(seat.ed25519PublicKey);
+    return convicted.some((row) => row.isSeated && isJailed(row) && !isActiveValidator(seats, row.id)) ? cut : undefined;
+  }
+
+  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): SetSelection | undefined {
+    const { epoch, validators: present } = this.present.set;
+    const wishes = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
+    wishes.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
+    const down = lesson?.down ?? [];
+    const seats = grant(present, wishes, { seatsMax: this.#parameters.seatsMax, down });
+    const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
+    const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
+    if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
+    const next = validatorSetContext({
+      epoch: Epoch.next(epoch),
+      validators: seats.map((each) => ({ ...each, seat: validatorIndexOf(each) })),
+    });
+    const newcomers = strangersIn(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
+    this.#hasSelected = true;
+    return { next, timeMs, newcomers, answered: new Set(), down, readyHeight: undefined };
+  }
+
+  #wishOf(row: Member, nowMs: number, lesson: Lesson | undefined): Wish | undefined {
+    const { id: member, leavingMs, convictedMs, absentMs } = row;
+    const present = this.present.set.validators;
+    /** When the voice came that made more than two thirds. */
+    const decidedMs = (voices: readonly AdmissionVote[]): number | undefined =>
+      voices
+        .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
+        .sort((left, right) => left.timeMs - right.timeMs)
+        .find((_, before) => 3 * (before + 1) > 2 * present.length)?.timeMs;
+    const goingMs = leavingMs || decidedMs(row.expelling);
+    const isSeated = isActiveValidator(present, member);
+    const seat = { ...row.keys, weight: 1, seat: { member, store: row.store } };
+    const isWelcome = isSeated || (absentMs === 0 && (row.isAdmitted || decidedMs(row.admitting) !== undefined));
+    const waitedMs = this.#passedOver.get(member) ?? 0;
+    const mayCome = isWelcome && goingMs === undefined && !isJailed(row) && nowMs >= waitedMs;
+    const queuedMs = this.#key !== undefined && waitedMs > row.requestedMs ? waitedMs : row.requestedMs;
+    const isTrusted = lesson === undefined || hasKey(lesson.proven, seat);
+    if (mayCome && isTrusted && (!isSeated || strangersIn([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
+    if (!isSeated) return undefined;
+    if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
+    const sinceMs = goingMs ?? absentMs;
+    return sinceMs === 0 ? undefined : { member, turn: [1, sinceMs], seat: undefined, isAbsence: goingMs === undefined };
+  }
+}
+
+/** E15, E16. `present` itself: nothing fits. */
+function grant(present: Seats, wishes: readonly Wish[], { seatsMax, down }: { readonly seatsMax: number; readonly down: Seats }): Seats {
+  let [seats, open] = [present, wishes];
+  function isGranted(...tried: readonly Wish[]): boolean {
+    const next = tried.reduce(withWish, seats);
+    const fits = [
+      next.length >= Math.min(4, present.length) && next.length <= Math.max(seatsMax, present.length),
+      strangersIn(next, present).length <= faults(next) && strangersIn(present, next).length <= faults(present),
+      faults(next) >= faults(present) || !tried.some(({ isAbsence }) => isAbsence),
+      new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey)).size === next.length,
+      canDoWithout(next, down),
+    ].every(Boolean);
+    if (fits) [seats, open] = [next, open.filter((wish) => !tried.includes(wish))];
+    return fits;
+  }
+  for (let before: Seats | undefined; before !== seats; ) {
+    before = seats;
+    for (const wish of open) isGranted(wish);
+    const successor = open.find(({ member }) => !isActiveValidator(present, member));
+    if (successor !== undefined) open.some((wish) => wish.seat === undefined && isGranted(wish, successor));
+  }
+  return seats;
+}
+
+function withWish(seats: Seats, { member, seat }: Wish): Seats {
+  const place = seats.findIndex((each) => validatorIndexOf(each).member === member);
+  return seats.toSpliced(place < 0 ? seats.length : place, 1, ...(seat === undefined ? [] : [seat]));
+}
+
+const faults = (seats: Seats): number => Math.floor((seats.length - 1) / 3);
+const hasKey = (seats: Seats, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
+const canDoWithout = (seats: Seats, down: Seats): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
+const isActiveValidator = (seats: Seats, member: AccountId): boolean => seats.some((seat) => validatorIndexOf(seat).member === member);
+const isJailed = ({ convictedMs, requestedMs }: Member): boolean => convictedMs >= requestedMs;
+const nameOf = (seat: Validator): string =>
+  [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), validatorIndexOf(seat).store].join();
+
+/** Seats whose keys or store the other set lacks. */
+function strangersIn(seats: Seats, others: Seats): Seats {
+  return seats.filter(
+    (seat) =>
+      !others.some((other) => other === seat || (other.ed25519PublicKey === seat.ed25519PublicKey && nameOf(other) === nameOf(seat))),
+  );
+}

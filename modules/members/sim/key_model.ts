@@ -1,0 +1,64 @@
+/** E44 again: who has held a share of the sealing key, and when the next set gets a fresh one. Shares no code with `engine/sealing/keygen/key_holders.ts`. It keeps
+ *  every sharing by itself and counts when it is asked. */
+
+import type { KeygenStatus } from "../../../engine/sealing/keygen/interface.ts";
+import type { KeyHolders } from "../../../engine/sealing/keygen/key_holders.ts";
+import { toHex } from "../../../types/bytes.ts";
+import type { Validator } from "../../../types/votes/validator_set.ts";
+
+type Seats = readonly Validator[];
+
+interface Change {
+  readonly present: Seats;
+  readonly next: Seats;
+  /** Of the present set's key generation; undefined where nothing is sealed. */
+  readonly status: KeygenStatus | undefined;
+}
+
+export class KeyModel {
+  /** False: epoch rules 1 have dealt the key, and nobody knows to whom. */
+  isKnown: boolean;
+  /** All but the present one. */
+  #sharings: (readonly string[])[] = [];
+  #exposed = new Set<string>();
+
+  constructor({ isKnown }: { readonly isKnown: boolean }) {
+    this.isKnown = isKnown;
+  }
+
+  get state(): KeyHolders | undefined {
+    if (!this.isKnown) return undefined;
+    const holders = [...new Set(this.#sharings.flat())].sort().map((id) => ({ id, isExposed: this.#exposed.has(id) }));
+    return { holders, sharingSizeMin: holders.length === 0 ? 0 : Math.min(...this.#sharings.map(({ length }) => length)) };
+  }
+
+  /** The key was dealt to these. */
+  add(seats: Seats, status: KeygenStatus): void {
+    this.#sharings.push(seats.map(nameOf));
+    for (const name of revealedOf(seats, status)) this.#exposed.add(name);
+  }
+
+  isSpent({ present, next, status }: Change): boolean {
+    const sharings = [...this.#sharings, present.map(nameOf)];
+    const gone = sharings.flat().filter((name) => !next.map(nameOf).includes(name));
+    const lost = new Set([...this.#exposed, ...gone, ...revealedOf(present, status)]).size;
+    const isOpened = ({ length }: readonly string[]): boolean =>
+      lost > faults(length) || lost + faults(next.length) >= length - faults(length);
+    return !this.isKnown || sharings.some(isOpened);
+  }
+
+  /** `isDealt`: the next set got shares of the same key. */
+  close({ present, next, status, isDealt }: Change & { readonly isDealt: boolean }): void {
+    if (!isDealt || status === undefined) {
+      [this.isKnown, this.#sharings, this.#exposed] = [true, [], new Set()];
+      return;
+    }
+    this.add(present, status);
+    for (const name of this.#sharings.flat()) if (!next.map(nameOf).includes(name)) this.#exposed.add(name);
+  }
+}
+
+const faults = (count: number): number => Math.ceil(count / 3) - 1;
+const nameOf = (seat: Validator): string => `${seat.ed25519PublicKey}${toHex(seat.sealingPublicKey)}`;
+const revealedOf = (seats: Seats, status: KeygenStatus | undefined): readonly string[] =>
+  (status?.revealed ?? []).map((index) => nameOf(seats[index] as Validator));

@@ -1,0 +1,200 @@
+/** The table of members again, from E13, E14 and E21 to E23, for what scenarios ask: seats by votes, true proofs of keys, a table with room. Shares no code
+ *  with `ledger/` but the numbers of the result codes. */
+
+import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
+import { assert } from "../../../types/assert.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { type AccountId, TimestampMs } from "../../../types/ids.ts";
+import type { Accusation, Report } from "../../../types/members/member_report.ts";
+import type { KeyChange, MemberRequest } from "../../../types/members/member_request.ts";
+import type { LiableSet, MemberTable, SlashRecord } from "../../../types/members/member_table.ts";
+import {
+  type AdmissionVote,
+  ANY_STORE,
+  FIRST_STANDING,
+  type Member,
+  type MemberKeys,
+  type MembersParameters,
+  sharesKey,
+} from "../../../types/members/members.ts";
+import { offenceOf } from "../../../types/votes/evidence.ts";
+import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+
+type Row = { -readonly [Field in keyof Member]: Member[Field] };
+
+/** The sets around one block. */
+export interface ModelValidators {
+  readonly before: ValidatorSetContext;
+  readonly after: ValidatorSetContext;
+  readonly waiting: readonly Validator[];
+}
+
+const NEVER = TimestampMs.of(0);
+const LOST_TURNS_MAX = 8;
+const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
+
+export class MemberModel {
+  readonly #parameters: MembersParameters;
+  /** The hash of the set under which the evidence holds; undefined: it proves nothing. */
+  readonly #provenUnder: (accusation: Accusation) => string | undefined;
+  #rows: Row[] = [];
+  #sets: LiableSet[] = [];
+  readonly #convictions: SlashRecord[] = [];
+  #height = 0;
+  #nowMs = NEVER;
+  /** Of the present set and of the one that waits. */
+  #seats: readonly Validator[] = [];
+
+  constructor(parameters: MembersParameters, provenUnder: (accusation: Accusation) => string | undefined) {
+    assert(parameters.bondMin === undefined, "scenarios give seats by votes");
+    this.#parameters = parameters;
+    this.#provenUnder = provenUnder;
+  }
+
+  get table(): MemberTable {
+    return {
+      members: this.#rows.toSorted((left, right) => (left.id < right.id ? -1 : 1)),
+      sets: this.#sets,
+      convictions: this.#convictions,
+    };
+  }
+
+  begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelValidators): void {
+    [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
+    const { validators } = before.set;
+    if (this.#sets.length === 0) {
+      this.#rows = validators.map((seat) => ({ ...this.#newRow(validatorIndexOf(seat).member, seat), isSeated: true, isAdmitted: true }));
+      this.#sets = [{ hash: before.hash, firstView: parentView + 1, endMs: 0 }];
+    }
+    if (after !== before) {
+      const ended = this.#sets.map((set) => ({ ...set, endMs: set.endMs || timeMs }));
+      this.#sets = [...ended.filter((set) => this.#isLiable(set)), { hash: after.hash, firstView: 0, endMs: 0 }];
+    }
+    const rows = validators.map((seat) => this.#row(validatorIndexOf(seat).member) as Row);
+    for (let lost = parentView + 1; lost < view; lost++) {
+      const row = rows[lost % rows.length] as Row;
+      if (row.lostTurns === 0) row.lostHeight = height;
+      row.lostTurns = Math.min(LOST_TURNS_MAX, row.lostTurns + 1);
+    }
+    Object.assign(rows[proposer] as Row, PRESENT);
+    for (const row of rows) {
+      if (row.lostTurns === LOST_TURNS_MAX && height - row.lostHeight >= this.#parameters.absenceHeights) row.absentMs ||= timeMs;
+    }
+  }
+
+  /** The code of a request whose fee is paid. */
+  request({ sender, operation }: MemberRequest): number {
+    const own = this.#row(sender);
+    if (operation.type === "register") {
+      if (own?.isSeated === true && own.leavingMs === 0) return OP.memberExists;
+      const row = own ?? this.#newRow(sender, operation.keys);
+      const code = this.#changeKeys(row, operation);
+      if (code !== OP.ok) return code;
+      if (own === undefined) this.#rows.push(row);
+      Object.assign(row, { address: operation.address, leavingMs: NEVER, admitting: [] });
+      return code;
+    }
+    if (own === undefined) return OP.memberNotFound;
+    if (operation.type === "rotate") return this.#changeKeys(own, operation);
+    if (operation.type === "approve") return this.#approve(own, operation);
+    if (operation.type === "address") {
+      own.address = operation.address;
+      return OP.ok;
+    }
+    assert(operation.type === "leave", "scenarios ask for nothing else");
+    own.leavingMs = this.#nowMs;
+    return OP.ok;
+  }
+
+  /** Does it count? */
+  report({ key, content }: Report): boolean {
+    if (content.type === "accusation") return this.#convict(content);
+    const row = this.#rows.find(({ keys }) => keys.ed25519PublicKey === key);
+    const isBack = row?.isSeated === false && row.absentMs === content.absentMs && this.#nowMs - row.absentMs >= this.#parameters.absentMs;
+    if (isBack) Object.assign(row, PRESENT);
+    return isBack;
+  }
+
+  end({ before, after }: ModelValidators): void {
+    const seatOfRow = ({ id }: Row): Validator | undefined => after.set.validators.find((seat) => validatorIndexOf(seat).member === id);
+    const moved = this.#rows.filter((row) => row.isSeated !== (seatOfRow(row) !== undefined));
+    const expelled = moved.filter((row) => row.isSeated && this.#areQuorum(row.expelling));
+    for (const row of moved)
+      Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [], expelling: [] });
+    for (const row of this.#rows) {
+      const seat = seatOfRow(row);
+      if (seat === undefined) continue;
+      if (row.requestedMs > row.convictedMs && !this.#isConvicted(seat)) row.convictedMs = 0;
+      if (!before.set.validators.some((old) => sharesKey(old, seat) && validatorIndexOf(old).store === validatorIndexOf(seat).store))
+        Object.assign(row, PRESENT);
+    }
+    this.#rows = this.#rows.filter(
+      ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((seat) => validatorIndexOf(seat).member === id),
+    );
+  }
+
+  #changeKeys(row: Row, { keys, store }: KeyChange): number {
+    if (this.#isConvicted(keys) || this.#rows.some((other) => other !== row && sharesKey(other.keys, keys))) return OP.keyInUse;
+    if (row.convictedMs > 0 && this.#nowMs - row.convictedMs < this.#parameters.jailMs) return OP.memberJailed;
+    Object.assign(row, { keys, store, requestedMs: this.#nowMs }, row.isSeated ? {} : PRESENT);
+    return OP.ok;
+  }
+
+  #approve(own: Row, { member, isExpulsion }: { readonly member: AccountId; readonly isExpulsion: boolean }): number {
+    const about = this.#row(member);
+    if (about === undefined) return OP.memberNotFound;
+    if (!own.isSeated) return OP.notSeated;
+    const side = isExpulsion ? "expelling" : "admitting";
+    const kept = about[side].filter((vote) => vote.member !== own.id && this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
+    about[side] = [...kept, { member: own.id, timeMs: this.#nowMs }].sort((left, right) => (left.member < right.member ? -1 : 1));
+    if (isExpulsion && this.#areQuorum(about.expelling)) about.isAdmitted = false;
+    return OP.ok;
+  }
+
+  #convict(accusation: Accusation): boolean {
+    const { evidence, set } = accusation;
+    const { epoch, view, validator } = offenceOf(evidence);
+    const hash = this.#provenUnder(accusation);
+    const liable = this.#sets.find((each) => each.hash === hash && this.#isLiable(each) && view >= each.firstView);
+    if (liable === undefined) return false;
+    const accused = set.validators[validator] as Validator;
+    const { blsPublicKey, ed25519PublicKey } = accused;
+    const signerOf = (keys: SlashRecord | Validator): string =>
+      evidence.type === "doubleVote" ? toHex(keys.blsPublicKey) : keys.ed25519PublicKey;
+    if (this.#convictions.map(signerOf).includes(signerOf(accused))) return false;
+    const { member } = validatorIndexOf(accused);
+    this.#convictions.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
+    for (const row of this.#rows) {
+      const wasThere = row.id === member && (liable.endMs === 0 || row.sinceMs <= liable.endMs);
+      const held = [row.keys, ...this.#seats.filter((seat) => validatorIndexOf(seat).member === row.id)];
+      if (wasThere || held.some((keys) => sharesKey(keys, accused))) row.convictedMs = this.#nowMs;
+    }
+    return true;
+  }
+
+  #areQuorum(voices: readonly AdmissionVote[]): boolean {
+    const seated = this.#rows.filter(({ isSeated }) => isSeated);
+    return 3 * seated.filter(({ id }) => voices.some(({ member }) => member === id)).length > 2 * seated.length;
+  }
+
+  #isConvicted(keys: MemberKeys): boolean {
+    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
+  }
+
+  #isLiable({ endMs }: LiableSet): boolean {
+    return endMs === 0 || this.#nowMs - endMs < this.#parameters.evidenceMs;
+  }
+
+  #row(id: AccountId): Row | undefined {
+    return this.#rows.find((row) => row.id === id);
+  }
+
+  #newRow(id: AccountId, { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey }: MemberKeys): Row {
+    return {
+      ...{ ...FIRST_STANDING, id, owner: id, keys: { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey } },
+      ...{ store: ANY_STORE, address: "", sinceMs: this.#nowMs, requestedMs: this.#nowMs, leavingMs: NEVER },
+      ...{ isSeated: false, admitting: [], expelling: [] },
+    };
+  }
+}

@@ -1,0 +1,96 @@
+/** What members add to the ledger's model: the codes of requests, answers and reports, and their part of the state root. Seats by votes move no money, so this
+ *  runs after the model, on its receipts. */
+
+import { validateEvidence } from "../../../crypto/evidence.ts";
+import { chainIdOf, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
+import { epochStateCodec } from "../../../engine/replica/epochs/epoch_state.ts";
+import type { Keygen } from "../../../engine/sealing/keygen/interface.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import type { CheckedCluster } from "../../../simulator/checks/checker.ts";
+import type { MembersPlan } from "../../../simulator/scenario/manifest.ts";
+import type { ChainBlock } from "../../../simulator/workload/final_chain.ts";
+import type { ModelReceipt } from "../../../simulator/workload/ledger_model_records.ts";
+import type { Field } from "../../../simulator/workload/ledger_model_root.ts";
+import { TRANSACTION_KINDS } from "../../../types/application.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
+import type { Codec } from "../../../types/codec.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import { reportCodec } from "../../../types/members/member_report.ts";
+import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
+import { memberTableCodec } from "../../../types/members/member_table.ts";
+import { handoverMessageCodec, signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
+import { domainOf } from "../../../types/votes/signing.ts";
+import { EpochModel } from "./epoch_model.ts";
+import { MemberModel } from "./member_model.ts";
+
+export interface MembersSide {
+  /** Of the block's open lane. `receipts`: the ledger model's, which know whether a request has paid. */
+  execute(block: Omit<ChainBlock, "blockHash">, receipts: readonly ModelReceipt[]): readonly ModelReceipt[];
+  /** Of the meta record, after the last block. */
+  fields(): readonly Field[];
+}
+
+export function createMembersSide(given: {
+  readonly plan: MembersPlan;
+  readonly genesis: Genesis;
+  readonly cluster: Pick<CheckedCluster, "bls" | "verifyEd25519" | "chainId">;
+  /** An observer's; undefined where nothing is sealed. */
+  readonly keygen: Keygen | undefined;
+}): MembersSide {
+  const { plan, genesis, cluster, keygen } = given;
+  const { parameters, fromHeight } = plan;
+  const epochs = new EpochModel(
+    { set: { epoch: genesis.epoch, validators: genesis.validators }, timeMs: genesis.timeMs },
+    parameters,
+    keygen,
+  );
+  const members = new MemberModel(parameters, ({ evidence, set }) => {
+    const validators = validatorSetContext(set);
+    const offender = validateEvidence(evidence, { ...cluster, validators, domain: domainOf(cluster.chainId, validators) });
+    return offender === undefined ? undefined : validators.hash;
+  });
+  let hasBegun = false;
+
+  return {
+    execute({ header, transactions }, paid) {
+      const receipts = [...paid];
+      const free = (at: number, code: number): void => void receipts.splice(at, 1, { code, operationCodes: [] });
+      const read = <Value>(...codecs: readonly Codec<Value>[]): readonly (readonly [at: number, Value])[] =>
+        transactions.flatMap(({ bytes }, at) => {
+          const decoded = codecs.find(({ version }) => version === bytes[0])?.decode(bytes);
+          return decoded?.ok === true ? [[at, decoded.value] as const] : [];
+        });
+      const messages = read(signedKeygenMessageCodec, handoverMessageCodec);
+      const verdicts = keygen?.apply({ ...header, messages: messages.map(([, message]) => message) });
+      for (const [turn, [at]] of messages.entries()) free(at, verdicts?.[turn] === "counted" ? 0 : 1);
+      hasBegun = header.height >= (fromHeight ?? 0);
+      if (!hasBegun) return receipts;
+      const before = epochs.present;
+      epochs.begin(header);
+      for (const [at, answer] of read(signedReadinessProofCodec)) free(at, epochs.answer(answer) ? 0 : 1);
+      epochs.take(header, members.table.members);
+      const seats = { before, after: epochs.present, waiting: epochs.waiting };
+      members.begin(header, seats);
+      for (const [at, { bytes }] of transactions.entries()) {
+        const report = bytes[0] === TRANSACTION_KINDS.report ? reportCodec.decode(bytes) : undefined;
+        if (report?.ok === true) free(at, members.report(report.value) ? TRANSACTION_CODES.ok : TRANSACTION_CODES.reportVoid);
+        const signed = bytes[0] === TRANSACTION_KINDS.member ? signedMemberRequestCodec.decode(bytes) : undefined;
+        if (signed?.ok !== true || receipts[at]?.operationCodes.length !== 1) continue;
+        const code = members.request(signed.value.request);
+        receipts[at] = { code: TRANSACTION_CODES[code === OPERATION_CODES.ok ? "ok" : "operationsFailed"], operationCodes: [code] };
+      }
+      members.end(seats);
+      return receipts;
+    },
+    fields() {
+      if (!hasBegun) return [];
+      // E38.
+      const switched = sha256(asciiBytes(`${chainIdOf({ ...genesis, members: parameters })}/${fromHeight}`));
+      return [
+        [60, 4, fromHeight === undefined ? 0 : Number.parseInt(toHex(switched).slice(0, 8), 16) || 1],
+        [64, 32, toHex(sha256(epochStateCodec.encode({ ...epochs.state, custody: keygen?.encode() ?? new Uint8Array(0) })))],
+        [96, 32, toHex(sha256(memberTableCodec.encode(members.table)))],
+      ];
+    },
+  };
+}

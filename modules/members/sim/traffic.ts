@@ -1,0 +1,128 @@
+/** CW5 The owners of members: they ask for the changes that the scenario names, as clients after the others, and know what they are owed. Owners are
+ *  accounts, so they act whatever becomes of their validators. */
+
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import { lastingHonest } from "../../../simulator/scenario/check.ts";
+import type { MemberChange, Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { Fact } from "../../../simulator/trace/facts.ts";
+import { type Actor, feeOf } from "../../../simulator/workload/genesis.ts";
+import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import type { Traffic } from "../../../simulator/workload/traffic.ts";
+import { Height, type StoreId } from "../../../types/ids.ts";
+import {
+  type KeyChange,
+  type MemberOperation,
+  memberRequestSigningBytes,
+  signedMemberRequestCodec,
+} from "../../../types/members/member_request.ts";
+import { ANY_STORE } from "../../../types/members/members.ts";
+
+export interface MemberTraffic {
+  observe(fact: Fact): void;
+  /** Changes that have not come about, though nothing stands in their way. */
+  readonly owed: readonly MemberChange[];
+}
+
+/** The keys of a node with its store or another one, proven for an owner. */
+export type KeyChangeOf = (node: number, owner: Actor["account"], otherStore?: StoreId) => KeyChange;
+
+/** No run gets there. */
+const LATE = Height.of(10_000_000);
+/** No node runs with it. */
+const LOST_STORE = "e".repeat(32) as StoreId;
+const AGAIN_US = 500_000;
+/** E16. */
+const ACTIVE_VALIDATORS_MIN = 4;
+
+/** `addressOf`: where a node listens; simulated nodes have no address. */
+export function startMemberTraffic(
+  scenario: Scenario,
+  { chainId, cast, simulatedClient }: Traffic,
+  keyChangeOf: KeyChangeOf,
+  addressOf?: (node: number) => string,
+): MemberTraffic {
+  const changes = scenario.members?.changes ?? [];
+  const lasting = lastingHonest(scenario);
+  const client = scenario.workload.clients + (scenario.builders?.length ?? 0);
+  const ownerOf = (validator: number): Actor => cast.owners[validator] as Actor;
+  let epoch = 0;
+  let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
+  /** Changes that need voices, from when on these can be given. */
+  const polls: MemberChange[] = [];
+
+  /** A request that was refused, as before the chain has members, is made anew. */
+  function ask(
+    validator: number,
+    operation: MemberOperation,
+    next: { readonly atUs: number; readonly onFinal?: (atUs: number) => void },
+  ): void {
+    const owner = ownerOf(validator);
+    const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax: BigInt(feeOf(1)), operation };
+    const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
+    const onDone = ({ type, atUs }: Outcome): void =>
+      type === "final" ? next.onFinal?.(atUs) : ask(validator, operation, { ...next, atUs: atUs + AGAIN_US });
+    simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: LATE, onDone }, next.atUs);
+  }
+
+  /** Who owns the seat of this node. */
+  const memberAt = (node: number): number => changes.find((change) => change.type === "rotate" && change.to === node)?.validator ?? node;
+
+  function vote({ type, validator }: MemberChange, atUs: number): void {
+    const voice = { type: "approve", member: ownerOf(validator).account, isExpulsion: type === "expel" } as const;
+    for (const node of seats) ask(memberAt(node), voice, { atUs });
+  }
+
+  function begin(change: MemberChange, atUs: number): void {
+    const { validator } = change;
+    const { account } = ownerOf(validator);
+    const poll = (fromUs: number): void => {
+      polls.push(change);
+      vote(change, fromUs);
+    };
+    if (change.type === "rotate" && change.to !== validator && addressOf !== undefined)
+      ask(validator, { type: "address", address: addressOf(change.to) }, { atUs });
+    if (change.type === "rotate") ask(validator, { ...keyChangeOf(change.to, account), type: "rotate" }, { atUs });
+    else if (change.type === "leave") ask(validator, { type: "leave" }, { atUs });
+    else if (change.type === "expel") poll(atUs);
+    else
+      ask(
+        validator,
+        { ...keyChangeOf(validator, account), type: "register", address: addressOf?.(validator) ?? "" },
+        { atUs, onFinal: poll },
+      );
+  }
+
+  function isOwed(change: MemberChange): boolean {
+    const isSeated = seats.includes(change.validator);
+    if (change.type === "join") return !isSeated && lasting.includes(change.validator);
+    if (change.type !== "rotate") return isSeated && seats.length > ACTIVE_VALIDATORS_MIN;
+    // A member whose former keys contradict themselves may be convicted first.
+    const isLoyal = !scenario.byzantine.some(({ validator }) => validator === change.validator);
+    return !named.has(change.to) && lasting.includes(change.to) && isLoyal && !rolledBack.includes(change.validator);
+  }
+
+  const rolledBack = scenario.faults.flatMap(({ action }) => (action.type === "rollback" ? [action.validator] : []));
+  /** Nodes whose store a set has named. */
+  const named = new Set<number>();
+  for (const change of changes) simulatedClient.later(change.atMs * 1_000, () => begin(change, change.atMs * 1_000));
+  // E43: they ask first, so every change of the scenario finds them ahead of it in the queue.
+  for (const validator of scenario.members?.silent ?? []) {
+    ask(validator, { ...keyChangeOf(validator, ownerOf(validator).account, LOST_STORE), type: "rotate" }, { atUs: 0 });
+  }
+
+  return {
+    observe(fact) {
+      for (const { nextSet } of fact.type === "saved" ? (fact.durable.boundaries ?? []) : []) {
+        if (nextSet.epoch <= epoch) continue;
+        epoch = nextSet.epoch;
+        seats = nextSet.validators.map(({ ed25519PublicKey }) => cast.owners.findIndex(({ account }) => account === ed25519PublicKey));
+        for (const [place, { seat }] of nextSet.validators.entries()) if (seat?.store !== ANY_STORE) named.add(seats[place] as number);
+        // Only the voices of the present set count.
+        for (const change of polls) if (isOwed(change)) vote(change, fact.atUs);
+      }
+    },
+    get owed() {
+      return changes.filter(isOwed);
+    },
+  };
+}

@@ -1,0 +1,83 @@
+/** The list with one entry for each height (X59), and the roots of a block's events and receipts that an entry is made of. Shares no code with `ledger/`. */
+
+import { sha256 } from "../../crypto/hashes.ts";
+import { concatBytes, fromHex } from "../../types/bytes.ts";
+import { encodeMarketEvent, type MarketEvent } from "../../types/markets/market_event.ts";
+import type { ModelReceipt } from "./ledger_model_records.ts";
+
+const EVENTS_DEPTH = 24;
+const RECEIPTS_DEPTH = 15;
+const DEPTH = 40;
+const ZERO = new Uint8Array(32);
+
+export interface NamedReceipt extends ModelReceipt {
+  /** Of its transaction. */
+  readonly hash: string;
+}
+
+export class ModelHistory {
+  /** Nodes by level, from the entries up. */
+  readonly #levels: Uint8Array[][] = [[ZERO]];
+
+  /** The next height. */
+  add(events: readonly MarketEvent[], receipts: readonly NamedReceipt[]): void {
+    const eventsRoot = rootOfList(
+      events.map((event) => sha256(encodeMarketEvent(event))),
+      EVENTS_DEPTH,
+    );
+    const receiptsRoot = rootOfList(
+      receipts.map((receipt) => pair(fromHex(receipt.hash), outcomeOf(receipt))),
+      RECEIPTS_DEPTH,
+    );
+    const [entries = []] = this.#levels;
+    let at = entries.push(pair(eventsRoot, receiptsRoot)) - 1;
+    for (let level = 0; (this.#levels[level]?.length ?? 0) > 1; level++) {
+      const nodes = this.#levels[level] as Uint8Array[];
+      at = Math.floor(at / 2);
+      const [left = ZERO, right = emptyAt(level)] = nodes.slice(2 * at, 2 * at + 2);
+      this.#levels[level + 1] ??= [];
+      (this.#levels[level + 1] as Uint8Array[])[at] = pair(left, right);
+    }
+  }
+
+  root(): Uint8Array {
+    const top = this.#levels.length - 1;
+    return withLength(this.#levels[top]?.[0] ?? ZERO, { from: top, depth: DEPTH, count: this.#levels[0]?.length ?? 0 });
+  }
+}
+
+/** Of nodes at the bottom of a tree of this depth. */
+function rootOfList(leaves: readonly Uint8Array[], depth: number): Uint8Array {
+  let [level, from] = [leaves, 0];
+  for (; level.length > 1; from++) {
+    const below = level;
+    level = Array.from({ length: Math.ceil(below.length / 2) }, (_, at) =>
+      pair(below[2 * at] as Uint8Array, below[2 * at + 1] ?? emptyAt(from)),
+    );
+  }
+  return withLength(level[0] ?? ZERO, { from, depth, count: leaves.length });
+}
+
+function withLength(
+  root: Uint8Array,
+  { from, depth, count }: { readonly from: number; readonly depth: number; readonly count: number },
+): Uint8Array {
+  let node = root;
+  for (let level = from; level < depth; level++) node = pair(node, emptyAt(level));
+  const length = new Uint8Array(32);
+  new DataView(length.buffer).setBigUint64(0, BigInt(count), true);
+  return pair(node, length);
+}
+
+/** SHA-256 of the code in two bytes and one byte for each operation's. */
+function outcomeOf({ code, operationCodes }: ModelReceipt): Uint8Array {
+  return sha256(Uint8Array.from([code % 256, code >> 8, ...operationCodes]));
+}
+
+const pair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));
+
+const empty: Uint8Array[] = [ZERO];
+function emptyAt(level: number): Uint8Array {
+  for (let at = empty.length; at <= level; at++) empty.push(pair(empty[at - 1] as Uint8Array, empty[at - 1] as Uint8Array));
+  return empty[level] as Uint8Array;
+}
