@@ -1,6 +1,6 @@
-/** Headers above the last final block, linked by parent. A block is *connected* when its ancestors reach the root; others
- *  wait as orphans. R2 and R4 ask for the state of a body; R7 walks a path and moves the root, each block once.
- *  Never judges a block; who inserts keeps R10's bounds. */
+/** The tree of headers above the last final block. A block is *connected* when its ancestors reach the root; the others wait as orphans.
+ *  It tracks the state of each body (R2, R4) and moves the root along finalized paths (R7). It validates nothing, and callers enforce the
+ *  bounds of R10. */
 
 import { assert } from "../types/assert.ts";
 import type { BlockHeader, EpochEnd, Proposal } from "../types/blocks/block.ts";
@@ -9,8 +9,8 @@ import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Writable } from "../types/writable.ts";
 
-/** Above this many blocks uncertified ones of past views give way. Certified ones always find room, since it takes a quorum to
- *  make one; beyond the execution lag they are empty, so this is memory for headers. */
+/** Above this many blocks, uncertified blocks of past views are evicted. Certified blocks are always kept: each takes a quorum, and
+ *  beyond the execution lag they are empty, so they cost only a header. */
 export const BLOCKS_MAX = 4_096;
 /** Orphans that no certificate names. */
 export const ORPHANS_MAX = 64;
@@ -18,7 +18,7 @@ export const ORPHANS_MAX = 64;
 /** waiting: not yet asked for (orphan). asked: the replica gathers and checks. */
 export type BodyState = "waiting" | "asked" | "valid" | "invalid";
 
-/** What children are checked against: the root or a connected block. */
+/** The root or a connected block, as needed to validate its children. */
 export interface ParentFacts {
   readonly blockHash: BlockHash;
   readonly height: Height;
@@ -59,7 +59,7 @@ export interface BlockTree {
   /** The block's parent is the root or connected, so the block is as well. */
   connect(block: TreeBlock): void;
   orphans(): readonly TreeBlock[];
-  /** Blocks that no certificate was known to name when they were last looked at. */
+  /** Blocks that were uncertified when last checked. */
   doubtful(): readonly TreeBlock[];
   certify(block: TreeBlock): void;
   insert(block: TreeBlock): void;

@@ -1,6 +1,5 @@
-/** Is a certificate what it says? Structure first, one aggregate check last. Never looks at what we already know: the caller
- *  drops known ballots before it pays for a signature.
- *  R3 a quorum by weight; R10 within the set; R13 of this epoch, which the signed bytes contain. */
+/** Validates a certificate: structure first, then one aggregate signature check. Callers drop certificates for known ballots before they
+ *  pay for that check. R3 a quorum by weight; R10 signers within the set; R13 of this epoch, which the signed bytes contain. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import type { Block, BlockHeader, Justification } from "../types/blocks/block.ts";
@@ -44,8 +43,8 @@ export function isCertificateSigned(certificate: Certificate, { domain, validato
   return bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, certificate.ballot), certificate.signature);
 }
 
-/** R1: does the justification name what the header needs: the parent's QC (none over the start of the epoch), and inline the newest TCs of
- *  the skipped views, without a gap, up to the limit? Signatures are not looked at. */
+/** R1: checks the shape of a header's justification, without signatures: the parent's QC (none on the first block of an epoch), and the
+ *  newest TCs of the skipped views, without a gap, up to the limit. */
 export function isJustificationShaped(header: BlockHeader, justification: Justification, start: EpochStart = GENESIS_START): boolean {
   const { parentCertificate, timeoutCertificates } = justification;
   if (header.parentView === start.view) {
@@ -61,7 +60,7 @@ export function isJustificationShaped(header: BlockHeader, justification: Justif
   );
 }
 
-/** What the hash of a certified block does not cover: its proposer's signature and what justifies it. */
+/** Verifies what a certified block's hash does not cover: the proposer's signature and the justification. */
 export function isBlockJustified(block: Block, context: CertificateContext & { readonly verifyEd25519: VerifyEd25519 }): boolean {
   const { header, parentCertificate } = block;
   if (!isJustificationShaped(header, block, context.start) || !isHeaderSigned(block, context)) return false;

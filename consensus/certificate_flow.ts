@@ -1,6 +1,6 @@
-/** Certificates, whether a peer's or our own aggregate: known ones are dropped before verification, new ones are forwarded once
- *  and acted upon. R3 forward once; R6 advance; R10 verified before stored, whatever the view; R11 an invalid one is its
- *  sender's fault. Failure 10: a certificate with our signature on a ballot that we never recorded stops our signing. */
+/** Processes certificates, received or aggregated locally. Known ones are dropped before verification; new ones are forwarded once and
+ *  applied. R3 forward once; R6 advance the view; R10 verify before storing, whatever the view; R11 blame the sender of an invalid one. A
+ *  certificate with our signature on a ballot that we never recorded stops our signing (failure 10). */
 
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
@@ -9,19 +9,19 @@ import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from
 import { emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
 
-/** held: of a ballot that we hold already, or that is of no use any more. */
+/** held: we already have a certificate for this ballot, or it is obsolete. */
 export type Absorbed = "held" | "accepted" | "invalid" | "conflicting";
 
-/** Takes a certificate in. `isAsked`: it belongs to a proposal or answers a request, so old TCs are wanted too. */
+/** Verifies and stores a certificate. `isAsked`: it belongs to a proposal or a response, so old TCs are accepted too. */
 export function absorbCertificate(
   machine: Machine,
   certificate: Certificate,
   source: { readonly from: Sender; readonly isAsked: boolean },
 ): Absorbed {
   const { ballot } = certificate;
-  // An old epoch's certificate is no fault of who relays it, and of no use here (R13).
+  // A certificate of an old epoch is ignored, and its sender is not blamed (R13).
   if (ballot.epoch !== machine.epoch) return "invalid";
-  // Of a ballot that we know we want one certificate, unless another one shows what our key did (R17).
+  // One certificate per ballot is enough, unless a second one shows a signature of ours that we did not record (R17).
   if (isForeignIn(machine, certificate) && !showsOwnSignature(machine, certificate, source.from)) return "invalid";
   const known = machine.certificates.of(ballot.kind, ballot.view);
   if (known !== undefined) return known.ballot.blockHash === ballot.blockHash ? "held" : "conflicting";
@@ -35,7 +35,7 @@ export function absorbCertificate(
   return "accepted";
 }
 
-/** Stops our signing if the certificate holds; a forged one is its sender's fault. */
+/** Stops our signing if the certificate is valid; blames the sender if it is forged. */
 function showsOwnSignature(machine: Machine, certificate: Certificate, from: Sender): boolean {
   const isValid = isCertificateValid(certificate, machine.options);
   if (isValid) noteOwnSignature(machine, certificate.ballot);
@@ -43,7 +43,8 @@ function showsOwnSignature(machine: Machine, certificate: Certificate, from: Sen
   return isValid;
 }
 
-/** Final, or a TC of a view that we left and nobody asked for. The QC of the last final block is of use: proposals need it. */
+/** True for a ballot that is already final, or an unrequested TC of a past view. The QC of the last final block is still needed for
+ *  proposals. */
 function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean {
   const { root } = machine.tree;
   if (ballot.kind === "vote" && ballot.view === root.view) return ballot.blockHash !== root.blockHash;
@@ -84,7 +85,7 @@ function onQuorum(machine: Machine, certificate: Certificate): void {
   else if (block.isConnected) emit(machine, { type: "certified", blockHash: ballot.blockHash, view: ballot.view });
 }
 
-/** A CC stands on a QC, so it moves us as one does; finality follows as soon as the ancestry is held (`finality.ts`). */
+/** A CC implies a QC, so it advances the view as well. Finality follows once the block's ancestors are held (`finality.ts`). */
 function onCommit(machine: Machine, certificate: Certificate): void {
   const { view } = certificate.ballot;
   if (view >= machine.view) enterView(machine, { view: View.next(view), by: "CC", certificate });

@@ -34,7 +34,7 @@ class Core implements Consensus {
     machine.effects = [];
     machine.nowMs = nowMs;
     machine.wallMs = wallMs;
-    // What arrives before the start is as good as lost: peers repeat what matters.
+    // Messages that arrive before the start are dropped; peers resend what is needed.
     if (machine.hasEnded || (!machine.hasStarted && input.type !== "start")) return machine.effects;
     accept(machine, input);
     decide(machine);
@@ -95,7 +95,7 @@ function accept(machine: Machine, input: ConsensusInput): void {
 function onTimer(machine: Machine, timer: ConsensusTimer): void {
   const { pacemaker, nowMs } = machine;
   pacemaker.fired(timer);
-  // Nobody could hear the leader's silence before the view began for us (R16).
+  // The leader cannot be timed out before our startup double-sign check has ended (R16).
   if (timer === "view" && machine.doubleSignCheck.isOver && nowMs >= pacemaker.deadlineMs) machine.shouldTimeOut = true;
   if (timer === "resend" && nowMs >= pacemaker.resendDueMs && isAnythingPending(machine)) {
     askForSignatures(machine);
@@ -103,7 +103,7 @@ function onTimer(machine: Machine, timer: ConsensusTimer): void {
   }
 }
 
-/** R14: nobody can propose or vote before the chain begins, so no time of the view passes either. */
+/** R14: nobody can propose or vote before the genesis time, so the view timer does not run either. */
 function isBeforeGenesis(machine: Machine): boolean {
   if (!machine.isAwaitingGenesis) return false;
   const { root } = machine.tree;

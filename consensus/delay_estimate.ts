@@ -17,7 +17,7 @@ export const NO_ESTIMATE: DelayEstimate = { meanMs: undefined, deviationMs: 0 };
 /** Before anything is measured Δ is this multiple of its lower bound. */
 export const INITIAL_DELTA_FACTOR = 4;
 
-/** Takes one sample in; a negative one (the clock went back) is ignored, one beyond the bounds is cut to them. */
+/** Adds one sample. A negative one (the clock went back) is ignored, and others are clamped to the bounds. */
 export function measureDelay(estimate: DelayEstimate, sampleMs: number, bounds: DelayBounds): DelayEstimate {
   if (sampleMs < 0) return estimate;
   const sample = Math.min(sampleMs, bounds.deltaMsMax);

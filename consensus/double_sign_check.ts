@@ -1,7 +1,7 @@
-/** R16 Hear first: after every start a validator signs nothing until validators that are a quorum together with it have told what they
- *  hold of its signatures, and it is final as far as they have proved. So a store that has forgotten something is noticed before it can
- *  do harm, and what nobody can remember any more lies where nothing is signed. Whoever is asked answers at once, also while it hears itself:
- *  after a failure of all, all wait for each other. */
+/** R16, the startup double-sign check. After every start a validator signs nothing until a quorum, counting itself, has reported which of
+ *  its signatures they hold, and it has finalized as far as they have proved. A store that lost records is thus detected before it can
+ *  cause an equivocation; records that no peer holds any more are in final views, where nothing is signed. A validator answers during its
+ *  own startup check, or a full restart would deadlock. */
 
 import { fromHex } from "../types/bytes.ts";
 import type { Epoch, ValidatorIndex } from "../types/ids.ts";
@@ -16,28 +16,30 @@ import { noteOwnProposal } from "./own_signatures.ts";
 import { castAgain } from "./resend.ts";
 import { onOwnVote } from "./vote_flow.ts";
 
-/** What is known at the start: an observer, and a validator that is a quorum by itself, have nobody to wait for. */
+/** An observer, and a validator that is a quorum by itself, skip the check. */
 export function createDoubleSignCheck({ self, validators, harness }: ConsensusOptions): Machine["doubleSignCheck"] {
   const own = self === undefined ? undefined : validators.set.validators[self]?.weight;
   const isAlone = own === undefined || isQuorum(own, validators.totalWeight);
   return { told: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.isHeard === true };
 }
 
-/** `held` undefined: the validator runs an older release, which cannot tell. It counts as heard, or no cluster could be upgraded one by one. */
+/** `held` is undefined if the peer runs an older release without this check. Its report still counts, or a rolling upgrade would be
+ *  impossible. */
 export function onHeldSignatures(machine: Machine, from: Sender, held: HeldSignatures | undefined): void {
   const { self, doubleSignCheck } = machine;
   if (self === undefined || from.type !== "validator" || (held !== undefined && held.epoch !== ownEpochOf(machine))) return;
-  // The first answer of each is enough, so nobody can make us verify without end. Who could not tell may have been upgraded.
+  // Only the first report of each peer is verified, which bounds the work. A peer that could not report before may have been upgraded
+  // since.
   const hasProof = doubleSignCheck.told.get(from.validator);
   if (hasProof === true || (hasProof === false && held === undefined)) return;
   if (held !== undefined && !verifyHeldSignatures(machine, from, held, self)) return;
   doubleSignCheck.told.set(from.validator, held !== undefined);
 }
 
-/** As it is told: the first epoch goes without its number, as it did when there was no other. */
+/** The epoch as it is sent: the first epoch is left out, for compatibility with releases without epochs. */
 const ownEpochOf = ({ epoch, options }: Machine): Epoch | undefined => (options.start === undefined ? undefined : epoch);
 
-/** Takes everything in; false when a signature is wrong, and then its teller has told nothing. */
+/** Verifies and applies a report. Returns false if a signature is invalid, and the report then does not count. */
 function verifyHeldSignatures(
   machine: Machine,
   from: Sender,
@@ -62,7 +64,8 @@ function verifyHeldSignatures(
   return true;
 }
 
-/** At the end of a step: have we heard enough, and caught up with it? Then the view begins for us now, with what we signed before. */
+/** Ends the check once a quorum has reported and we have caught up with the reports. The view then starts, and earlier signatures are
+ *  resent. */
 export function endDoubleSignCheck(machine: Machine): void {
   const { doubleSignCheck, self, options, pacemaker, nowMs } = machine;
   if (doubleSignCheck.isOver || self === undefined) return;
@@ -72,13 +75,14 @@ export function endDoubleSignCheck(machine: Machine): void {
   }
   if (finalViewOf(machine) < doubleSignCheck.finalView) return;
   doubleSignCheck.isOver = true;
-  // R17: what an operator vouched for was this start. Whatever stops us later is news.
+  // R17: the operator's permission to resume applied to this start only.
   if (machine.stop === undefined) machine.resumption = undefined;
   pacemaker.enterView({ nowMs, isLost: false });
   castAgain(machine);
 }
 
-/** Asks all: once at the start, and again while too few have told, be it to sign or to sign again (R17). Who is linked later tells by itself. */
+/** Requests reports from all validators: once at the start, and again while too few have answered to sign or resume signing (R17). A
+ *  validator that connects later reports unasked. */
 export function askForSignatures(machine: Machine): void {
   const { doubleSignCheck, stop, resumption } = machine;
   const isComingBack = stop !== undefined && resumption !== undefined && resumption.aboveView === undefined;
@@ -87,13 +91,14 @@ export function askForSignatures(machine: Machine): void {
   emit(machine, { type: "askSignatures" });
 }
 
-/** A chain that moves on without us keeps putting the resend timer off; an answer may have been lost all the same. */
+/** Repeats the request on its own schedule: a chain that progresses without us keeps postponing the resend timer, and a response may have
+ *  been lost. */
 export function hearWhenDue(machine: Machine): void {
   if (machine.nowMs - machine.doubleSignCheck.askedAtMs >= machine.options.config.resendMs) askForSignatures(machine);
 }
 
-/** What we hold of a validator's signatures: its votes and proposals above our last final view, and certificates with its signature; with what
- *  proves where we stand. Below that nobody signs any more, so nothing needs to be remembered. */
+/** Our report for a validator: its votes and proposals above our last final view, certificates with its signature, and proof of our
+ *  position. Nothing is signed at or below the final view, so older signatures are not needed. */
 export function heldSignaturesOf(machine: Machine, validator: ValidatorIndex): HeldSignatures {
   const { certificates, votes, seen, admittedBy, finalCertificate, lastSigned } = machine;
   const proposals = seen

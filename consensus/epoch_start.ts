@@ -6,7 +6,7 @@ import { Height, type ValidatorIndex, View } from "../types/ids.ts";
 export interface EpochStart {
   readonly height: Height;
   readonly view: View;
-  /** Seats that the set before did not have: others lead in their place at first, since their links are new. */
+  /** Validators that are new in this set. They are skipped as leaders at first, while their connections come up. */
   readonly newcomers: readonly ValidatorIndex[];
 }
 

@@ -26,7 +26,7 @@ export function finalizeCertified(machine: Machine): void {
   if (unresolved !== undefined) seekAncestry(machine, unresolved);
 }
 
-/** Asks for one missing block by hash; says `behind`, once per CC, when more than that is missing. */
+/** Fetches a single missing ancestor by hash. If more are missing it emits `behind`, once per CC. */
 export function seekAncestry(machine: Machine, certificate: Certificate): void {
   const { blockHash, height, view } = certificate.ballot;
   const { tree } = machine;
@@ -67,7 +67,8 @@ function finalizeBlock(machine: Machine, block: TreeBlock, certificate: Certific
   moveRoot(machine, blocks, { certificate, isRootHeld: block.body === "valid" });
 }
 
-/** E6: what a certificate over the last of these blocks makes final. `tail`: the last of them, if it stands above the closing block. */
+/** E6: the blocks that a certificate over the last of them finalizes, up to the closing block. `tail` is the last block if it is above
+ *  the closing block. */
 export function upToClosing<Block extends { readonly header: BlockHeader }>(
   path: readonly Block[],
 ): { readonly blocks: readonly Block[]; readonly tail: BlockHeader | undefined } {
@@ -107,7 +108,7 @@ function moveRoot(
   connectOrphansOf(machine, root.blockHash);
 }
 
-/** E6: whatever still stands above the closing block. */
+/** E6: abandons all blocks above the closing block. */
 function abandonTails(machine: Machine): void {
   const blockHashes = machine.tree.all().map(({ blockHash }) => blockHash);
   if (blockHashes.length > 0) emit(machine, { type: "abandon", blockHashes });

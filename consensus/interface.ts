@@ -1,5 +1,5 @@
-/** What goes into the consensus core and what comes out. The core is pure: `step(input, moment)` returns effects in order;
- *  `engine/replica/` performs or forwards them. Bodies of blocks are the replica's business: the core sees headers and asks. */
+/** Inputs and effects of the consensus core. The core is pure: `step(input, moment)` returns effects in order, and `engine/replica/`
+ *  performs or forwards them. The core sees only headers and asks the replica to check bodies. */
 
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
 import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
@@ -25,7 +25,7 @@ export type ConsensusInput =
   | { readonly type: "proposal"; readonly from: Sender; readonly proposal: Proposal }
   | { readonly type: "vote"; readonly from: Sender; readonly vote: SignedVote }
   | { readonly type: "certificate"; readonly from: Sender; readonly certificate: Certificate }
-  /** R16: what a validator holds of our signatures; undefined: its release cannot tell. */
+  /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
   | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
   /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
   | { readonly type: "signaturesAsked"; readonly by: ValidatorIndex }
@@ -38,8 +38,8 @@ export type ConsensusInput =
   /** Answer to `build`. `header` undefined: the build failed (R5 at once). */
   | ({ readonly type: "built"; readonly view: View; readonly header: BlockHeader | undefined } & ProposalContents)
   | { readonly type: "timer"; readonly timer: ConsensusTimer }
-  /** Catch-up found the ancestors of a certified block, ascending from a child of one that is held. Their hashes lead to it, so a quorum has
-   *  checked them, whatever stands beside their headers. */
+  /** Catch-up fetched the ancestors of a certified block, ascending from a child of a held block. They are hash-linked to it, so a quorum
+   *  has validated them, whatever justification came with them. */
   | { readonly type: "ancestors"; readonly proposals: readonly Proposal[] }
   /** Catch-up found what is final outside of the tree: headers ascending, the last proven by `certificate` (already verified). `bodyChecked` says when
    *  the body of the last is held. `tail`: the last is a closing block, and the certificate is of this tail block above it (E6). */
@@ -93,9 +93,10 @@ export type ConsensusEffect =
       readonly certificate: Certificate;
       readonly tail?: BlockHeader | undefined;
     }
-  /** A certificate is of a block whose ancestry we lack: catch up, at least to this height. A QC is named when it is repeated: mostly its CC comes. */
+  /** A certificate names a block whose ancestors we lack: catch up to at least this height. A QC triggers this only when it is repeated,
+   *  since its CC usually follows. */
   | { readonly type: "behind"; readonly certificate: Certificate }
-  /** These blocks lost: no descendant of theirs can become final. Bodies may be dropped, transactions return to the pool. */
+  /** These blocks are on a dead fork. Their bodies may be dropped, and their transactions return to the pool. */
   | { readonly type: "abandon"; readonly blockHashes: readonly BlockHash[] }
   | { readonly type: "certified"; readonly blockHash: BlockHash; readonly view: View }
   | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC"; readonly leader: ValidatorIndex }
@@ -111,11 +112,11 @@ export interface ConsensusConfig {
   /** A leader waits this long after entering a view before it proposes, so that blocks fill under load; 0 proposes at once. Read when a view
    *  begins: a driver may change it from view to view. */
   readonly proposeDelayMs: number;
-  /** Interval of repetition while stuck. */
+  /** Interval between resends while there is no progress. */
   readonly resendMs: number;
   /** R15: from this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are. */
   readonly newRulesFromHeight?: Height | undefined;
-  /** E26: how far common heights are apart. */
+  /** E26: the distance between the heights at which every node takes a snapshot. */
   readonly commonHeightsApart: number;
 }
 
@@ -152,31 +153,31 @@ export interface ConsensusOptions {
   readonly verifyEd25519: VerifyEd25519;
   readonly config: ConsensusConfig;
   readonly recovered: RecoveredConsensus;
-  /** R17: an operator vouches that nobody else uses our key now, and wants it to sign again. */
+  /** R17: the operator confirms that no other process uses our key, and asks to resume signing. */
   readonly resumesSigning?: boolean | undefined;
   /** Left out: the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
   readonly harness?: ConsensusHarness;
 }
 
-/** What a test harness may take into its own hands (simulator/twins). A node sets none of it. */
+/** Overrides for test harnesses (simulator/twins). A node sets none of them. */
 export interface ConsensusHarness {
   /** Names the leader of a view whatever the chain says; undefined: the schedule decides. The same for all validators of a run. */
   readonly leaderOf?: (view: View) => ValidatorIndex | undefined;
   /** Another instance signs with our key on purpose, so what it signed does not stop us (failure 10). */
   readonly isKeyShared?: boolean;
-  /** Nobody is there who could tell what he holds of our signatures (R16). */
+  /** Skips the startup double-sign check (R16), because no peer could answer it. */
   readonly isHeard?: boolean;
 }
 
-/** A certificate that is not there yet, and who has done their part. */
+/** A certificate that is still incomplete, and who has voted for it. */
 export interface AwaitedVotes {
   readonly kind: VoteKind;
   readonly view: View;
   readonly from: readonly ValidatorIndex[];
 }
 
-/** For people and RPC: where consensus stands and, when nothing moves, what it waits for. */
+/** The state of consensus for operators and the RPC, with what it waits for when there is no progress. */
 export interface ConsensusStatus {
   readonly epoch: Epoch;
   readonly view: View;
@@ -210,16 +211,16 @@ export interface ConsensusStatus {
   /** R14: what our clock has not reached, where it waits for `genesisTime` or `blockTime`. */
   readonly awaitedTimeMs: TimestampMs | undefined;
   readonly stop: SigningStop | undefined;
-  /** We sign again when the chain is final beyond this view; undefined: nobody asked us to, or too few have told where they stand. */
+  /** Signing resumes when the chain is final beyond this view. Undefined if nobody asked to resume, or too few validators have reported. */
   readonly resumesAbove: View | undefined;
-  /** An operator asked for it, and nothing speaks against it. */
+  /** An operator asked to resume signing, and no conflict has been seen. */
   readonly isResuming: boolean;
 }
 
 export interface Consensus {
   step(input: ConsensusInput, moment: Moment): readonly ConsensusEffect[];
   readonly status: ConsensusStatus;
-  /** Of the status, and cheap. */
+  /** The current view, cheaper than the full status. */
   readonly view: View;
   readonly deltaMs: number;
   /** Who would lead `view` if it came next, as we see it now. */

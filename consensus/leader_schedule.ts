@@ -33,7 +33,7 @@ interface Activity {
   readonly pausedUntil: View;
 }
 
-/** Activity by validator; who is absent has lost nothing. */
+/** Missed views and pauses by validator; a validator without an entry has missed none. */
 export type Pauses = ReadonlyMap<ValidatorIndex, Activity>;
 
 export const NO_PAUSES: Pauses = new Map();
@@ -66,7 +66,7 @@ export function foldPauses(blocks: readonly ScheduleBlock[], validators: Validat
   return pauses;
 }
 
-/** E8: their links are new, and whoever is slow to come up must not cost views. */
+/** E8: new validators start paused, so that a slow start of theirs costs no views. */
 function pausesAtStart({ view, newcomers }: EpochStart, { set }: ValidatorSetContext): Pauses {
   const pausedUntil = View.plus(view, NEWCOMER_ROUNDS * set.validators.length);
   return newcomers.length === 0 ? NO_PAUSES : new Map(newcomers.map((newcomer) => [newcomer, { misses: 0, pausedUntil }]));
@@ -91,7 +91,7 @@ export function leaderOf(view: View, pauses: Pauses, validators: ValidatorSetCon
 
 interface Transition {
   readonly pauses: Pauses;
-  /** What the leaders of the lost views were chosen by. */
+  /** The pauses from which the leaders of the failed views were chosen. */
   readonly known: Pauses;
   readonly previous: ScheduleBlock;
   readonly block: ScheduleBlock;
@@ -111,7 +111,7 @@ function advance({ pauses, known, previous, block }: Transition, validators: Val
   return next;
 }
 
-/** Who sits out `view`: the most often missing first, as long as the others are a quorum. */
+/** The validators that are skipped as leaders in `view`: those with the most misses first, as long as the rest is a quorum. */
 function pausedAt(view: View, pauses: Pauses, validators: ValidatorSetContext): ReadonlySet<ValidatorIndex> {
   const serving = [...pauses].filter(([, activity]) => activity.pausedUntil >= view);
   serving.sort(([left, leftActivity], [right, rightActivity]) => rightActivity.misses - leftActivity.misses || left - right);

@@ -1,6 +1,6 @@
-/** The state that the flows of the consensus core share, and the moves that several of them make: enter a view, want a block,
- *  know the best parent and its leader. Flows take inputs in; `signing.ts` decides what to sign at the end of each step.
- *  R6 any certificate at or above our view moves us; R9 the admitting certificate is recorded on entry. */
+/** The state that the flows of the consensus core share, and their common transitions: entering a view, requesting a block, choosing the
+ *  best parent and its leader. Flows process inputs; `signing.ts` decides what to sign at the end of each step. R6 any certificate at or
+ *  above our view advances it; R9 that certificate is recorded on entry. */
 
 import type { BoundedMap } from "../types/collections/bounded_map.ts";
 import type { BlockHash, Epoch, Height, MonotonicMs, TimestampMs, ValidatorIndex } from "../types/ids.ts";
@@ -20,7 +20,8 @@ import type { SeenProposals } from "./proposal_check.ts";
 import type { RecordGain, Records } from "./records.ts";
 import type { VoteCollector } from "./vote_collector.ts";
 
-/** Blocks wanted by hash at a time, and how far above the highest connected one they may be. Farther up it is for catch-up. */
+/** Bounds on blocks requested by hash: how many at a time, and how far above the highest connected block. Catch-up fetches anything
+ *  higher. */
 export const WANTED_MAX = 64;
 export const WANTED_HEIGHTS_MAX = 32;
 
@@ -42,9 +43,9 @@ export interface BestParent {
 
 /** R16: what a validator waits for before its first signature. */
 export interface DoubleSignCheck {
-  /** Validators that were heard; false: of an older release, which proves nothing. */
+  /** Validators that have reported; false for an older release, whose report carries no proof. */
   readonly told: Map<ValidatorIndex, boolean>;
-  /** Set when enough were heard: the last view that they proved final. */
+  /** Set once a quorum has reported: the highest view that they proved final. */
   finalView: View | undefined;
   askedAtMs: number;
   isOver: boolean;
@@ -88,21 +89,21 @@ export interface Machine {
   stop: SigningStop | undefined;
   /** R17: an operator asked us to sign again; `aboveView`: when the chain is final beyond it. */
   resumption: { aboveView: View | undefined } | undefined;
-  /** R5 at once, for this view. */
+  /** R5: time out of this view at once. */
   shouldTimeOut: boolean;
   /** The build under way: view and parent. */
   building: { readonly view: View; readonly parentHash: BlockHash } | undefined;
   timeoutsAsked: { readonly fromView: View; readonly toView: View } | undefined;
-  /** View of the CC that `behind` was last said for. */
+  /** View of the last CC for which `behind` was emitted. */
   behindView: View;
   bestParent: BestParent | undefined;
-  /** When a laggard was last helped with a certificate. */
+  /** When we last sent a certificate to a lagging validator. */
   helpedAtMs: number;
-  /** When we last asked for what we lack, or lacked nothing. */
+  /** When we last requested missing data, or had none missing. */
   askedAtMs: number;
-  /** Durations are measured with this one. */
+  /** Monotonic time, for durations. */
   nowMs: MonotonicMs;
-  /** R14: blocks are dated by this one, which may jump. */
+  /** R14: wall-clock time, for block timestamps. It may jump. */
   wallMs: TimestampMs;
   effects: ConsensusEffect[];
 }
@@ -128,7 +129,7 @@ export function emit(machine: Machine, effect: ConsensusEffect): void {
   machine.effects.push(effect);
 }
 
-/** R9: adds to a record and hands it out ahead of what it covers. An observer signs nothing and keeps none. */
+/** R9: extends a safety record and emits it for storage before the signature that it covers. An observer keeps no records. */
 export function persist(machine: Machine, view: View, gain: RecordGain): void {
   if (machine.self === undefined) return;
   emit(machine, { type: "persistRecord", record: machine.records.add(view, gain) });
@@ -187,7 +188,7 @@ function findBestParent(machine: Machine): BestParent {
   return fallback ?? overRoot;
 }
 
-/** Leader of the current view as we see it; a proposal is judged by its own parent instead. */
+/** Leader of the current view under our best parent. A proposal is validated against its own parent instead. */
 export function leaderOfView(machine: Machine): ValidatorIndex {
   return leaderUnder(machine, bestParentOf(machine).facts, machine.view);
 }
@@ -229,8 +230,8 @@ export function wantBlock(machine: Machine, block: { readonly blockHash: BlockHa
 /** Too far up to be fetched block by block. */
 export const isFar = ({ tree }: Machine, height: Height): boolean => height - tree.connectedHeight > WANTED_HEIGHTS_MAX;
 
-/** R12: hands evidence out once per offender, until finality passes the fault: one proof is enough, and an offender could
- *  make us verify and store without end. Both signatures were verified by the caller. */
+/** R12: emits evidence once per offender, until the fault's view is final. One proof is enough, and an offender could otherwise make us
+ *  verify and store without limit. The caller has verified both signatures. */
 export function accuse(machine: Machine, evidence: Evidence): void {
   const [offender, view] =
     evidence.type === "doubleVote"

@@ -29,7 +29,7 @@ export function isForeignIn(machine: Machine, { ballot, signers }: Certificate):
   return self !== undefined && Signers.has(signers, self) && lacks(records, finalViewOf(machine), ballot);
 }
 
-/** The same for what storage held, before there is a machine: our records may name certificates with signatures that they lack. */
+/** The same check on stored certificates, before the machine exists: they may carry signatures of ours that the records lack. */
 export function foreignAmong(
   certificates: readonly Certificate[],
   own: { readonly self: ValidatorIndex | undefined; readonly records: Records; readonly finalView: View },
@@ -49,7 +49,7 @@ function stopSigning(machine: Machine, { kind, view }: SigningStop): void {
   if (machine.self === undefined || machine.options.harness?.isKeyShared === true) return;
   const { resumption } = machine;
   if (machine.stop !== undefined) {
-    // Made after we began to wait: the other process still runs, whatever the operator believes.
+    // A signature made after we began to wait shows that the other process is still running.
     if (resumption?.aboveView === undefined || view <= resumption.aboveView) return;
     machine.resumption = undefined;
   }
@@ -57,9 +57,9 @@ function stopSigning(machine: Machine, { kind, view }: SigningStop): void {
   emit(machine, { type: "persistStop", change: { type: "stopped", stop: machine.stop } });
 }
 
-/** R17: the way back. Whoever signed with our key in view s was admitted to it by a certificate of view s - 1 or higher. A quorum signed that, and
- *  shares an honest validator with the quorum of others that answered: it proved a view of s - 1 at least, which moved us there (R6). So s is
- *  at most one above our view now. Once the chain is final beyond that, the records that we lack would be forgotten anyway (R9). */
+/** R17: resumes signing. Whoever signed with our key in view s entered it by a certificate of view s - 1 or higher. Its signers share an
+ *  honest validator with the quorum that reported to us, so a report proved view s - 1 or higher and moved us there (R6). Hence s is at
+ *  most one above our current view. Once the chain is final beyond that, the missing records would have been pruned anyway (R9). */
 export function resumeSigning(machine: Machine): void {
   const { resumption, doubleSignCheck, options } = machine;
   if (machine.stop === undefined || resumption === undefined) return;
@@ -74,7 +74,8 @@ export function resumeSigning(machine: Machine): void {
   emit(machine, { type: "persistStop", change: { type: "resumed" } });
 }
 
-/** The newest certificate with each validator's signature is kept when finality forgets it: it shows a store that began anew. */
+/** Keeps the newest certificate with each validator's signature beyond finality: it exposes a validator that restarted with an empty
+ *  store. */
 export function noteSigners(lastSigned: Map<ValidatorIndex, Certificate>, certificate: Certificate): void {
   const { view } = certificate.ballot;
   for (const signer of Signers.indices(certificate.signers)) {

@@ -12,9 +12,9 @@ import { EXECUTION_LAG_MAX } from "../types/limits.ts";
 import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
 import type { ConsensusConfig, ConsensusTimer } from "./interface.ts";
 
-/** Repetition while stuck slows down to this multiple of its interval. */
+/** The resend interval backs off to this multiple. */
 export const RESEND_BACK_OFF_MAX = 8;
-/** With so many blocks that are not final the heartbeat doubles, and with each further as many, up to this time. */
+/** The heartbeat interval doubles for each run of this many unfinalized blocks, up to the maximum below. */
 export const UNFINAL_HEIGHTS_PACED = EXECUTION_LAG_MAX;
 export const PACED_HEARTBEAT_MS_MAX = 60_000;
 const PROPOSAL_DELTAS = 2;
@@ -27,11 +27,11 @@ export interface Pacemaker {
   noteProposal(nowMs: number): void;
   /** QC of the current view: measures Δ. */
   noteQuorum(nowMs: number): void;
-  /** Something was certified or became final: the heartbeat counts from here and repetition starts over. */
+  /** A block was certified or finalized: restarts the heartbeat and the resend interval. */
   noteProgress(nowMs: number): void;
   /** Heights from the last final block to the highest certified one. */
   setUnfinal(heights: number): void;
-  /** Something was signed or asked for: repetition waits an interval from here. */
+  /** A vote or request was sent: the next resend waits a full interval. */
   noteSent(nowMs: number): void;
   noteResend(nowMs: number): void;
   /** When the leader should propose, and when followers begin to wait for it. */
@@ -53,14 +53,14 @@ export function createPacemaker(config: ConsensusConfig): Pacemaker {
 
 class Clockwork implements Pacemaker {
   enteredAtMs = 0;
-  /** Of the view. */
+  /** Δ for the current view. */
   deltaMs: number;
   consecutiveTimeouts = 0;
   readonly #config: ConsensusConfig;
   readonly #armed = new Map<ConsensusTimer, number>();
   #estimate: DelayEstimate = NO_ESTIMATE;
   #resendRounds = 0;
-  /** Of the view. */
+  /** The proposal delay for the current view. */
   #proposeDelayMs: number;
   #progressAtMs = 0;
   /** The last signature or request, first or repeated. */
@@ -98,7 +98,7 @@ class Clockwork implements Pacemaker {
   noteQuorum(nowMs: number): void {
     if (this.#proposedAtMs === undefined) return;
     const [sampleMs, viewMs] = [nowMs - this.#proposedAtMs, VIEW_DELTAS * this.deltaMs];
-    // A late QC shows that the view was too short, and not by how much: it may have waited for a validator that was away.
+    // A late QC shows that the timeout was too short, but not by how much: it may have waited for a validator that was down.
     if (sampleMs > viewMs && this.#estimate.meanMs === undefined) this.#estimate = { meanMs: this.deltaMs, deviationMs: 0 };
     this.#estimate = measureDelay(this.#estimate, Math.min(sampleMs, viewMs), this.#config);
   }
@@ -121,8 +121,8 @@ class Clockwork implements Pacemaker {
     this.#resendRounds++;
   }
 
-  /** Work makes a proposal due at once, but for the spacing of views under load (proposeDelayMs); an idle chain waits for the
-   *  heartbeat. A view that follows a lost one finds the heartbeat overdue and waits for nothing. */
+  /** With pending work a proposal is due after proposeDelayMs; an idle chain waits for the heartbeat. After a failed view the heartbeat
+   *  is overdue, so there is no wait. */
   get proposalDueMs(): number {
     if (this.#proposedAtMs !== undefined) return this.#proposedAtMs;
     const heartbeatAtMs = Math.max(this.enteredAtMs, this.#progressAtMs + pacedHeartbeatMs(this.#unfinalHeights, this.#config));

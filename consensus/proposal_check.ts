@@ -1,7 +1,6 @@
-/** Is a header one that could ever be voted for (R2)? Cheap checks without a signature, first without context, then against
- *  the parent. Certificates, body and root are judged elsewhere.
- *  R14: time grows by 1 ms at least; how far it may run ahead of our clock is asked only when we vote.
- *  R15: the rules of the protocol are never taken back; whether a block may raise them is asked only when we vote. */
+/** Cheap header checks without signatures (R2): first alone, then against the parent. Certificates, body and root are validated
+ *  elsewhere. R14: time grows by at least 1 ms; its distance from our clock is checked only when we vote. R15: the protocol version never
+ *  decreases; whether a block may raise it is checked only when we vote. */
 
 import { NO_BID } from "../types/blocks/bid.ts";
 import { type BlockHeader, isTail } from "../types/blocks/block.ts";
@@ -29,7 +28,7 @@ export type HeaderFault =
   | "rulesBelowParent"
   | "wrongEnd";
 
-/** What a header says by itself. */
+/** Checks that need only the header. */
 export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoch; readonly count: number }): HeaderFault | undefined {
   if (header.epoch !== rules.epoch) return "wrongEpoch";
   if (header.proposer >= rules.count) return "unknownProposer";
@@ -44,7 +43,7 @@ export function faultOfHeader(header: BlockHeader, rules: { readonly epoch: Epoc
   return undefined;
 }
 
-/** What a header says of its parent. E26 belongs to rules 2: nodes of the first release pass over common heights. */
+/** Checks against the parent. E26 applies only under rules 2: nodes of the first release may skip snapshot heights. */
 export function faultUnderParent(
   header: BlockHeader,
   parent: ParentFacts,
@@ -60,7 +59,7 @@ export function faultUnderParent(
   return isEndUnder(header, parent) ? undefined : "wrongEnd";
 }
 
-/** E5: above a closing block stand tail blocks alone, which say the same as it, and they stand nowhere else. */
+/** E5: only tail blocks may follow a closing block, they repeat its epoch end, and they appear nowhere else. */
 function isEndUnder(header: BlockHeader, parent: ParentFacts): boolean {
   if (parent.end === undefined) return !isTail(header);
   const closingHash = parent.end.closingHash === ZERO_HASH ? parent.blockHash : parent.end.closingHash;
@@ -68,7 +67,7 @@ function isEndUnder(header: BlockHeader, parent: ParentFacts): boolean {
   return isSameEnd && header.executedHeight === parent.executedHeight;
 }
 
-/** R15: what a block of ours at this height follows. */
+/** R15: the protocol rules for a block that we propose at this height. */
 export function rulesOfChild(
   { height, rules }: Pick<ParentFacts, "height" | "rules">,
   newRulesFromHeight: Height | undefined,
@@ -76,15 +75,15 @@ export function rulesOfChild(
   return newRulesFromHeight !== undefined && Height.next(height) >= newRulesFromHeight && rules < SWITCHED_RULES ? SWITCHED_RULES : rules;
 }
 
-/** R14: for how long the block's time is further ahead of our clock than validators may differ; 0: it is not. Who builds on a block that is
- *  ahead has no choice but 1 ms more: where a quorum's clocks were ahead, the chain goes on as soon as they are right again. Genesis is
- *  dated by people, and its time is when the chain begins. */
+/** R14: by how much a block's time exceeds our clock plus the allowed drift; 0 if it does not. A child that is just 1 ms after its parent
+ *  is exempt, because its proposer had no choice: the chain then continues as soon as a quorum's clocks are correct again. The genesis
+ *  time is set by operators and marks the start of the chain. */
 export function earlyByMs(header: BlockHeader, parent: Pick<ParentFacts, "height" | "timeMs">, wallMs: TimestampMs): number {
   const isLeastTime = parent.height !== Height.ZERO && header.timeMs === parent.timeMs + 1;
   return isLeastTime ? 0 : aheadByMs(header.timeMs, wallMs);
 }
 
-/** R14: for how long a time is further ahead of our clock than validators may differ. */
+/** R14: by how much a time exceeds our clock plus the allowed drift. */
 export function aheadByMs(timeMs: TimestampMs, wallMs: TimestampMs): number {
   return Math.max(0, timeMs - BLOCK_TIME_DRIFT_MS_MAX - wallMs);
 }

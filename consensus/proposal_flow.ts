@@ -1,7 +1,7 @@
-/** Proposals and fetched blocks as they come in, cheap checks before signatures (R2). What the proposer signed (the header) can
- *  be held against it; justification and transaction list can be exchanged by whoever passes the proposal on, so a fault
- *  there is the proposer's only when it came from the proposer itself.
- *  R1 justification; R5 an invalid proposal of the leader ends the view; R6 its certificates move us; R12 two headers of one view. */
+/** Processes proposals and fetched blocks, cheap checks before signatures (R2). The proposer signs only the header. A relayer can replace
+ *  the justification or the transaction list, so a fault in those is blamed on the proposer only if the proposer sent it. R1
+ *  justification; R5 an invalid proposal of the leader ends the view; R6 its certificates advance the view; R12 two headers in one view
+ *  are evidence. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { bidHashOf, bodyRootOf, hashHeader, listsRootOf } from "../crypto/hashes.ts";
@@ -16,7 +16,7 @@ import { accuse, emit, finalViewOf, leaderOfView, leaderUnder, type Machine, pen
 import { noteOwnProposal } from "./own_signatures.ts";
 import { faultOfHeader, faultUnderParent } from "./proposal_check.ts";
 
-/** Whose fault a bad proposal is: the signer of the header, or only whoever sent it like this. */
+/** Who is blamed for a bad proposal: the signer of the header, or only its sender. */
 type Fault = "signed" | "sent";
 
 /** `body`: valid when storage held the block because we voted for it. */
@@ -33,7 +33,7 @@ export function onProposal(machine: Machine, from: Sender, proposal: Proposal): 
   if (from.type !== "self" && !isHeaderSigned(proposal, machine.options)) return penalize(machine, from, "invalidSignature");
   if (header.proposer === machine.self && isForeign(machine, from, { blockHash, header })) return;
   if (seen !== undefined) return onSecondProposal(machine, from, { seen, proposal });
-  // Hashing the list costs more than the signature, so strangers' lists are never hashed.
+  // Hashing the list costs more than the signature check, so the list of an unsigned proposal is never hashed.
   const fault = faultOfProposal(machine, proposal);
   if (fault !== undefined) return refuse(machine, from, { proposal, blockHash, fault });
   if (!absorbJustification(machine, from, proposal)) return refuse(machine, from, { proposal, blockHash, fault: "sent" });
@@ -42,8 +42,8 @@ export function onProposal(machine: Machine, from: Sender, proposal: Proposal): 
   insertBlock(machine, { blockHash, proposal, from });
 }
 
-/** A block that we asked for by hash because a certificate names it. The hash covers the header; what stands beside it may have been spoilt by
- *  anybody on the way, and is kept only if it holds. */
+/** Handles a block that we requested by hash because a certificate names it. The hash covers only the header; the signature and
+ *  justification may have been altered in transit, and are kept only if they verify. */
 export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
   const blockHash = hashHeader(header);
@@ -57,16 +57,16 @@ export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposa
   if (header.view > finalViewOf(machine)) insertBlock(machine, { blockHash, proposal: isJustified ? proposal : bare(proposal), from });
 }
 
-/** Takes the parent's certificate in, which may be of use by itself. */
+/** Also stores the parent's certificate, which may be useful by itself. */
 function isParentCertified(machine: Machine, { parentCertificate }: Proposal): boolean {
   if (parentCertificate === undefined) return true;
   return isUsable(absorbCertificate(machine, parentCertificate, { from: { type: "self" }, isAsked: false }));
 }
 
-/** Without what its hash does not cover. A quorum that built on it has seen its justification. */
+/** The proposal without the parts that its hash does not cover. The quorum that built on it has checked its justification. */
 const bare = (proposal: Proposal): Proposal => ({ ...proposal, parentCertificate: undefined, timeoutCertificates: [] });
 
-/** Each stands under the one before it, and the first under a block that we hold; otherwise the rest is of no use. */
+/** Each proposal must extend the previous one, and the first a block that we hold; the rest is ignored otherwise. */
 export function onAncestors(machine: Machine, proposals: readonly Proposal[]): void {
   const { tree } = machine;
   const hashes = proposals.map(({ header }) => hashHeader(header));
@@ -126,8 +126,8 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
   } else wantBlock(machine, { blockHash: header.parentHash, view: header.parentView, height: parentHeightOf(header) });
 }
 
-/** Whoever passes a proposal on may exchange its justification for another of the same ballots, and a known ballot's is not looked at.
- *  What we keep, store and serve carries the certificates that we hold, which are verified. */
+/** A relayer may swap a justification for another one of the same ballots, and known ballots are not verified again. So the proposal that
+ *  we store and serve carries our own verified certificates. */
 function withHeldCertificates(machine: Machine, proposal: Proposal): Proposal {
   const held = (certificate: Certificate): Certificate => {
     const { kind, view, blockHash } = certificate.ballot;
@@ -169,8 +169,8 @@ function connect(machine: Machine, block: TreeBlock): void {
   if (machine.certificates.of("vote", view)?.ballot.blockHash === blockHash) emit(machine, { type: "certified", blockHash, view });
 }
 
-/** R2 against the parent: height, time, executed height, and the leader of the view under that parent. A certified block's
- *  leader was checked by a quorum. The fault of a signed header is its proposer's, and ends the leader's view. */
+/** R2 against the parent: height, time, executed height, and the leader of the view under that parent. A quorum has already checked the
+ *  leader of a certified block. A fault in a signed header is blamed on its proposer and ends the leader's view. */
 function isSoundUnder(machine: Machine, block: TreeBlock, parent: ParentFacts): boolean {
   const { header } = block.proposal;
   const isFaulty = faultUnderParent(header, parent, machine.options.config) !== undefined;
@@ -192,7 +192,7 @@ function penalizeProposer(machine: Machine, from: Sender, header: BlockHeader): 
   if (isFromProposer(from, header)) penalize(machine, from, "invalidProposal");
 }
 
-/** Everything that can be said without a certificate's signature. */
+/** All checks that do not verify a certificate's signature. */
 function faultOfProposal(machine: Machine, proposal: Proposal): Fault | undefined {
   const { header, transactionHashes, lists, bid } = proposal;
   const count = machine.options.validators.set.validators.length;
@@ -211,7 +211,7 @@ function canExtendRoot(machine: Machine, header: BlockHeader): boolean {
   return header.parentView > root.view || (header.parentView === root.view && header.parentHash === root.blockHash);
 }
 
-/** R5: an invalid proposal of this view's leader ends the view at once. One that was spoilt on the way does not. */
+/** R5: an invalid proposal of this view's leader ends the view at once. One that was altered in transit does not. */
 function refuse(
   machine: Machine,
   from: Sender,
@@ -255,9 +255,8 @@ function isFromProposer(from: Sender, header: BlockHeader): boolean {
   return from.type === "validator" && from.validator === header.proposer;
 }
 
-/** R10: above the bounds, the oldest uncertified block of a view that is over is given up for a new one. An orphan that no
- *  certificate names finds room only among its like; everything else finds room, since a view leaves at most one certified
- *  block behind. */
+/** R10: at the bound, evicts the oldest uncertified block of a finished view. An uncertified orphan may only evict other orphans. Any
+ *  other block is always accepted, since a view leaves at most one certified block. */
 function makeRoom(machine: Machine, arriving: TreeBlock): boolean {
   const { tree } = machine;
   const isIdle = ({ isConnected, isCertified }: TreeBlock): boolean => !isConnected && !isCertified;
@@ -267,7 +266,7 @@ function makeRoom(machine: Machine, arriving: TreeBlock): boolean {
   let victim: TreeBlock | undefined;
   for (const block of isOrphanTooMany ? orphans : tree.doubtful()) {
     const { view } = block.proposal.header;
-    // Each certified block is looked at once: the next search passes it over.
+    // Marks certified blocks so that the next search skips them.
     if (machine.certificates.of("vote", view)?.ballot.blockHash === block.blockHash) tree.certify(block);
     else if (view < machine.view && (victim === undefined || view < victim.proposal.header.view)) victim = block;
   }

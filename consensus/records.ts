@@ -1,6 +1,5 @@
-/** R9: what we signed, by view, as it stands on disk. Every change is handed out before the signature that it covers.
- *  A record only ever gains; it is forgotten only when a CC at or above its view was handed out as final.
- *  R13: records of another epoch are no records here. */
+/** R9: the safety records, which say what we signed in each view. Every change is persisted before the signature that it covers. A record
+ *  only grows, and is pruned only after a CC at or above its view was finalized. R13: records of other epochs are ignored. */
 
 import { assert } from "../types/assert.ts";
 import { type BlockHash, type Epoch, type View, ZERO_HASH } from "../types/ids.ts";

@@ -1,5 +1,5 @@
-/** From what storage held to a running state (R9): all records, the highest admitted view, the certificates that the records
- *  name, and the blocks above the final head. R13: records of another epoch take no part. */
+/** Rebuilds the running state from storage (R9): all records, the highest entered view, the certificates that the records name, and the
+ *  blocks above the final head. R13: records of other epochs are ignored. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import { hashHeader } from "../crypto/hashes.ts";
@@ -90,7 +90,7 @@ export function createMachine(options: ConsensusOptions): Machine {
   };
 }
 
-/** The first input: rebuilds the tree, says where we are, and sends again what we signed there. */
+/** Handles the first input: rebuilds the tree, enters the recovered view and resends what we signed in it. */
 export function start(machine: Machine): void {
   assert(!machine.hasStarted, "consensus starts once");
   machine.hasStarted = true;
@@ -98,7 +98,7 @@ export function start(machine: Machine): void {
   machine.pacemaker.noteProgress(machine.nowMs);
   machine.isAwaitingGenesis = machine.tree.root.height === Height.ZERO && aheadByMs(machine.tree.root.timeMs, machine.wallMs) > 0;
   emit(machine, { type: "enteredView", view: machine.view, by: "start", leader: leaderOfView(machine) });
-  // R17: what was found in our own store is remembered like what others show.
+  // R17: a foreign signature found in our own store is persisted like one that a peer shows.
   const { stop } = machine;
   if (stop !== undefined && machine.options.recovered.stop === undefined)
     emit(machine, { type: "persistStop", change: { type: "stopped", stop } });
@@ -120,7 +120,7 @@ function recoverBlocks(machine: Machine): void {
     for (const certificate of timeoutCertificates) absorbCertificate(machine, certificate, { from, isAsked: true });
     const record = machine.records.get(header.view);
     const isKnownValid = record.votedHash === blockHash || record.committedHash === blockHash;
-    // What catch-up brought may have come with any signature: others are told of good ones only.
+    // Blocks from catch-up may carry any signature; only verified ones are reported to others.
     const isRemembered = header.view > machine.view - SEEN_VIEWS_MAX && machine.seen.get(header.view, header.proposer) === undefined;
     if (isRemembered && isHeaderSigned(proposal, machine.options)) {
       machine.seen.put(header.view, header.proposer, { blockHash, signed: { header, signature } });

@@ -1,5 +1,5 @@
-/** Repetition. After a restart (R9) and while stuck (R5) we send again what the records say we signed, byte for byte, with the
- *  certificates that others may lack, and ask again for what is still missing. Nothing is signed here that was not recorded. */
+/** Resending. After a restart (R9) and while there is no progress (R5), we resend what the records say we signed, byte for byte, with the
+ *  certificates that others may lack, and request again what is missing. Nothing unrecorded is signed here. */
 
 import { type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -12,7 +12,7 @@ export const RESENT_COMMITS_MAX = 4;
 /** How far back a commit vote is repeated. It lies well within what the signer remembers (node/driver/signer.ts). */
 export const RESENT_VIEWS_MAX = 512;
 
-/** Is anything of ours unanswered? An idle chain with everything final has nothing to repeat and stays silent. */
+/** True if a vote or request of ours is still outstanding. An idle chain with everything final stays silent. */
 export function isAnythingPending(machine: Machine): boolean {
   const { certificates } = machine;
   const record = machine.records.get(machine.view);
@@ -22,7 +22,7 @@ export function isAnythingPending(machine: Machine): boolean {
   return hasSigned || isUnfinal || isAsking || !machine.doubleSignCheck.isOver || certificates.commits().length > 0;
 }
 
-/** While stuck: everything again. */
+/** Resends everything while there is no progress. */
 export function repeatAll(machine: Machine): void {
   castAgain(machine);
   forwardAgain(machine);
@@ -65,7 +65,7 @@ function proposeAgain(machine: Machine, record: SafetyRecord): void {
   emit(machine, { type: "castProposal", header, blockHash: block.blockHash, justification, transactionHashes, lists, bid });
 }
 
-/** What moved us here, and the highest QC: whoever lacks one of them is stuck behind us. */
+/** Resends the certificate of our current view and the highest QC, which a lagging validator needs. */
 function forwardAgain(machine: Machine): void {
   if (machine.self === undefined) return;
   const { admittedBy } = machine;
@@ -76,8 +76,8 @@ function forwardAgain(machine: Machine): void {
   }
 }
 
-/** A chain that moves on without us keeps putting the resend timer off. What we lack we ask for all the same: whoever was asked first may have
- *  lied, and finality may need our commit votes. */
+/** Requests missing data on its own schedule, since a chain that progresses without us keeps postponing the resend timer. The first peer
+ *  may have lied, and finality may need our commit votes. */
 export function askWhenDue(machine: Machine): void {
   if (machine.nowMs - machine.askedAtMs < machine.options.config.resendMs) return;
   const { certificates, tree, wanted } = machine;

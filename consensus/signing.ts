@@ -12,12 +12,12 @@ import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, pe
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 
-/** A clock that is off is looked at again after so long at most. */
+/** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_LOOK_MS_MAX = 1_000;
 
 /** R4: for every QC whose block is held and valid by now, however far the network has moved on. */
 export function castCommitVotes(machine: Machine): void {
-  // R16: before we may sign they wait, since finality may need them; nobody else would bring them up again.
+  // R16: commit votes stay pending until we may sign, since finality may need them and nothing else would trigger them again.
   if (machine.self !== undefined && !machine.doubleSignCheck.isOver) return;
   for (const view of machine.pendingCommits) {
     const quorum = machine.certificates.of("vote", view);
@@ -64,7 +64,8 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** R15: does the block raise the rules before our operator lets it? Then others decide: a QC or CC of it is as good as any. */
+/** R15: true if the block raises the protocol rules before our configuration allows it. We do not vote for it, but we accept a QC or CC
+ *  for it. */
 function isRaiseRefused(machine: Machine, block: TreeBlock): boolean {
   return block.proposal.header.rules > rulesOfChild(parentOf(machine, block), machine.options.config.newRulesFromHeight);
 }
@@ -76,7 +77,7 @@ export function earlyTimeOf(machine: Machine): TimestampMs | undefined {
   return block.proposal.header.timeMs;
 }
 
-/** When to come back for something that a clock forbids for `earlyMs` more: soon, since the clock may be set right before that. */
+/** When to retry something that is `earlyMs` too early by our clock: soon, since the clock may be corrected before then. */
 export function lookAgainMs({ nowMs }: Machine, earlyMs: number): number {
   return nowMs + Math.min(earlyMs, CLOCK_LOOK_MS_MAX);
 }
@@ -92,7 +93,7 @@ export function candidateOf(machine: Machine): TreeBlock | undefined {
   return machine.tree.ofView(machine.view).find(({ isConnected }) => isConnected);
 }
 
-/** R1: as leader, once per view, when a proposal is due. Returns when to come back, if the time is all that is missing. */
+/** R1: starts building as leader, once per view, when a proposal is due. Returns the time to retry if it is not due yet. */
 export function startBuild(machine: Machine): number | undefined {
   if (!canSign(machine) || machine.building !== undefined) return undefined;
   if (!validatePropose(signingState(machine, machine.view)).ok) return undefined;
@@ -114,13 +115,13 @@ export function startBuild(machine: Machine): number | undefined {
   return undefined;
 }
 
-/** E5: mostly the closing block becomes final by itself, so a tail block waits Δ for that. */
+/** E5: the closing block usually becomes final by itself, so a tail block waits Δ for that. */
 function dueOver({ pacemaker }: Machine, { end }: ParentFacts): number {
   const { proposalDueMs, enteredAtMs, deltaMs } = pacemaker;
   return end === undefined ? proposalDueMs : Math.max(proposalDueMs, enteredAtMs + deltaMs);
 }
 
-/** The build came back: propose it, or give the view up (R5). An answer for a view that we left means nothing. */
+/** Proposes the built block, or times out if the build failed (R5). A result for a past view is ignored. */
 export function onBuilt(
   machine: Machine,
   built: { readonly view: View; readonly header: BlockHeader | undefined } & ProposalContents,

@@ -1,4 +1,4 @@
-/** For people and RPC: where consensus stands, and the one thing it waits for. Reads, never changes. */
+/** Reports the state of consensus and what it waits for, for operators and the RPC. Read-only. */
 
 import { ValidatorIndex, View, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";

@@ -12,7 +12,7 @@ import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/v
 import type { Writable } from "../types/writable.ts";
 import type { CertificateContext } from "./certificate_check.ts";
 
-/** A vote in its slot, and who handed it to us. */
+/** A vote in its slot, with its sender. */
 export interface Slot {
   readonly vote: SignedVote;
   readonly from: Sender;
@@ -39,7 +39,7 @@ export interface VoteCollector {
   /** R3: makes the certificate of a ballot that has a quorum. */
   certify(ballot: Ballot): Certified;
   verify(vote: SignedVote): boolean;
-  /** Forgets whole views, so that their slots can be filled again only by what the caller lets in. */
+  /** Prunes whole views. The caller decides which votes may fill their slots again. */
   forgetWhere(isOver: (view: View) => boolean): void;
   prune(finalView: View): void;
   /** Number of filled slots. */
@@ -55,7 +55,7 @@ interface Tally {
 
 interface KindSlots {
   readonly slots: Map<ValidatorIndex, Slot>;
-  /** One, unless somebody votes for another block than the rest. */
+  /** One tally, unless validators vote for different blocks. */
   readonly tallies: Tally[];
 }
 

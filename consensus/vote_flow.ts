@@ -1,7 +1,6 @@
-/** Votes as they come in. R10 only for views from the last final one to FUTURE_VIEWS_MAX above ours. R11 a direct link vouches
- *  for its own validator's votes, so they wait unverified; a vote passed on by anybody else is verified before it may take a
- *  slot, and never displaces one. R12 two ballots of one validator become evidence when both signatures hold.
- *  R5 the leader's own Timeout is a reason for ours. */
+/** Processes incoming votes. R10 only views from the last final one to FUTURE_VIEWS_MAX above ours are kept. R11 a direct link
+ *  authenticates its own validator's votes, so their verification is deferred; a relayed vote is verified before it takes a slot, and
+ *  never replaces one. R12 two ballots of one validator become evidence when both signatures verify. R5 we time out when the leader does. */
 
 import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, ZERO_HASH } from "../types/ids.ts";
@@ -50,8 +49,8 @@ function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | unde
   return slot;
 }
 
-/** Two ballots that no honest validator signs together: verify both before anybody is accused. Returns `later` when it is to
- *  count, which it is only when the earlier one proved forged. */
+/** Verifies both of two conflicting ballots before accusing anybody. Returns `later` only if the earlier one was forged, so that it
+ *  counts instead. */
 function resolveConflict(machine: Machine, earlier: Slot, later: Slot): Slot | undefined {
   if (machine.accused.has(later.vote.validator)) return undefined;
   if (!later.isVerified && !verifySlot(machine, later)) {
@@ -94,7 +93,7 @@ function isCertificateHeld(machine: Machine, ballot: Ballot): boolean {
   return machine.certificates.of(ballot.kind, ballot.view)?.ballot.blockHash === ballot.blockHash;
 }
 
-/** Over a direct link, a vote of the very validator at its other end. */
+/** True for a vote that came over a direct link from its own validator. */
 function isDirect(from: Sender, vote: SignedVote): boolean {
   return from.type === "self" || (from.type === "validator" && from.validator === vote.validator);
 }
@@ -104,8 +103,8 @@ function isBallotShaped(ballot: Ballot): boolean {
   return (ballot.kind === "timeout") === namesNothing && ballot.view > 0;
 }
 
-/** Our own vote from outside: an echo, or somebody else has our key (failure 10). An accusation of ourselves is never made.
- *  False when it is forged. */
+/** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never accuse ourselves. Returns
+ *  false if it is forged. */
 export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boolean {
   const { ballot } = vote;
   if (ballot.view <= finalViewOf(machine) || machine.records.hasSigned(ballot)) return true;
