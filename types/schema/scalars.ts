@@ -21,7 +21,7 @@ export function integer<T extends number = number>(minimum = 0, maximum: number 
     jsonSchema: { type: "integer", minimum, maximum },
     expected: `a whole number from ${minimum} to ${maximum}`,
     isValid: (value) => Number.isSafeInteger(value) && (value as number) >= minimum && (value as number) <= maximum,
-    fromText: (text) => (/^(\d{1,16}|-[1-9]\d{0,15})$/.test(text) ? Number(text) : undefined),
+    fromText: (text) => (/^(0|-?[1-9]\d{0,15})$/.test(text) ? Number(text) : undefined),
   });
 }
 

@@ -1,0 +1,45 @@
+/** Calls declared routes of one node. Every outcome is a value, and no request is sent twice (CL5). */
+
+import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
+import { type Answer, type Fetch, malformed, type RequestBody, refusalOf, request } from "./http.ts";
+
+export interface RpcOptions {
+  /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept, and `user:password@` is sent as basic authentication. */
+  readonly baseUrl: string;
+  /** For each request, its response included; `waitMs` comes on top. */
+  readonly deadlineMs: number;
+  /** Left out: the runtime's `fetch`. */
+  readonly fetch?: Fetch | undefined;
+}
+
+export interface RouteCallOptions<T> {
+  /** Reads the JSON of the response. Left out: the route's response schema does. */
+  readonly read?: (json: unknown) => T | undefined;
+  readonly body?: RequestBody;
+  /** How long the node was asked to hold the request. It is added to the deadline. */
+  readonly waitMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export type CallRoute = <R extends Route, T = ResponseOf<R>>(
+  route: R,
+  given: ArgumentsOf<R>,
+  options?: RouteCallOptions<T>,
+) => Promise<Answer<T>>;
+
+export function createRouteCaller(options: RpcOptions): CallRoute {
+  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
+  const base = options.baseUrl.replace(/\/+$/, "");
+  return async <R extends Route, T>(route: R, given: ArgumentsOf<R>, { read, body, waitMs = 0, signal }: RouteCallOptions<T> = {}) => {
+    const path = urlOf(route, given);
+    const answer = await request(fetchLike, { url: `${base}${path}`, body, deadlineMs: options.deadlineMs + waitMs, signal });
+    if (!answer.ok) return answer;
+    const { httpStatus, json } = answer.value;
+    const isSuccess = httpStatus >= 200 && httpStatus < 300;
+    const isDeclared = isSuccess || route.otherResponses?.[httpStatus] !== undefined;
+    const value = isDeclared ? (read ?? route.response.read)(json) : undefined;
+    if (value !== undefined) return { ok: true, value: value as T };
+    if (!isSuccess) return { ok: false, failure: refusalOf(answer.value) };
+    return malformed(`the answer to ${path.replace(/^\/v1/, "")} is of another shape`);
+  };
+}

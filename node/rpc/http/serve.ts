@@ -1,0 +1,61 @@
+/** Serves a declared route: validates its parameters, calls its handler and writes the result by the route's response schema. */
+
+import type { Context, Hono, Next } from "hono";
+import { type InputOf, pathParametersOf, type ResponseOf, type Route } from "../../../types/rpc/route.ts";
+import { badRequest, failureResponse } from "./errors.ts";
+
+/** A route with its handler. A node serves a list of these, and makes its OpenAPI document from the same list. */
+export interface ServedRoute {
+  readonly route: Route;
+  readonly handle: (context: Context, next: Next) => Response | Promise<Response>;
+}
+
+/** The value of a success, or a finished response such as `failureResponse(notFound(...))`. */
+export type HandlerResult<R extends Route> = ResponseOf<R> | Response;
+
+export type Handler<R extends Route> = (input: InputOf<R>, context: Context, next: Next) => HandlerResult<R> | Promise<HandlerResult<R>>;
+
+/** A handler that returns no promise is served without one, so it does not count among the requests under way. */
+export function serve<R extends Route>(route: R, handler: Handler<R>): ServedRoute {
+  const readInput = inputReaderOf(route);
+  const respond = (result: unknown, context: Context): Response =>
+    result instanceof Response ? result : context.json(route.response.write(result) as object, route.status);
+  return {
+    route,
+    handle(context, next) {
+      const input = readInput(context);
+      if (input instanceof Response) return input;
+      const result = handler(input as InputOf<R>, context, next);
+      return result instanceof Promise ? result.then((value) => respond(value, context)) : respond(result, context);
+    },
+  };
+}
+
+/** Of two routes that match a request, the earlier one answers. */
+export function mountRoutes(app: Hono, routes: readonly ServedRoute[]): void {
+  for (const { route, handle } of routes) app.on(route.method, route.path, handle);
+}
+
+/** The reader returns all parameters, or the response that names the first invalid one. */
+function inputReaderOf(route: Route): (context: Context) => object | Response {
+  const inPath = pathParametersOf(route);
+  const parameters = Object.entries(route.parameters ?? {}).map(([name, parameter]) => ({
+    name,
+    parameter,
+    isInPath: inPath.includes(name),
+  }));
+  const { advice = `see ${route.path} in /v1/openapi.json` } = route;
+  return ({ req }) => {
+    const input: Record<string, unknown> = {};
+    for (const { name, parameter, isInPath } of parameters) {
+      const text = isInPath ? req.param(name) : req.query(name);
+      const value = text === undefined ? parameter.default : parameter.parse(text);
+      if (value !== undefined) input[name] = value;
+      else if (text !== undefined || parameter.isOptional !== true) {
+        const { error = `${name} must be ${parameter.expected}` } = parameter;
+        return failureResponse(badRequest(typeof error === "string" ? error : error(text ?? ""), advice));
+      }
+    }
+    return input;
+  };
+}
