@@ -7,6 +7,7 @@ import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join, resolve, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { MARKETS_FILE } from "../modules/markets/node/event_store.ts";
 import { checkContents, describeFile } from "./backup_contents.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
@@ -15,7 +16,6 @@ import { createRealFiles } from "./files/real_files.ts";
 import { inspectStore, noStoreError } from "./inspection.ts";
 import { BOUNDARY_FILE } from "./logs/boundary_log.ts";
 import { segmentName, segmentsAmong } from "./logs/segment_header.ts";
-import { MARKETS_FILE } from "./market_events.ts";
 import { isPartFile, MANIFEST_NAME } from "./snapshots/snapshots.ts";
 
 const LOGS = ["evidence", "blocks", "finality", "operations"] as const;

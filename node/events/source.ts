@@ -1,6 +1,8 @@
 /** What happens on the chain, as events: of each executed height its receipts, what happened in the markets, its commit certificate, then the block. Made
  *  once from the store, for all who follow, however they are connected. */
 
+import { eventJson, ownersOf, type StreamedEvent } from "../../modules/markets/node/event_json.ts";
+import type { EventPosition } from "../../modules/markets/node/market_history.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -8,8 +10,6 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
-import { eventJson, ownersOf, type StreamedEvent } from "../markets/event_json.ts";
-import type { EventPosition } from "../markets/market_history.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 

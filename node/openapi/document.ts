@@ -2,12 +2,6 @@
 
 import type { z } from "zod";
 import { createDocument, type ZodOpenApiOperationObject, type ZodOpenApiPathsObject } from "zod-openapi";
-import { latestViewsParameters, viewsParameters } from "../rpc/diagnostics/why_height.ts";
-import type { Parameters } from "../rpc/http/parameters.ts";
-import { bundleParameters, bundleSchema } from "../rpc/routes/bundles.ts";
-import { accountParameters, blockParameters, blocksParameters, certificateParameters } from "../rpc/routes/chain.ts";
-import { eventParameters } from "../rpc/routes/events.ts";
-import { historyParameters } from "../rpc/routes/history.ts";
 import {
   agentParameters,
   bookParameters,
@@ -17,8 +11,14 @@ import {
   marketEventParameters,
   orderParameters,
   subaccountParameters,
-} from "../rpc/routes/markets.ts";
-import { boundariesParameters } from "../rpc/routes/members.ts";
+} from "../../modules/markets/node/routes.ts";
+import { boundariesParameters } from "../../modules/members/node.ts";
+import { latestViewsParameters, viewsParameters } from "../rpc/diagnostics/why_height.ts";
+import type { Parameters } from "../rpc/http/parameters.ts";
+import { bundleParameters, bundleSchema } from "../rpc/routes/bundles.ts";
+import { accountParameters, blockParameters, blocksParameters, certificateParameters } from "../rpc/routes/chain.ts";
+import { eventParameters } from "../rpc/routes/events.ts";
+import { historyParameters } from "../rpc/routes/history.ts";
 import { detailsParameters } from "../rpc/routes/transaction_details.ts";
 import { signedTransaction } from "../rpc/routes/transaction_json.ts";
 import { transactionParameters } from "../rpc/routes/transactions.ts";

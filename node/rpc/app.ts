@@ -1,6 +1,9 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
 import { Hono } from "hono";
+import { addMarketProofRoutes } from "../../modules/markets/node/proof_routes.ts";
+import { addMarketRoutes } from "../../modules/markets/node/routes.ts";
+import { addMemberRoutes } from "../../modules/members/node.ts";
 import type { NodeCore } from "./core.ts";
 import { addViewsRoute } from "./diagnostics/why_height.ts";
 import { busy, failureResponse, notFound } from "./http/errors.ts";
@@ -9,9 +12,6 @@ import { addChainRoutes } from "./routes/chain.ts";
 import { addEventRoute, FOLLOWERS_MAX } from "./routes/events.ts";
 import { addHealthRoutes } from "./routes/health.ts";
 import { addHistoryRoute } from "./routes/history.ts";
-import { addMarketProofRoutes } from "./routes/market_proofs.ts";
-import { addMarketRoutes } from "./routes/markets.ts";
-import { addMemberRoutes } from "./routes/members.ts";
 import { addMetricsRoute } from "./routes/metrics_route.ts";
 import { addOpenApiRoute } from "./routes/openapi_route.ts";
 import { addSealingRoute } from "./routes/sealing.ts";

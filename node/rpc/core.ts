@@ -5,6 +5,8 @@ import type { BuilderStatus } from "../../engine/builder/interface.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
+import type { MarketHistory } from "../../modules/markets/node/market_history.ts";
+import type { MembersCore } from "../../modules/members/node.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
@@ -21,14 +23,12 @@ import type { HistoryIndexer } from "../history/indexer.ts";
 import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
 import type { CertifiedMarkets } from "../machine/application.ts";
 import type { MeterReadings } from "../machine/meters.ts";
-import type { MarketHistory } from "../markets/market_history.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
 import type { HistogramSnapshot } from "./readers/histogram.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
 import type { SealingAnswer } from "./readers/sealing_response.ts";
-import type { MembersCore } from "./routes/members.ts";
 
 /** A transaction that did not parse has no hash. */
 export type SubmitResult =

@@ -2,6 +2,8 @@
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
+import type { NodeMarkets } from "../../modules/markets/node/setup.ts";
+import type { MembersCore } from "../../modules/members/node.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -17,7 +19,6 @@ import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
-import type { NodeMarkets } from "../markets/setup.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, unreachableValidators } from "../network/validator_links.ts";
 import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
@@ -26,7 +27,6 @@ import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
 import { createLanePositions } from "./readers/lane_positions.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
 import { createSealingResponse } from "./readers/sealing_response.ts";
-import type { MembersCore } from "./routes/members.ts";
 import { runtimeName, softwareVersion } from "./software.ts";
 
 interface NodeParts {

@@ -1,10 +1,10 @@
 /** The builder as a command: it runs, makes its key, or registers. */
 
+import { REGISTRATION_COMMANDS, runRegistration } from "../../modules/builders/commands/registration.ts";
 import { MODULES } from "../../modules/index.ts";
 import { runBuilderCommandLine } from "../../node/builder/command_line.ts";
 import { asksForHelp } from "../../node/command/options.ts";
 import { runCommand } from "../../node/command/run.ts";
-import { REGISTRATION_COMMANDS, runRegistration } from "../builder_registration.ts";
 
 await runCommand({
   name: "builder",

@@ -2,13 +2,15 @@
 
 import process from "node:process";
 import { MODULES } from "../../modules/index.ts";
+import { isMemberCommand } from "../../modules/members/commands/index.ts";
 import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
-import { isMemberCommand } from "../sealstone/member_names.ts";
 
 const isAboutMembers = isMemberCommand(process.argv[2]);
 await runCommand({
   name: "validator",
   run: async (args) =>
-    isAboutMembers ? (await import("../sealstone/members.ts")).runMemberCommand(args) : runCommandLine(args, { modules: MODULES }),
+    isAboutMembers
+      ? (await import("../../modules/members/commands/request.ts")).runMemberCommand(args)
+      : runCommandLine(args, { modules: MODULES }),
 });

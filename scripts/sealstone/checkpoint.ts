@@ -4,12 +4,11 @@ import type { Command } from "commander";
 import * as z from "zod";
 import type { Checkpoint } from "../../client/index.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
+import { fetchJson, type NodeChoice, nameOf, nodeOption } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { fromHex } from "../../types/bytes.ts";
-import { type NodeChoice, nameOf, nodeOption } from "./node_option.ts";
-import { fetchJson } from "./query.ts";
 
 const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string(), epoch: z.int().default(0) });
 const blockSchema = z.object({ timeMs: z.int() });

@@ -6,9 +6,8 @@ import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../../client/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
-import { readTextFile } from "../../node/config/text_file.ts";
 import { assert } from "../../types/assert.ts";
-import { fromHex, toHex } from "../../types/bytes.ts";
+import { toHex } from "../../types/bytes.ts";
 
 export function addKeys(program: Command): void {
   program
@@ -32,15 +31,4 @@ function writeSeed(path: string, seed: Uint8Array): void {
       throw new CommandFailure("usage", `${path} exists, and keys are never replaced; choose another file`);
     throw new CommandFailure("environment", `${path} cannot be written: ${messageOf(error)}`);
   }
-}
-
-/** The account of a seed file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
-export async function readAccount(seedFile: string | undefined): Promise<NonNullable<ReturnType<typeof accountFromSeed>>> {
-  const source = seedFile ?? "SEALSTONE_SEED";
-  const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
-  if (text === undefined) throw new CommandFailure("usage", "whose account? Name its file with --seed-file, or set SEALSTONE_SEED");
-  const digits = text.trim().toLowerCase().replace(/^0x/, "");
-  const account = /^[0-9a-f]{64}$/.test(digits) ? accountFromSeed(fromHex(digits)) : undefined;
-  if (account === undefined) throw new CommandFailure("usage", `${source} must hold a seed as 64 hex digits`);
-  return account;
 }

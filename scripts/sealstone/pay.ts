@@ -17,12 +17,12 @@ import {
   submitAndFollow,
   transfer,
 } from "../../client/index.ts";
+import { readAccount } from "../../node/cli/account.ts";
+import type { Ending } from "../../node/cli/commands.ts";
+import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
+import { describeUnfinished, explainCodes, FOLLOWING } from "../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { integerOf, printResult } from "../../node/command/options.ts";
-import { readAccount } from "./keys.ts";
-import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "./node_option.ts";
-import { describeUnfinished, explainCodes, FOLLOWING } from "./outcome.ts";
-import type { Ending } from "./program.ts";
 
 interface PayOptions extends NodeChoice {
   readonly to: string;

@@ -2,6 +2,8 @@
 
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError } from "commander";
+import { addMarkets } from "../../modules/markets/commands/index.ts";
+import type { Ending } from "../../node/cli/commands.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
@@ -9,17 +11,11 @@ import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
-import { addMarkets } from "./markets.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
 import { addStore } from "./store.ts";
 import { addWatch } from "./watch.ts";
 import { addWhy } from "./why.ts";
-
-/** What a command leaves behind for the shell. */
-export interface Ending {
-  exitCode: number;
-}
 
 export async function runProgram(args: readonly string[]): Promise<number> {
   const ending: Ending = { exitCode: EXIT_CODES.ok };

@@ -2,9 +2,9 @@
 
 import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../../client/index.ts";
+import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { integerOf, printResult } from "../../node/command/options.ts";
-import { answered, baseUrlOf, lightClientOf, type NodeChoice, nameOf, nodeOption, requestJson, rpcOf } from "./node_option.ts";
 
 /** What each kind of question is asked about, and where the node answers. */
 const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; readonly path: (name: string) => string }>> = {
@@ -71,11 +71,4 @@ async function provenAccount(name: string | undefined, options: QueryOptions) {
     ...{ account, asset, chainId, available: shown.available?.toString() ?? null },
     certified: proven.ok ? { available: proven.available?.toString() ?? null, height: proven.header.executedHeight } : null,
   };
-}
-
-export async function fetchJson({ node }: NodeChoice, path: string): Promise<unknown> {
-  const { httpStatus, json } = await requestJson(node, { path, advice: "is a node running there, and is --node right?" });
-  if (httpStatus < 300) return json;
-  const said = typeof json === "object" && json !== null && "error" in json ? JSON.stringify(json.error) : `HTTP ${httpStatus}`;
-  throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);
 }

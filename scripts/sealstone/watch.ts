@@ -4,9 +4,8 @@ import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import * as z from "zod";
+import { answered, fetchJson, type NodeChoice, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
 import { integerOf } from "../../node/command/options.ts";
-import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
-import { fetchJson } from "./query.ts";
 
 const blocksSchema = z.object({
   blocks: z.array(z.looseObject({ height: z.int(), hash: z.string(), transactionCount: z.int(), timeMs: z.number() })),

@@ -3,11 +3,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import * as z from "zod";
+import type { Ending } from "../../node/cli/commands.ts";
+import { fetchJson, type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
-import { type NodeChoice, nodeOption } from "./node_option.ts";
-import type { Ending } from "./program.ts";
-import { fetchJson } from "./query.ts";
 
 const statusSchema = z.looseObject({ height: z.int(), whyNotFinal: z.string().nullable() });
 

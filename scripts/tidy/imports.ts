@@ -32,11 +32,12 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   "node/command": { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
+  "node/cli": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
-  testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
+  testnet: { values: [...UP_TO_NODE, "client", "simulator", "node/cli"], typesOnly: [] },
   "client/dashboard": { values: ["types", "client"], typesOnly: [] },
-  scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "client/dashboard"], typesOnly: [] },
-  test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "client/dashboard", "scripts"], typesOnly: [] },
+  scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard"], typesOnly: [] },
+  test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard", "scripts"], typesOnly: [] },
 };
 
 /** Where packages may be imported; `scripts` and `test` may import any. A package that matches no row has no owner yet. */
@@ -45,7 +46,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^ws$/, folders: ["p2p", "node"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client|zod-openapi)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
-  { pattern: /^commander$/, folders: ["node/command"] },
+  { pattern: /^commander$/, folders: ["node/command", "node/cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
   { pattern: /^(preact|uplot)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
@@ -104,8 +105,7 @@ function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Fi
       : `${row} may not import a module: take the list as an argument`;
     return error === undefined ? [] : refuse("import-direction", `${error} (${specifier})`);
   }
-  // A module's commands are clients of a node.
-  if (folder === row || (partOf(file.path) === "node" && folder === "client")) return [];
+  if (folder === row) return [];
   const allowed = MAY_IMPORT[row];
   if (allowed === undefined) return refuse("import-direction", `folder ${row || "(root)"} has no row in the map`);
   if (allowed.values.includes(folder)) return [];

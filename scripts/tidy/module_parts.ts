@@ -1,13 +1,13 @@
 /** Import rules inside `modules/`. A module's folder has parts that run in different places, and each part may import only what is there too. */
 
-export type ModulePart = "list" | "api" | "state" | "browser" | "node" | "sim" | "test";
+export type ModulePart = "list" | "api" | "state" | "browser" | "node" | "commands" | "sim" | "test";
 
 const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
   state: "state",
   client: "browser",
   panel: "browser",
   node: "node",
-  commands: "node",
+  commands: "commands",
   sim: "sim",
   test: "test",
 };
@@ -28,18 +28,20 @@ export const ROWS_OF_PARTS: Readonly<Record<ModulePart, string>> = {
   state: "ledger",
   browser: "client/dashboard",
   node: "node",
+  commands: "node/cli",
   sim: "testnet",
   test: "test",
 };
 
 const PARTS_ALLOWED: Readonly<Record<ModulePart, readonly ModulePart[]>> = {
-  list: ["list", "api", "state", "browser", "node", "sim"],
+  list: ["list", "api", "state", "browser", "node", "commands", "sim"],
   api: ["api"],
   state: ["api", "state"],
   browser: ["api", "browser"],
   node: ["api", "state", "browser", "node"],
-  sim: ["api", "state", "browser", "node", "sim"],
-  test: ["list", "api", "state", "browser", "node", "sim", "test"],
+  commands: ["api", "state", "browser", "node", "commands"],
+  sim: ["api", "state", "browser", "node", "commands", "sim"],
+  test: ["list", "api", "state", "browser", "node", "commands", "sim", "test"],
 };
 
 /** Why one file of `modules/` may not import another; undefined if it may. */

@@ -35,7 +35,15 @@ export interface Project {
 const FOLDERS_LEFT_OUT = new Set(["node_modules", "bench-results", "coverage", "dist"]);
 
 /** Folders below the top level that have a row of their own in the map. */
-const NESTED_FOLDERS = ["engine/mempool", "engine/sealing", "engine/builder", "engine/replica", "node/command", "client/dashboard"];
+const NESTED_FOLDERS = [
+  "engine/mempool",
+  "engine/sealing",
+  "engine/builder",
+  "engine/replica",
+  "node/command",
+  "node/cli",
+  "client/dashboard",
+];
 
 export function folderOf(path: string): string {
   const nested = /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? NESTED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));

@@ -3,12 +3,12 @@
 
 import process from "node:process";
 import t from "tap";
+import { runRegistration } from "../../modules/builders/commands/registration.ts";
 import { runBuilderCommandLine } from "../../node/builder/command_line.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { createRpcApp } from "../../node/rpc/app.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
-import { runRegistration } from "../../scripts/builder_registration.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
 import { parseTwinsOptions } from "../../simulator/twins/options.ts";
 import { parseOptions } from "../../testnet/options.ts";

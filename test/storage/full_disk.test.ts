@@ -5,10 +5,10 @@ import os from "node:os";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
+import { MarketEvents } from "../../modules/markets/node/event_store.ts";
 import { writeError } from "../../storage/errors.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
 import { sqliteSettings } from "../../storage/indexes/sqlite.ts";
-import { MarketEvents } from "../../storage/market_events.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { CHAIN_ID } from "./fixtures.ts";
 

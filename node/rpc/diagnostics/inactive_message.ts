@@ -3,9 +3,9 @@
 import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
+import type { MembersCore } from "../../../modules/members/node.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { ANY_STORE, isBarred } from "../../../types/members/members.ts";
-import type { MembersCore } from "../routes/members.ts";
 
 const ROTATE = "`sealstone validator rotate`, with the owner's key";
 

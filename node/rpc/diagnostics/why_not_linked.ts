@@ -2,9 +2,9 @@
 
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import { hasLinkedQuorum } from "../../../engine/replica/epochs/linked_quorum.ts";
+import type { MembersCore } from "../../../modules/members/node.ts";
 import type { Member } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
-import type { MembersCore } from "../routes/members.ts";
 
 export interface LinkView {
   /** Ed25519 public keys of the validators with a working link. */

@@ -2,7 +2,7 @@
  *  Names and units: docs/operate/README.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
-import { otherPlansOf } from "../../markets/other_plans.ts";
+import { otherPlansOf } from "../../../modules/markets/node/other_plans.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
 import { metricKindsOf, type Reading } from "./metric_kinds.ts";

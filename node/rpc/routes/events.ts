@@ -5,6 +5,7 @@ import { type HttpBindings, upgradeWebSocket } from "@hono/node-server";
 import type { Context, Hono } from "hono";
 import type { WebSocket } from "ws";
 import * as z from "zod";
+import { marketNumber, NO_HISTORY, placeOf, placeText } from "../../../modules/markets/node/routes.ts";
 import { Height } from "../../../types/ids.ts";
 import { type Connection, createFollowers, type Following, type Format } from "../../events/followers.ts";
 import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
@@ -13,7 +14,6 @@ import { openStream, STREAM_FORMAT } from "../../events/stream.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { accountText, heightFrom, readParameters } from "../http/parameters.ts";
-import { marketNumber, NO_HISTORY, placeOf, placeText } from "./markets.ts";
 
 /** Over both kinds of connection together. */
 export const FOLLOWERS_MAX = 1_024;

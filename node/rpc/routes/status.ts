@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import type { Hono } from "hono";
-import { otherPlansOf } from "../../markets/other_plans.ts";
+import { otherPlansOf } from "../../../modules/markets/node/other_plans.ts";
 import type { NodeCore } from "../core.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";

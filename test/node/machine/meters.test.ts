@@ -3,10 +3,10 @@
 import t from "tap";
 import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import { MarketWorld } from "../../../modules/markets/test/market_world.ts";
+import { place } from "../../../modules/markets/test/traded_node.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { ALICE, BOB } from "../../ledger/ledger_world.ts";
-import { place } from "../markets/traded_node.ts";
 
 function steppedMeters() {
   let nowMs = 0;

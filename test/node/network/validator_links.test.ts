@@ -1,6 +1,7 @@
 /** A node after the validators have changed: "e" sits where "a" did, first among the seats and last among the links. */
 
 import t from "tap";
+import { type MembersCore, membersJson } from "../../../modules/members/node.ts";
 import type { NodeConfig } from "../../../node/config/config.ts";
 import type { NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
@@ -9,7 +10,6 @@ import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
 import { currentValidators, nameOfLink, unreachableValidators, weightsOfLinks } from "../../../node/network/validator_links.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
-import { type MembersCore, membersJson } from "../../../node/rpc/routes/members.ts";
 import type { PeerAddresses, PeerInfo } from "../../../p2p/interface.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";

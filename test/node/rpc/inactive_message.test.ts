@@ -1,8 +1,8 @@
 /** What a node says that has a validator's keys and does not sign. */
 
 import t from "tap";
+import type { MembersCore } from "../../../modules/members/node.ts";
 import { inactiveMessage } from "../../../node/rpc/diagnostics/inactive_message.ts";
-import type { MembersCore } from "../../../node/rpc/routes/members.ts";
 import type { StoreId } from "../../../types/ids.ts";
 import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members/members.ts";
 import { members } from "../../conformance/epoch_samples.ts";

@@ -1,8 +1,8 @@
 /** What a validator or a candidate says when it lacks links with a quorum. Members are named by letters; "e" has registered a wrong address. */
 
 import t from "tap";
+import type { MembersCore } from "../../../modules/members/node.ts";
 import { type LinkView, whyNotLinked, whyValidatorNotLinked } from "../../../node/rpc/diagnostics/why_not_linked.ts";
-import type { MembersCore } from "../../../node/rpc/routes/members.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 import { appOf, fakeCore } from "./fake_core.ts";

@@ -1,0 +1,82 @@
+/** `npm run builder -- register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
+
+import { accountFromSeed } from "../../../client/keys.ts";
+import { withoutCredentials } from "../../../client/node_address.ts";
+import { createRpc } from "../../../client/rpc.ts";
+import { type BuilderNodeConfig, REGISTRATION_OPTIONS, readBuilderConfig } from "../../../node/builder/command_line.ts";
+import { CommandFailure, reportFailure } from "../../../node/command/failure.ts";
+import { printResult, readOptions, required } from "../../../node/command/options.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { builderAccountOf } from "../../../node/config/identity.ts";
+import { readKeyFile } from "../../../node/config/key_store.ts";
+import { readPassphrase } from "../../../node/config/passphrase.ts";
+import { amountBelow } from "../../../node/config/whole_number.ts";
+import { assert } from "../../../types/assert.ts";
+import { type AccountId, parseHash } from "../../../types/ids.ts";
+import { type BuilderCommand, runBuilderOperation } from "./operation.ts";
+
+export const REGISTRATION_COMMANDS = ["register", "unbond", "withdraw"] as const;
+export type RegistrationCommand = (typeof REGISTRATION_COMMANDS)[number];
+
+const REQUEST_DEADLINE_MS = 10_000;
+const FOLLOW = { deadlineMs: 60_000, pauseMsMin: 50, pauseMsMax: 1_000 };
+
+/** Runs one command and returns its exit code. Never rejects. */
+export async function runRegistration(command: RegistrationCommand, arguments_: readonly string[]): Promise<number> {
+  try {
+    return await register(command, arguments_);
+  } catch (error) {
+    return reportFailure(error);
+  }
+}
+
+async function register(command: RegistrationCommand, arguments_: readonly string[]): Promise<number> {
+  const { bond, recipient, ...common } = REGISTRATION_OPTIONS;
+  const values = readOptions(arguments_, { ...common, ...(command === "register" ? { bond, recipient } : {}) });
+  const config = await readBuilderConfig(required(values.config, "--config FILE"));
+  const baseUrl = values.rpc ?? ownRpc(config);
+  const asked = commandOf(command, { bond: values.bond, recipient: values.recipient, config });
+  const genesis = await readGenesis(config.genesis);
+  const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, values["passphrase-file"]));
+  builderAccountOf(genesis, keys);
+  const account = accountFromSeed(keys.ed25519Seed);
+  assert(account !== undefined, "a key file holds a seed of 32 bytes");
+  const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
+  const { output, exitCode } = await runBuilderOperation({
+    command: asked,
+    genesis,
+    account,
+    rpc,
+    baseUrl: withoutCredentials(baseUrl),
+    follow: FOLLOW,
+  });
+  printResult(output);
+  return exitCode;
+}
+
+function commandOf(
+  name: RegistrationCommand,
+  given: { readonly bond: string | undefined; readonly recipient: string | undefined; readonly config: BuilderNodeConfig },
+): BuilderCommand {
+  if (name !== "register") return { name };
+  const { endpoint } = given.config.builder;
+  return { name, bond: bondOf(required(given.bond, "--bond N")), recipient: accountOf(given.recipient), endpoint };
+}
+
+function bondOf(text: string): bigint {
+  const bond = amountBelow(128).safeParse(text);
+  if (!bond.success) throw new CommandFailure("usage", `--bond ${bond.error.issues[0]?.message ?? "is no amount"}`);
+  return bond.data;
+}
+
+function accountOf(text: string | undefined): AccountId | undefined {
+  if (text === undefined) return undefined;
+  const account = parseHash<AccountId>(text);
+  if (account === undefined) throw new CommandFailure("usage", "--recipient must be an account: 64 lower-case hex digits");
+  return account;
+}
+
+function ownRpc({ rpc }: BuilderNodeConfig): string {
+  if (rpc.port === 0) throw new CommandFailure("usage", "the configuration names no fixed RPC port; give --rpc URL of a node of the chain");
+  return `http://${rpc.host.includes(":") ? `[${rpc.host}]` : rpc.host}:${rpc.port}`;
+}

@@ -1,0 +1,80 @@
+/** What happened in the markets, as answers and streams tell it: subaccounts by owner and number, quotes by their layer. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import {
+  decodeMarketEvents,
+  EVENT,
+  type FillParty,
+  MARKET_EVENT_BYTES,
+  MARKET_EVENT_TYPES,
+  type MarketEvent,
+} from "../../../types/markets/market_event.ts";
+import { quoteOfOrderId, type SubaccountId } from "../../../types/markets/markets.ts";
+import type { PlacedEvent } from "./event_scan.ts";
+import type { MarketBlock } from "./event_store.ts";
+
+export interface StreamedEvent {
+  readonly event: MarketEvent;
+  /** Of the subaccounts that the event names by their slots. */
+  readonly names: ReadonlyMap<number, SubaccountId>;
+  /** In its block. */
+  readonly index: number;
+  readonly block: Pick<MarketBlock, "height" | "timeMs">;
+}
+
+/** All of a block, in order; or `count` from one on. */
+export function streamedEvents(
+  block: MarketBlock,
+  nameOf: (slot: number) => SubaccountId | undefined,
+  { first, count }: { readonly first: number; readonly count: number } = { first: 0, count: block.events.length / MARKET_EVENT_BYTES },
+): readonly StreamedEvent[] {
+  const events = decodeMarketEvents(block.events.subarray(first * MARKET_EVENT_BYTES, (first + count) * MARKET_EVENT_BYTES)) ?? [];
+  return withNames(
+    events.map((event, index) => ({ event, index: first + index })),
+    block,
+    nameOf,
+  );
+}
+
+/** Asks for each name once. */
+export function withNames(
+  placed: readonly PlacedEvent[],
+  { height, timeMs }: StreamedEvent["block"],
+  nameOf: (slot: number) => SubaccountId | undefined,
+): readonly StreamedEvent[] {
+  const block = { height, timeMs };
+  const names = new Map<number, SubaccountId>();
+  for (const slot of new Set(placed.flatMap(({ event }) => slotsOf(event)))) {
+    const name = nameOf(slot);
+    if (name !== undefined) names.set(slot, name);
+  }
+  return placed.map(({ event, index }) => ({ event, names, index, block }));
+}
+
+/** Where the trades of a market stand among a block's events, the newest first; none but these are decoded. */
+export function* fillsFromEnd({ events }: Pick<MarketBlock, "events">, market: number): Generator<number> {
+  const view = new DataView(events.buffer, events.byteOffset, events.byteLength);
+  for (let at = events.length - MARKET_EVENT_BYTES; at >= 0; at -= MARKET_EVENT_BYTES) {
+    const isFill = view.getUint8(at) === MARKET_EVENT_TYPES.fill;
+    if (isFill && view.getUint32(at + 4 * EVENT.market, true) === market) yield at / MARKET_EVENT_BYTES;
+  }
+}
+
+const slotsOf = (event: MarketEvent): readonly number[] =>
+  event.type === "market" ? [] : event.type === "fill" ? [event.buyer.subaccount, event.seller.subaccount] : [event.subaccount];
+
+export const ownersOf = ({ event, names }: StreamedEvent): readonly AccountId[] =>
+  slotsOf(event).flatMap((slot) => names.get(slot)?.owner ?? []);
+
+/** All but its type. */
+export function eventJson({ event, names, index, block }: StreamedEvent): Readonly<Record<string, unknown>> {
+  const place = { height: block.height, index, timeMs: block.timeMs };
+  const orderJson = ({ subaccount, id }: Pick<FillParty, "subaccount" | "id">) => {
+    const name = names.get(subaccount);
+    return { owner: name?.owner ?? null, subaccount: name?.number ?? null, id, layer: quoteOfOrderId(id)?.layer ?? null };
+  };
+  const partyJson = ({ fee, left, ...order }: FillParty) => ({ ...orderJson(order), fee, left });
+  const { type, ...told } = event;
+  if (event.type === "fill") return { ...place, ...told, buyer: partyJson(event.buyer), seller: partyJson(event.seller) };
+  return { ...place, ...told, ...(event.type === "market" ? {} : orderJson(event)) };
+}

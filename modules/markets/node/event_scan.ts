@@ -1,0 +1,50 @@
+/** Looks through a block's events without decoding them. Nearly all are about quotes, and decoding one costs more than the ledger took to make it. */
+
+import {
+  decodeMarketEvents,
+  EVENT,
+  MARKET_EVENT_BYTES,
+  MARKET_EVENT_TYPES,
+  type MarketEvent,
+} from "../../../types/markets/market_event.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+
+/** Of all subaccounts that the events name. */
+export function slotsIn(events: Uint8Array): ReadonlySet<number> {
+  const view = viewOf(events);
+  const slots = new Set<number>();
+  for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {
+    if (events[at] === MARKET_EVENT_TYPES.fill) slots.add(wordAt(view, at, EVENT.buyer)).add(wordAt(view, at, EVENT.seller));
+    else if (events[at] !== MARKET_EVENT_TYPES.market) slots.add(wordAt(view, at, EVENT.subaccount));
+  }
+  return slots;
+}
+
+export interface PlacedEvent {
+  readonly event: MarketEvent;
+  /** In its block. */
+  readonly index: number;
+}
+
+export function eventsOfType(events: Uint8Array, type: MarketEvent["type"]): readonly PlacedEvent[] {
+  const wanted = MARKET_EVENT_TYPES[type];
+  return decodedWhere(events, (at) => events[at] === wanted);
+}
+
+/** Trades, and what happened to orders that have an id of their owner's. */
+export function eventsButOfQuotes(events: Uint8Array): readonly PlacedEvent[] {
+  const view = viewOf(events);
+  return decodedWhere(events, (at) => events[at] === MARKET_EVENT_TYPES.fill || wordAt(view, at, EVENT.id + 1) < ORDER_ID_MAX / 2 ** 32);
+}
+
+function decodedWhere(events: Uint8Array, isWanted: (at: number) => boolean): readonly PlacedEvent[] {
+  const found: PlacedEvent[] = [];
+  for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {
+    const event = isWanted(at) ? decodeMarketEvents(events.subarray(at, at + MARKET_EVENT_BYTES))?.[0] : undefined;
+    if (event !== undefined) found.push({ event, index: at / MARKET_EVENT_BYTES });
+  }
+  return found;
+}
+
+const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+const wordAt = (view: DataView, at: number, word: number): number => view.getUint32(at + 4 * word, true);

@@ -1,0 +1,240 @@
+/** What happened in the markets, block by block, with candles of the trades. A file of its own beside the store, written behind execution. Only executing
+ *  blocks makes it: after a crash that of the last ones comes again, and a node that began with a snapshot knows what came after that.
+ *
+ *  X59: each height has an entry in the list that the state root covers. Nodes of the tree over them are kept, so that a proof reads little, and heights from
+ *  before this file are covered. */
+
+import { rmSync } from "node:fs";
+import { DatabaseSync, type StatementSync } from "node:sqlite";
+import { isSqliteUnavailable, sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import { assert } from "../../../types/assert.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { type AccountId, type ChainId, Height, TimestampMs } from "../../../types/ids.ts";
+import type { SubaccountId } from "../../../types/markets/markets.ts";
+
+export interface MarketBlock {
+  readonly height: Height;
+  readonly timeMs: TimestampMs;
+  /** 64 bytes each (types/markets/market_event.ts). */
+  readonly events: Uint8Array;
+  readonly eventsRoot: Uint8Array;
+  readonly receiptsRoot: Uint8Array;
+}
+
+/** Of one block in one market. */
+export interface BlockTrades {
+  readonly market: number;
+  /** In ticks. */
+  readonly open: number;
+  readonly high: number;
+  readonly low: number;
+  readonly close: number;
+  /** In lots. */
+  readonly size: number;
+  readonly trades: number;
+}
+
+export interface Candle extends BlockTrades {
+  readonly startMs: TimestampMs;
+}
+
+export const CANDLE_SPANS_MS = { "1s": 1_000, "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 } as const;
+export type CandleSpan = keyof typeof CANDLE_SPANS_MS;
+
+/** Whose subaccount events mean by a slot, from this height on. */
+export interface SlotName extends SubaccountId {
+  readonly slot: number;
+}
+
+export interface WrittenBlock extends MarketBlock {
+  readonly names: readonly SlotName[];
+  readonly trades: readonly BlockTrades[];
+}
+
+export const MARKETS_FILE = "markets.sqlite";
+
+/** Levels of the tree over all heights whose complete nodes are kept: each has 256 of the one below. */
+export const KEPT_LEVELS = 8;
+const FORGOTTEN_AT_ONCE = 64;
+
+const VERSION = 1;
+const SETTINGS = sqliteSettings(4_096);
+const SCHEMA = `${SETTINGS};
+  CREATE TABLE marks (version INTEGER NOT NULL, chain TEXT NOT NULL, first INTEGER NOT NULL, height INTEGER NOT NULL);
+  CREATE TABLE blocks (
+    height INTEGER PRIMARY KEY, time_ms INTEGER NOT NULL, events_root BLOB NOT NULL, receipts_root BLOB NOT NULL, events BLOB NOT NULL);
+  CREATE TABLE nodes (level INTEGER NOT NULL, position INTEGER NOT NULL, root BLOB NOT NULL, PRIMARY KEY (level, position)) WITHOUT ROWID;
+  CREATE TABLE slots (
+    slot INTEGER NOT NULL, height INTEGER NOT NULL, owner TEXT NOT NULL, number INTEGER NOT NULL, PRIMARY KEY (slot, height)) WITHOUT ROWID;
+  CREATE TABLE candles (
+    market INTEGER NOT NULL, span INTEGER NOT NULL, start INTEGER NOT NULL, open INTEGER NOT NULL, high INTEGER NOT NULL, low INTEGER NOT NULL,
+    close INTEGER NOT NULL, size INTEGER NOT NULL, trades INTEGER NOT NULL, PRIMARY KEY (market, span, start)) WITHOUT ROWID;`;
+
+export class MarketEvents {
+  readonly #database: DatabaseSync;
+  readonly #statements: ReturnType<typeof prepareStatements>;
+  #first: Height;
+  #height: Height;
+
+  private constructor(database: DatabaseSync) {
+    this.#database = database;
+    this.#statements = prepareStatements(database);
+    const marks = database.prepare("SELECT first, height FROM marks").get();
+    this.#first = Height.of(Number(marks?.first));
+    this.#height = Height.of(Number(marks?.height));
+  }
+
+  /** What is of another chain or another release, or is damaged, is deleted and begun anew. Throws when the file cannot be used now. */
+  static open({ file, chainId }: { readonly file: string; readonly chainId: ChainId }): MarketEvents {
+    let database: DatabaseSync | undefined;
+    try {
+      database = new DatabaseSync(file);
+      database.exec(SETTINGS);
+      const marks = database.prepare("SELECT version, chain FROM marks").get();
+      if (marks?.version === VERSION && marks.chain === chainId) return new MarketEvents(database);
+    } catch (error) {
+      // A new file has no marks, and a damaged one begins again. No block gives the events back, so a full disk must not cost them.
+      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
+        database?.close();
+        throw error;
+      }
+    }
+    database?.close();
+    for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
+    const fresh = new DatabaseSync(file);
+    fresh.exec(SCHEMA);
+    fresh.prepare("INSERT INTO marks VALUES (?, ?, 1, 0)").run(VERSION, chainId);
+    return new MarketEvents(fresh);
+  }
+
+  /** All heights from here to `height` are in it. */
+  get first(): Height {
+    return this.#first;
+  }
+
+  get height(): Height {
+    return this.#height;
+  }
+
+  /** What its rows take. The room of forgotten ones is used again, so the file is as large as this ever was. */
+  get bytes(): number {
+    return Number(this.#statements.measure.get()?.bytes);
+  }
+
+  /** The next heights, in order. Behind a gap it knows only what comes after that. */
+  write(blocks: readonly WrittenBlock[]): void {
+    let [first, height] = [this.#first, this.#height];
+    this.#database.exec("BEGIN");
+    try {
+      for (const block of blocks) {
+        assert(block.height > height, "heights are written in order");
+        if (block.height !== height + 1) first = block.height;
+        height = block.height;
+        this.#insert(block);
+      }
+      this.#statements.setMarks.run(first, height);
+      this.#database.exec("COMMIT");
+    } catch (error) {
+      // Where the disk is full, SQLite may have gone back by itself.
+      if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
+      throw error;
+    }
+    [this.#first, this.#height] = [first, height];
+  }
+
+  #insert({ height, timeMs, events, eventsRoot, receiptsRoot, names, trades }: WrittenBlock): void {
+    const { insertBlock, insertSlot, addTrades } = this.#statements;
+    insertBlock.run(height, timeMs, eventsRoot, receiptsRoot, events);
+    for (const { slot, owner, number } of names) insertSlot.run(slot, height, owner, number);
+    for (const { market, open, high, low, close, size, trades: count } of trades) {
+      for (const span of Object.values(CANDLE_SPANS_MS))
+        addTrades.run(market, span, timeMs - (timeMs % span), open, high, low, close, size, count);
+    }
+  }
+
+  blockAt(height: Height): MarketBlock | undefined {
+    const row = height < this.#first ? undefined : this.#statements.findBlock.get(height);
+    if (row === undefined) return undefined;
+    const [eventsRoot, receiptsRoot, events] = [row.events_root, row.receipts_root, row.events] as Uint8Array[];
+    assert(eventsRoot !== undefined && receiptsRoot !== undefined && events !== undefined, "a row has all of its columns");
+    return { height, timeMs: TimestampMs.of(Number(row.time_ms)), events, eventsRoot, receiptsRoot };
+  }
+
+  /** Events root ‖ receipts root of a height, whose hash is its entry. */
+  rootsAt(height: number): Uint8Array | undefined {
+    const row = this.#statements.findRoots.get(height);
+    return row && concatBytes([row.events_root as Uint8Array, row.receipts_root as Uint8Array]);
+  }
+
+  /** Of the tree over all entries; undefined: not kept. */
+  nodeAt(level: number, position: number): Uint8Array | undefined {
+    return this.#statements.findNode.get(level, position)?.root as Uint8Array | undefined;
+  }
+
+  keepNode(level: number, position: number, root: Uint8Array): void {
+    this.#statements.insertNode.run(level, position, root);
+  }
+
+  /** Whose subaccount events of this height mean. */
+  nameOf(slot: number, height: Height): SubaccountId | undefined {
+    const row = this.#statements.findSlot.get(slot, height);
+    return row && { owner: row.owner as AccountId, number: Number(row.number) };
+  }
+
+  /** The last ones that begin before `beforeMs`, in their order. A span without a trade has none. */
+  candles(query: { readonly market: number; readonly span: CandleSpan; readonly beforeMs: number; readonly count: number }): Candle[] {
+    const { market, span, beforeMs, count } = query;
+    const rows = this.#statements.findCandles.all(market, CANDLE_SPANS_MS[span], beforeMs, count);
+    return rows.reverse().map((row) => ({
+      ...{ market, startMs: TimestampMs.of(Number(row.start)), open: Number(row.open), high: Number(row.high), low: Number(row.low) },
+      ...{ close: Number(row.close), size: Number(row.size), trades: Number(row.trades) },
+    }));
+  }
+
+  /** One short piece; false when nothing below this height is left. Candles of a minute or more and the tree over all heights stay. */
+  forgetSome(below: Height): boolean {
+    if (below <= this.#first) return false;
+    const first = Height.of(Math.min(below, this.#first + FORGOTTEN_AT_ONCE));
+    this.#statements.forgetSeconds.run(first - 1);
+    // Proofs of the first heights need the roots of all that share a kept node with them.
+    this.#statements.forgetEvents.run(this.#first, first);
+    this.#statements.forget.run(first - (first % 2 ** KEPT_LEVELS));
+    this.#statements.setMarks.run(first, this.#height);
+    this.#first = first;
+    return true;
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+}
+
+function prepareStatements(database: DatabaseSync) {
+  const prepare = (sql: string): StatementSync => database.prepare(sql);
+  return {
+    insertBlock: prepare("INSERT INTO blocks VALUES (?, ?, ?, ?, ?)"),
+    insertSlot: prepare("INSERT OR REPLACE INTO slots VALUES (?, ?, ?, ?)"),
+    addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
+      high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
+      trades = trades + excluded.trades`),
+    measure: prepare(
+      "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()",
+    ),
+    setMarks: prepare("UPDATE marks SET first = ?, height = ?"),
+    findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
+    findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),
+    findNode: prepare("SELECT root FROM nodes WHERE level = ? AND position = ?"),
+    insertNode: prepare("INSERT OR REPLACE INTO nodes VALUES (?, ?, ?)"),
+    findSlot: prepare("SELECT owner, number FROM slots WHERE slot = ? AND height <= ? ORDER BY height DESC LIMIT 1"),
+    forgetEvents: prepare("UPDATE blocks SET events = x'' WHERE height >= ? AND height < ?"),
+    forget: prepare("DELETE FROM blocks WHERE height < ?"),
+    // The markets are found one after the other, so that only what goes is read. The last second may go on in the next block.
+    forgetSeconds: prepare(`WITH RECURSIVE traded (market) AS (
+        SELECT min(market) FROM candles UNION ALL
+        SELECT (SELECT min(market) FROM candles WHERE market > traded.market) FROM traded WHERE market IS NOT NULL)
+      DELETE FROM candles WHERE market IN traded AND span = 1000 AND start <= (SELECT time_ms - 1000 FROM blocks WHERE height = ?)`),
+    findCandles: prepare(
+      "SELECT start, open, high, low, close, size, trades FROM candles WHERE market = ? AND span = ? AND start < ? ORDER BY start DESC LIMIT ?",
+    ),
+  };
+}

@@ -1,0 +1,90 @@
+/** Trees over what markets leave behind: siblings of one event or receipt of a block, and of one entry of the list that has an entry for each height (X59). */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { HISTORY_DEPTH } from "../../../types/markets/market_proof.ts";
+import { KEPT_LEVELS, type MarketEvents } from "./event_store.ts";
+
+type Node = Uint8Array;
+
+const hashPair = (left: Node, right: Node): Node => sha256(concatBytes([left, right]));
+
+const NODE_BYTES = 32;
+const ZERO: Node = new Uint8Array(NODE_BYTES);
+/** By depth: the root over nothing. */
+const EMPTY: Node[] = [ZERO];
+while (EMPTY.length <= HISTORY_DEPTH) EMPTY.push(hashPair(EMPTY.at(-1) as Node, EMPTY.at(-1) as Node));
+const emptyAt = (depth: number): Node => EMPTY[depth] as Node;
+
+/** Of one of a block's events or receipts, which have 64 bytes each: up to the list's depth, without its length. */
+export function siblingsOfPair(pairs: Uint8Array, { index, depth }: { readonly index: number; readonly depth: number }): readonly Node[] {
+  const siblings: Node[] = [];
+  for (let level = 0, below = pairs; level < depth; level++) {
+    const count = below.length / (2 * NODE_BYTES);
+    const nodes = new Uint8Array((count + (count % 2)) * NODE_BYTES);
+    nodes.set(emptyAt(level), nodes.length - NODE_BYTES);
+    wasmPairHasher.hashPairs(below, nodes.subarray(0, count * NODE_BYTES));
+    const at = besideOf(index, level) * NODE_BYTES;
+    siblings.push(nodes.slice(at, at + NODE_BYTES));
+    below = nodes;
+  }
+  return siblings;
+}
+
+/** Position of the sibling at a level of the way up from a leaf. Heights outgrow the 32 bits of `^`. */
+function besideOf(leaf: number, level: number): number {
+  const position = Math.floor(leaf / 2 ** level);
+  return position % 2 === 0 ? position + 1 : position - 1;
+}
+
+type Entries = Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode">;
+
+/** Alike, for the list of `count` entries. Undefined: this node does not know enough of the heights before. */
+export function siblingsOfEntry(
+  entries: Entries,
+  { height, count }: { readonly height: number; readonly count: number },
+): readonly Node[] | undefined {
+  const siblings = Array.from({ length: HISTORY_DEPTH }, (_, level) =>
+    nodeAt(entries, { level, position: besideOf(height, level), count }),
+  );
+  return siblings.every((node) => node !== undefined) ? siblings : undefined;
+}
+
+interface TreePosition {
+  readonly level: number;
+  readonly position: number;
+  readonly count: number;
+}
+
+function nodeAt(entries: Entries, { level, position, count }: TreePosition): Node | undefined {
+  const first = position * 2 ** level;
+  if (first >= count) return emptyAt(level);
+  const kept = entries.nodeAt(level, position);
+  if (kept !== undefined) return kept;
+  if (level === 0) {
+    const roots = entries.rootsAt(position);
+    return roots && sha256(roots);
+  }
+  // Where the last entry is missing all are, or a node above them is kept.
+  const right = nodeAt(entries, { level: level - 1, position: 2 * position + 1, count });
+  const left = right && nodeAt(entries, { level: level - 1, position: 2 * position, count });
+  const node = left && hashPair(left, right);
+  if (node !== undefined && level % KEPT_LEVELS === 0 && first + 2 ** level <= count) entries.keepNode(level, position, node);
+  return node;
+}
+
+/** Call with every height that is written: keeps nodes that are complete now, so that no proof has to read many heights. */
+export function noteEntry(entries: Entries, height: number): void {
+  for (let level = KEPT_LEVELS; (height + 1) % 2 ** level === 0; level += KEPT_LEVELS)
+    nodeAt(entries, { level, position: (height + 1) / 2 ** level - 1, count: height + 1 });
+}
+
+/** Keeps the nodes that cover the first `count` entries: `edge` from the leaves up, as the state has them. Undefined: there were no markets, and all are zero. */
+export function noteEdge(entries: Entries, count: number, edge: readonly Node[] | undefined): void {
+  const nodes = edge?.values();
+  for (let level = 0; level < HISTORY_DEPTH; level++) {
+    const position = Math.floor(count / 2 ** level);
+    if (position % 2 === 1) entries.keepNode(level, position - 1, nodes?.next().value ?? emptyAt(level));
+  }
+}

@@ -1,0 +1,161 @@
+/** What this node remembers of the markets beyond the newest state: every event, candles, and where the events of an order or of an account's trades stand. */
+
+import { receiptPairs } from "../../../ledger/tables/merkle_list.ts";
+import type { TransactionReceipt } from "../../../types/application.ts";
+import { type AccountId, Height } from "../../../types/ids.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
+import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
+import { fillsFromEnd, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
+import { eventsOfType } from "./event_scan.ts";
+import type { MarketBlock, MarketEvents } from "./event_store.ts";
+import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
+import type { OrderIndex, OrderName } from "./order_index.ts";
+import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
+import type { MarketRecorder } from "./recorder.ts";
+
+/** Height and place among its events. */
+export interface EventPosition {
+  readonly height: Height;
+  readonly index: number;
+}
+
+export interface MarketHistory extends Pick<MarketEvents, "candles"> {
+  /** Everything from here on is known. */
+  readonly first: Height;
+  /** Up to here orders and trades are found. */
+  readonly indexedHeight: Height;
+  eventsAt(height: Height, type: MarketEvent["type"]): readonly StreamedEvent[] | undefined;
+  eventAt(place: EventPosition): StreamedEvent | undefined;
+  /** The newest trades of a market, the oldest first: at most `count`, from heights between these. Where very much happened, fewer heights are looked at. */
+  latestFills(wanted: {
+    readonly market: number;
+    readonly fromHeight: Height;
+    readonly toHeight: Height;
+    readonly count: number;
+  }): readonly StreamedEvent[];
+  /** The newest first. */
+  trades(owner: AccountId, wanted: { readonly before: EventPosition | undefined; readonly count: number }): readonly StreamedEvent[];
+  /** Undefined: there was no such order, as far as this node knows. */
+  order(name: OrderName): OrderOutcome | undefined;
+  /** For the state after a height, whose list of heights has `historyCount` entries. Undefined: there is no such event, or this node knows too little. */
+  prove(place: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
+  /** Alike. `receipts`: all of that height, in the order of execution. */
+  proveReceipt(
+    place: EventPosition & { readonly receipts: readonly TransactionReceipt[] },
+    historyCount: number,
+  ): Omit<ReceiptProof, "stateSiblings"> | undefined;
+}
+
+/** Events of one order that are read at a time. */
+const PAGE = 256;
+/** Of events that are looked through for the latest trades. */
+const LOOKED_THROUGH_BYTES = 2 ** 24;
+
+export function createMarketHistory(parts: {
+  readonly events: MarketEvents;
+  readonly recorder: MarketRecorder;
+  readonly index: OrderIndex;
+}): MarketHistory {
+  const { events, recorder, index } = parts;
+
+  const namesAt = (height: Height) => (slot: number) => recorder.nameOf(slot, height);
+  /** One order may have thousands of trades in one block. */
+  let lastRead: MarketBlock | undefined;
+
+  function blockAt(height: Height): MarketBlock | undefined {
+    if (height < recorder.first) return undefined;
+    if (lastRead?.height !== height) lastRead = recorder.blockAt(height);
+    return lastRead;
+  }
+
+  function eventsAt(height: Height, type: MarketEvent["type"]): readonly StreamedEvent[] | undefined {
+    const block = blockAt(height);
+    return block && withNames(eventsOfType(block.events, type), block, namesAt(height));
+  }
+
+  function reportedAt({ height, index: at }: EventPosition): readonly StreamedEvent[] {
+    const block = blockAt(height);
+    return block === undefined ? [] : streamedEvents(block, namesAt(height), { first: at, count: 1 });
+  }
+
+  function latestFills({ market, fromHeight, toHeight, count }: Parameters<MarketHistory["latestFills"]>[0]): readonly StreamedEvent[] {
+    const found: StreamedEvent[] = [];
+    let bytes = 0;
+    for (let height = toHeight; height >= fromHeight && found.length < count && bytes < LOOKED_THROUGH_BYTES; height--) {
+      const block = blockAt(Height.of(height));
+      if (block === undefined) break;
+      bytes += block.events.length;
+      for (const first of fillsFromEnd(block, market)) {
+        if (found.length === count) break;
+        found.push(...streamedEvents(block, namesAt(block.height), { first, count: 1 }));
+      }
+    }
+    return found.reverse();
+  }
+
+  function* eventsOf(name: OrderName): Generator<StreamedEvent> {
+    for (let before: EventPosition | undefined; ; ) {
+      const places = index.eventsOf(name, { before, count: PAGE });
+      for (const place of places) yield* reportedAt(place);
+      before = places.at(-1);
+      if (places.length < PAGE) return;
+    }
+  }
+
+  return {
+    get first() {
+      return recorder.first;
+    },
+    get indexedHeight() {
+      return index.height;
+    },
+    eventsAt,
+    eventAt: (place) => reportedAt(place)[0],
+    latestFills,
+    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(reportedAt),
+    order: (name) => outcomeOf(name, eventsOf(name)),
+    candles: (query) => events.candles(query),
+    ...proversOf(events, recorder),
+  };
+}
+
+function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
+  function entryAt(height: Height, historyCount: number) {
+    // What waits to be written is part of the list.
+    recorder.flush();
+    const block = recorder.blockAt(height);
+    const historySiblings = block && siblingsOfEntry(events, { height, count: historyCount });
+    return block && historySiblings && { block, inHistory: { height, historyCount, historySiblings } };
+  }
+
+  return {
+    prove({ height, index }, historyCount) {
+      const entry = entryAt(height, historyCount);
+      const eventCount = (entry?.block.events.length ?? 0) / MARKET_EVENT_BYTES;
+      if (entry === undefined || index >= eventCount) return undefined;
+      const { block, inHistory } = entry;
+      return {
+        ...inHistory,
+        index,
+        eventCount,
+        receiptsRoot: block.receiptsRoot,
+        event: block.events.slice(MARKET_EVENT_BYTES * index, MARKET_EVENT_BYTES * (index + 1)),
+        eventSiblings: siblingsOfPair(block.events, { index, depth: EVENTS_DEPTH }),
+      };
+    },
+    proveReceipt({ height, index, receipts }, historyCount) {
+      const entry = entryAt(height, historyCount);
+      const receipt = receipts[index];
+      if (entry === undefined || receipt === undefined) return undefined;
+      return {
+        ...entry.inHistory,
+        index,
+        code: receipt.code,
+        operationCodes: Uint8Array.from(receipt.operationCodes),
+        receiptCount: receipts.length,
+        eventsRoot: entry.block.eventsRoot,
+        receiptSiblings: siblingsOfPair(receiptPairs(receipts), { index, depth: RECEIPTS_DEPTH }),
+      };
+    },
+  };
+}

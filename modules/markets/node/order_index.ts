@@ -1,0 +1,100 @@
+/** Finds what became of an order, and the trades of an account: where their events stand, behind execution and by short steps, as the history of accounts is
+ *  kept (I4). Quotes are found by their trades alone. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import { createBackgroundWork } from "../../../node/history/background.ts";
+import type { Logger } from "../../../node/operator/logger.ts";
+import type { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
+import type { TransactionLocation } from "../../../storage/interface.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
+import { type AccountId, type BlockHash, Height } from "../../../types/ids.ts";
+import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
+import { ORDER_ID_MAX, type SubaccountId } from "../../../types/markets/markets.ts";
+import { withNames } from "./event_json.ts";
+import { eventsButOfQuotes } from "./event_scan.ts";
+import type { MarketRecorder } from "./recorder.ts";
+
+export interface OrderName extends SubaccountId {
+  readonly id: number;
+}
+
+export interface OrderIndex {
+  /** Everything up to this height is in it. */
+  readonly height: Height;
+  /** Places of events, the newest first. */
+  tradesOf(owner: AccountId, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
+  eventsOf(order: OrderName, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
+  /** There are new heights. */
+  noteFinal(): void;
+  stop(): void;
+}
+
+/** Events of a block that are indexed. Only one that cancels nearly all orders of a full chain has more; streams and proofs have those too. */
+export const EVENTS_MAX = 2 ** 20;
+
+export function startOrderIndex(options: {
+  /** Made with EVENTS_MAX places. */
+  readonly places: HistoryRanges;
+  readonly recorder: Pick<MarketRecorder, "first" | "height" | "blockAt" | "nameOf">;
+  readonly blockHashAt: (height: Height) => BlockHash | undefined;
+  /** What the node still has: what lies below is forgotten. */
+  readonly oldestHeight: () => Height;
+  readonly log: Pick<Logger, "warn">;
+}): OrderIndex {
+  const { places, recorder, log } = options;
+
+  function readNext(): boolean {
+    const height = Height.of(Math.max(places.height + 1, recorder.first));
+    const block = height > recorder.height ? undefined : recorder.blockAt(height);
+    const blockHash = options.blockHashAt(height);
+    if (block === undefined || blockHash === undefined) return false;
+    const placed = eventsButOfQuotes(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
+    for (const { index, event, names } of withNames(placed, block, (slot) => recorder.nameOf(slot, height))) {
+      const keys = keysOf(event, (slot) => names.get(slot));
+      if (keys.size > 0) places.note({ height, index }, keys);
+    }
+    places.finish(height, blockHash);
+    return true;
+  }
+
+  function proceed(): boolean {
+    places.removeBelow(options.oldestHeight());
+    if (!places.isWorkDue) return readNext();
+    places.work();
+    return true;
+  }
+
+  const work = createBackgroundWork({
+    proceed,
+    onFailure: (reason) => log.warn({ height: places.height, reason }, "the index of orders stands still and is tried again"),
+  });
+  work.noteMore();
+  return {
+    get height() {
+      return places.height;
+    },
+    tradesOf: (owner, wanted) => places.find(owner, wanted),
+    eventsOf: (order, wanted) => places.find(keyOf(order), wanted),
+    noteFinal: work.noteMore,
+    stop() {
+      work.stop();
+      places.close();
+    },
+  };
+}
+
+/** An order is found as an account would be, under the hash of its name. */
+const keyOf = ({ owner, number, id }: OrderName): AccountId => toHex<AccountId>(sha256(asciiBytes(`${owner}/${number}/${id}`)));
+
+/** The owners of a trade; and orders, but for quotes. */
+function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | undefined): ReadonlySet<AccountId> {
+  const keys = new Set<AccountId>();
+  const orders = event.type === "market" ? [] : event.type === "fill" ? [event.buyer, event.seller] : [event];
+  for (const { subaccount, id } of orders) {
+    const name = nameOf(subaccount);
+    if (name === undefined) continue;
+    if (event.type === "fill") keys.add(name.owner);
+    if (id < ORDER_ID_MAX) keys.add(keyOf({ ...name, id }));
+  }
+  return keys;
+}

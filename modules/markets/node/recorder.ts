@@ -1,0 +1,154 @@
+/** Keeps what the ledger tells of the markets, behind execution and never in its way: executing a block only notes its events, and a timer writes them. Before
+ *  a snapshot is taken all is written, so that whatever a crash takes comes again when the blocks behind that snapshot are replayed. */
+
+import { messageOf } from "../../../node/command/failure.ts";
+import { createBackgroundWork } from "../../../node/history/background.ts";
+import type { Logger } from "../../../node/operator/logger.ts";
+import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
+import type { Height } from "../../../types/ids.ts";
+import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
+import { eventsOfType, slotsIn } from "./event_scan.ts";
+import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "./event_store.ts";
+import { noteEdge, noteEntry } from "./event_trees.ts";
+
+export interface MarketRecorder {
+  /** All heights from here to `height` are known. */
+  readonly first: Height;
+  readonly height: Height;
+  /** A block will be executed. `historyEdge`: what covers the heights before it, as the state has it; asked for behind a gap. */
+  prepare(height: Height, historyEdge: () => readonly Uint8Array[] | undefined): void;
+  /** A block was executed; in order. */
+  note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: MarketsReader | undefined): void;
+  /** Writes everything now. */
+  flush(): void;
+  /** Undefined: not known here. */
+  blockAt(height: Height): MarketBlock | undefined;
+  nameOf(slot: number, height: Height): SubaccountId | undefined;
+  stop(): void;
+}
+
+const BLOCKS_AT_ONCE = 64;
+
+export function createMarketRecorder(options: {
+  readonly events: MarketEvents;
+  /** What the node still has: what lies below is forgotten, but for candles. */
+  readonly oldestHeight: () => Height;
+  readonly log: Pick<Logger, "warn">;
+  /** Of what waits to be written, about. */
+  readonly waitingBytesMax: number;
+}): MarketRecorder {
+  const { events, log } = options;
+  const waiting = new Map<Height, WrittenBlock>();
+  /** Of those that stand behind a gap, what covers the heights before them. */
+  const edges = new Map<Height, readonly Uint8Array[] | undefined>();
+  /** As it was noted last. */
+  const names = new Map<number, SubaccountId>();
+  let waitingBytes = 0;
+
+  function newNames(reported: Uint8Array, reader: MarketsReader): readonly SlotName[] {
+    const found: SlotName[] = [];
+    for (const slot of slotsIn(reported)) {
+      const name = reader.subaccountAt(slot);
+      const known = names.get(slot);
+      if (name === undefined || (known?.owner === name.owner && known.number === name.number)) continue;
+      names.set(slot, name);
+      found.push({ slot, ...name });
+    }
+    return found;
+  }
+
+  /** False when nothing is left to write. */
+  function write(count: number): boolean {
+    const blocks = [...waiting.values()].slice(0, count);
+    for (const { height } of blocks) if (edges.has(height)) noteEdge(events, height, edges.get(height));
+    if (blocks.length > 0) events.write(blocks);
+    for (const block of blocks) {
+      waiting.delete(block.height);
+      edges.delete(block.height);
+      waitingBytes -= bytesOf(block);
+    }
+    // What fails here is made again for the proofs that need it.
+    for (const { height } of blocks) noteEntry(events, height);
+    return waiting.size > 0;
+  }
+
+  const work = createBackgroundWork({
+    proceed: () => write(BLOCKS_AT_ONCE) || events.forgetSome(options.oldestHeight()),
+    onFailure: (reason) =>
+      log.warn({ height: events.height, reason }, "what happens in the markets is not written down, and is tried again"),
+  });
+
+  function flush(): void {
+    try {
+      write(waiting.size);
+    } catch (error) {
+      log.warn({ height: events.height, reason: messageOf(error) }, "the last events of the markets were not written down");
+    }
+  }
+
+  /** While the file cannot be written, what waits is forgotten again and again. Later it goes on behind a gap. */
+  function makeRoom(): void {
+    if (waitingBytes < options.waitingBytesMax) return;
+    flush();
+    if (waiting.size === 0) return;
+    log.warn({ height: events.height, count: waiting.size }, "too much waits to be written down of the markets, and is forgotten");
+    for (const rows of [waiting, edges, names]) rows.clear();
+    waitingBytes = 0;
+  }
+
+  return {
+    get first() {
+      // Behind a gap only what comes after it counts.
+      const [next] = waiting.keys();
+      return next === undefined || next === events.height + 1 ? events.first : next;
+    },
+    get height() {
+      return [...waiting.keys()].at(-1) ?? events.height;
+    },
+    prepare(height, historyEdge) {
+      makeRoom();
+      const known = [...waiting.keys()].at(-1) ?? events.height;
+      if (height > known + 1 || known === 0) edges.set(height, historyEdge());
+    },
+    note({ height, timeMs }, { events: reported }, reader) {
+      // What is replayed after a start is known already.
+      if (reported === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
+        edges.delete(height);
+        return;
+      }
+      const { bytes, eventsRoot, receiptsRoot } = reported;
+      const names = newNames(bytes, reader);
+      const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
+      waiting.set(height, block);
+      waitingBytes += bytesOf(block);
+      work.noteMore();
+    },
+    flush,
+    blockAt: (height) => waiting.get(height) ?? events.blockAt(height),
+    nameOf(slot, height) {
+      const later = [...waiting.values()].filter((block) => block.height <= height);
+      return later.flatMap((block) => block.names).findLast((name) => name.slot === slot) ?? events.nameOf(slot, height);
+    },
+    stop() {
+      work.stop();
+      flush();
+      events.close();
+    },
+  };
+}
+
+const bytesOf = ({ events, names }: WrittenBlock): number => 1_024 + events.length + 128 * names.length;
+
+function tradesIn(events: Uint8Array): readonly BlockTrades[] {
+  const fills = Map.groupBy(
+    eventsOfType(events, "fill").flatMap(({ event }) => (event.type === "fill" ? [event] : [])),
+    ({ market }) => market,
+  );
+  return [...fills].map(([market, own]) => {
+    const prices = own.map(({ price }) => price);
+    const high = prices.reduce((most, price) => Math.max(most, price));
+    const low = prices.reduce((least, price) => Math.min(least, price));
+    const size = own.reduce((sum, each) => sum + each.size, 0);
+    return { market, open: prices[0] as number, high, low, close: prices.at(-1) as number, size, trades: own.length };
+  });
+}

@@ -1,0 +1,128 @@
+/** X60: receipts, open orders and ends of orders, from a real ledger through the RPC to the client. */
+
+import t from "tap";
+import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyReceipt, verifySlot } from "../../../client/index.ts";
+import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
+import { ALICE, BOB, CAROL, operation } from "../../../test/ledger/ledger_world.ts";
+import { findError } from "../../../test/node/rpc/described.ts";
+import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges } from "../../../test/node/rpc/fake_core.ts";
+import { Height } from "../../../types/ids.ts";
+import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
+import { siblingsOfEntry } from "../node/event_trees.ts";
+import { cancel, DAVE } from "./market_world.ts";
+import { place, TradedNode } from "./traded_node.ts";
+
+judges.push(findError);
+
+function rpcOf(core: Partial<NodeCore>) {
+  const app = appOf(core);
+  const fetch = async (url: string): Promise<Response> => {
+    const { status, body } = await call(app, new URL(url).pathname);
+    return Response.json(body, { status });
+  };
+  return createRpc({ baseUrl: "http://node", deadlineMs: 30_000, fetch });
+}
+
+function must<Value>(answer: Answer<Value> | { readonly ok: false }): Value {
+  if (!answer.ok) throw new Error(JSON.stringify(answer));
+  return answer.value;
+}
+
+t.test("X60: verifyReceipt: results of all three lanes are proven, and no other result or transaction", async (t) => {
+  const node = new TradedNode(t);
+  node.world
+    .open()
+    .mustRun({ open: [[DAVE, operation("builderRegister", { account: DAVE, amount: 5_000n, asset: 0x7f000001, index: 80 })]] });
+  const early = node.core();
+  const height = node.run(
+    { sealed: [[ALICE, place("buy", {})]], groups: [[[BOB, place("sell", {})]]], open: [[CAROL, place("buy", {}), cancel(9)]] },
+    { builder: DAVE, value: 0n, proposer: BOB, failed: false },
+  );
+  const { receipts = [], bundle = [] } = node.world.results.at(-1) ?? {};
+  const bundleReceipts = bundle.flatMap((group) => (group.isIncluded ? group.receipts : []));
+  const { block, operation: entry, ...rest } = fakeCore().blockAt(Height.of(1)) as StoredBlock;
+  const stored = {
+    ...rest,
+    block: { ...block, header: { ...block.header, sealedCount: 1 } },
+    operation: entry && { ...entry, receipts, bundleReceipts },
+  };
+  node.run({});
+  for (const [index, lane] of (["sealed", "open", "bundle"] as const).entries()) {
+    const receipt = [...receipts, ...bundleReceipts][index];
+    if (receipt === undefined) throw new Error("each lane has a transaction");
+    const { hash, ...codes } = receipt;
+    const where = { height, index, blockHash: BLOCK_HASH, place: { lane, position: 0, builder: DAVE, paid: 0n } };
+    const core: Partial<NodeCore> = { blockAt: () => stored, transaction: () => ({ status: "final", ...where, ...codes }) };
+    const shown = must(await rpcOf({ ...core, markets: node.core() }).receiptProof(hash));
+    t.strictSame(must(verifyReceipt(hash, shown, node.trust)), { height, ...codes }, lane);
+    t.match(verifyReceipt(HASH, shown, node.trust), { reason: "wrongRoot" });
+    for (const lie of [{ code: 77 }, { operationCodes: Uint8Array.of(0, 0) }, { height: Height.next(height) }]) {
+      const proof = receiptProofCodec.encode({ ...must(receiptProofCodec.decode(shown.proof)), ...lie });
+      t.match(verifyReceipt(hash, { ...shown, proof }, node.trust), { reason: "wrongRoot" });
+    }
+    t.match(await rpcOf({ ...core, markets: early }).receiptProof(hash), { failure: { code: "busy" } });
+  }
+  t.match(await rpcOf({ markets: node.core() }).receiptProof(HASH), { failure: { code: "notFound" } });
+  node.stop();
+});
+
+t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, and whose it was", async (t) => {
+  const node = new TradedNode(t);
+  node.world.open();
+  const name = { owner: BOB, number: 0, id: 2 ** 40 };
+  const early = rpcOf({ markets: node.core() });
+  node.run({
+    open: [
+      [BOB, place("sell", { id: name.id, tillMs: 2 ** 45 })],
+      [CAROL, place("sell", { id: name.id, price: 200 })],
+    ],
+  });
+  t.match(await early.orderProof(name), { failure: { code: "busy" } });
+  const rpc = rpcOf({ markets: node.core() });
+  const [stood] = node.world.markets.openOrders(name);
+  node.run({ open: [[ALICE, place("buy", { size: 4 })]] });
+  const shown = must(await rpc.orderProof(name));
+  t.strictSame(must(verifyOpenOrder(name, shown, node.trust)), stood, "later blocks leave the certified state alone");
+  t.match(verifyOpenOrder({ ...name, id: 1 }, shown, node.trust), { reason: "otherEvent" });
+  t.match(verifyOpenOrder({ ...name, owner: CAROL }, shown, node.trust), { reason: "wrongSubaccount" });
+  const { order } = must(orderProofCodec.decode(must(await rpc.orderProof({ ...name, owner: CAROL })).proof));
+  const mixed = orderProofCodec.encode({ ...must(orderProofCodec.decode(shown.proof)), order });
+  t.match(verifyOpenOrder(name, { ...shown, proof: mixed }, node.trust), { reason: "wrongSubaccount" });
+
+  node.run({ open: [[BOB, cancel(name.id)]] });
+  await node.indexed();
+  const later = rpcOf({ markets: node.core() });
+  t.match(await later.orderProof(name), { failure: { code: "notFound" } });
+  const { certified = shown } = must(await later.subaccount(name));
+  const { slot } = must(verifySlot({ ...name, certified }, node.trust));
+  const end = must(await later.marketEvent(must(await later.order(name))));
+  t.has(must(verifyMarketEvent(end, node.trust)).event, { type: "gone", why: "cancelled", size: 6, subaccount: slot, id: name.id });
+  const own = must(subaccountProofCodec.decode(certified.proof));
+  const proof = subaccountProofCodec.encode({ ...own, subaccount: { ...own.subaccount, slot: slot + 2 ** SUBACCOUNTS_DEPTH } });
+  t.match(verifySlot({ ...name, certified: { ...certified, proof } }, node.trust), { reason: "wrongRoot" });
+  node.stop();
+});
+
+t.test("X59: a node that has forgotten old heights proves events of all that it still has", async (t) => {
+  const node = new TradedNode(t);
+  node.world.open();
+  while (node.world.ledger.height < 300) node.run({ open: [[BOB, place("sell", { id: node.world.ledger.height })]] });
+  for (const first of [7, 256, 291]) {
+    node.forgetBelow(Height.of(first));
+    const rpc = rpcOf({ markets: node.core() });
+    for (const height of [first, 300])
+      t.ok(verifyMarketEvent(must(await rpc.marketEvent({ height, index: 0 })), node.trust).ok, `${height}`);
+    t.match(await rpc.marketEvent({ height: first - 1, index: 0 }), { failure: { code: "notFound" } });
+  }
+  node.stop();
+});
+
+t.test("X59: siblingsOfEntry: heights beyond 32 bits", async (t) => {
+  const asked: number[] = [];
+  const nodeAt = (_: number, position: number): Uint8Array => {
+    asked.push(position);
+    return new Uint8Array(32);
+  };
+  siblingsOfEntry({ nodeAt, rootsAt: () => undefined, keepNode: () => undefined }, { height: 2 ** 33 + 1, count: 2 ** 34 });
+  t.strictSame(asked.slice(0, 2), [2 ** 33, 2 ** 32 + 1]);
+});

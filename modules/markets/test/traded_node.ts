@@ -1,0 +1,89 @@
+/** A node whose markets have seen some trade: a real ledger, and what the node keeps of it in files of the test. */
+
+import type { Test } from "tap";
+import { validatorsOf } from "../../../client/genesis.ts";
+import type { MarketsCore } from "../../../node/rpc/core.ts";
+import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
+import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../../types/blocks/builder.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { type BlockHash, Height } from "../../../types/ids.ts";
+import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
+import { MarketEvents } from "../node/event_store.ts";
+import { createMarketHistory, type MarketHistory } from "../node/market_history.ts";
+import { EVENTS_MAX, startOrderIndex } from "../node/order_index.ts";
+import { createMarketRecorder } from "../node/recorder.ts";
+import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "./market_world.ts";
+
+const { validators, epoch } = genesisWith([]);
+const plain = marketGenesis();
+const genesis = { ...plain, validators, epoch, parameters: { ...plain.parameters, builderBondMin: 100n } };
+
+export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperation, { type: "place" }>>): MarketOperation => ({
+  ...{ type: "place", subaccount: 0, market: MARKET, side, mode: "limit", price: 100, size: 10, tillMs: 0, id: 1, ...fields },
+});
+
+export class TradedNode {
+  readonly world: MarketWorld;
+  readonly history: MarketHistory;
+  readonly trust: { readonly chainId: MarketWorld["ledger"]["chainId"]; readonly validators: ReturnType<typeof validatorsOf> };
+  readonly #events: MarketEvents;
+  readonly #recorder: ReturnType<typeof createMarketRecorder>;
+  readonly #index: ReturnType<typeof startOrderIndex>;
+
+  constructor(t: Test, { folder = t.testdir(), world }: { readonly folder?: string; readonly world?: MarketWorld } = {}) {
+    this.world = world ?? new MarketWorld({ genesis });
+    const { chainId } = this.world.ledger;
+    this.trust = { chainId, validators: validatorsOf(genesis) };
+    const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
+    const blockHashAt = (height: Height) => height.toString(16).padStart(64, "0") as BlockHash;
+    const events = MarketEvents.open({ file: `${folder}/markets.sqlite`, chainId });
+    this.#events = events;
+    const limits = { runPlaces: 8, runHeights: 4, rangeBytes: 1e9 };
+    const oldestHeight = () => Height.of(1);
+    const shared = { directory: folder, blockHashAt, oldestHeight: oldestHeight(), limits };
+    const places = HistoryRanges.open({ name: "orders", placesMax: EVENTS_MAX, ...shared });
+    this.#recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: 2 ** 26 });
+    this.#index = startOrderIndex({ places, recorder: this.#recorder, blockHashAt, oldestHeight, log });
+    this.history = createMarketHistory({ events, recorder: this.#recorder, index: this.#index });
+  }
+
+  run(plan: BlockPlan, built?: BuiltBlock): Height {
+    const block = { ...this.world.block(plan), built };
+    this.#recorder.prepare(block.height, this.world.ledger.historyEdge);
+    const result = this.world.ledger.execute(block);
+    this.#recorder.note(block, result, this.world.ledger.markets);
+    this.world.results.push(result);
+    this.#index.noteFinal();
+    return block.height;
+  }
+
+  /** Until all is written, and orders and trades of all blocks are found. */
+  async indexed(): Promise<void> {
+    const isBehind = () => Math.min(this.history.indexedHeight, this.#events.height) < this.world.ledger.height;
+    while (isBehind()) await new Promise((resolve) => setTimeout(resolve, 10));
+  }
+
+  forgetBelow(height: Height): void {
+    this.#recorder.flush();
+    while (this.#events.forgetSome(height));
+  }
+
+  /** As the RPC sees it, with a certificate over the newest state. */
+  core(): MarketsCore {
+    const { ledger } = this.world;
+    const { markets: reader } = ledger;
+    const frozen = ledger.freezeAccounts().markets;
+    if (reader === undefined || frozen === undefined) throw new Error("the chain has markets");
+    const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
+    const certificate = toHex(certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })));
+    return { reader, certified: { frozen, header: toHex(blockHeaderCodec.encode(named)), certificate }, history: this.history };
+  }
+
+  stop(): void {
+    this.#index.stop();
+    this.#recorder.stop();
+  }
+}

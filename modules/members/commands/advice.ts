@@ -1,0 +1,101 @@
+/** What a request about seats would come to, where the chain takes it and its owner would not want that. Read from `GET /v1/members`. */
+
+import { ACTIVE_VALIDATORS_MIN } from "../../../engine/replica/epochs/choose_set.ts";
+import { configSchema } from "../../../node/config/config.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { MemberOperation } from "../../../types/members/member_request.ts";
+import { ADDRESS_BYTES_MAX } from "../../../types/members/members.ts";
+import {
+  BUILDER_BOND_ACCOUNT,
+  FEE_ACCOUNT,
+  MEMBER_BOND_ACCOUNT,
+  STORAGE_DEPOSIT_ACCOUNT,
+} from "../../../types/transactions/transaction.ts";
+import { isQuorum } from "../../../types/votes/validator_set.ts";
+import type { membersJson } from "../node.ts";
+
+type Members = Pick<ReturnType<typeof membersJson>, "seats" | "members" | "own">;
+
+/** Whose seat would go by this request of member `own`. */
+export function whoGoes(operation: MemberOperation, own: AccountId, { members }: Members): AccountId | undefined {
+  if (operation.type === "approve") return operation.isExpulsion ? operation.member : undefined;
+  const isAllUnbonded = operation.type === "unbond" && members.some(({ member, bond }) => member === own && bond === `${operation.amount}`);
+  return operation.type === "leave" || isAllUnbonded ? own : undefined;
+}
+
+const KEYLESS_ACCOUNTS = [FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
+
+/** The chain does not ask the new owner, and a wrong one takes seat and bond along for good. `isOpen`: it has an account in the fee asset. */
+export function whyNoOwner(heir: AccountId, { isOpen }: { readonly isOpen: boolean }): string | undefined {
+  if (KEYLESS_ACCOUNTS.includes(heir)) return `${heir} is an account of the chain itself, and nobody has its key`;
+  return isOpen
+    ? undefined
+    : `${heir} has no account in the fee asset; compare it digit by digit, and if it is right, open it first: ${openingOf(heir)}`;
+}
+
+const openingOf = (account: AccountId): string => `\`sealstone pay --open --to ${account} --amount N --seed-file FILE\``;
+
+interface Sender {
+  readonly owner: AccountId;
+  /** Of the fee asset; undefined without an account there. */
+  readonly available: bigint | undefined;
+  /** Of the fee asset: it pays by issuing. */
+  readonly isIssuer: boolean;
+  readonly fee: bigint;
+  readonly isRegistration: boolean;
+}
+
+/** A node refuses a sender without money as one that may get some yet, so the command would wait for its whole deadline. */
+export function whyNoSender(given: Sender, { members }: Members): string | undefined {
+  const { owner, available, fee } = given;
+  if (!given.isRegistration && !members.some((each) => each.owner === owner)) {
+    const heir = members.find(({ member }) => member === owner)?.owner;
+    return heir === undefined
+      ? `account ${owner} owns no member; name the owner's seed or key file with --owner, or \`register\` first`
+      : `account ${owner} has given its member to ${heir}; name the seed or key file of that account with --owner`;
+  }
+  if (available === undefined) return `the owner has no account in the fee asset; somebody who has one opens it: ${openingOf(owner)}`;
+  return available < fee && !given.isIssuer
+    ? `the owner's account ${owner} has ${available} of the fee asset, and a request costs ${fee}; pay it something first`
+    : undefined;
+}
+
+/** The chain's own answer, `bondTooLow`, advises to add to the bond. */
+export function whyNoUnbond({ amount, bond, bondMin }: Readonly<Record<"amount" | "bond" | "bondMin", bigint>>): string | undefined {
+  if (amount === bond || amount <= bond - bondMin) return undefined;
+  return `the bond is ${bond}, and the least is ${bondMin}: unbond all of it${bond > bondMin ? `, or at most ${bond - bondMin}` : ""}`;
+}
+
+/** The chain takes any text, and the others would dial it in vain. None at all is allowed: then the member dials them. */
+export function whyNoAddress(word: string): string | undefined {
+  if (word === "") return undefined;
+  if (word.length > ADDRESS_BYTES_MAX || !/^[!-~]+$/.test(word) || !configSchema.shape.announce.safeParse([word]).success)
+    return `an ADDRESS is like /ip4/10.0.0.5/tcp/4001, with at most ${ADDRESS_BYTES_MAX} characters, not "${word}"`;
+  return /^\/(ip4\/0\.0\.0\.0|ip6\/::)\/|\/tcp\/0(\/|$)/.test(word)
+    ? `a node can listen on ${word}, but nobody can dial it; name the host and port where the others reach this one`
+    : undefined;
+}
+
+/** E15 counts seats, and does not know who is up. Undefined: those who stay and take their turns are a quorum of the smaller set, or it does not shrink. */
+export function whyNeeded(going: AccountId, { seats, members }: Members): string | undefined {
+  const standingOf = (id: AccountId) => members.find(({ member }) => member === id);
+  const staying = seats.filter(({ member }) => member !== going && (standingOf(member)?.leavingMs ?? null) === null);
+  if (staying.length < ACTIVE_VALIDATORS_MIN || !seats.some(({ member }) => member === going)) return undefined;
+  const down = staying.filter(({ member }) => (standingOf(member)?.lostTurns ?? 0) > 0);
+  const weightOf = (some: typeof seats): number => some.reduce((sum, { weight }) => sum + weight, 0);
+  if (isQuorum(weightOf(staying) - weightOf(down), weightOf(staying))) return undefined;
+  const names = down.map(({ member }) => member.slice(0, 8)).join(", ");
+  return `without this member the chain would stand still: of the ${staying.length} who stay, ${names} lose their turns; bring them back or take their seats away first`;
+}
+
+/** Undefined: the node's keys and store get the seat with the next epoch. */
+export function whyRotationIsVain({ seats, own }: Members): string | undefined {
+  if (seats.some(({ key, store }) => key === own?.key && store === own.store))
+    return (
+      "the seat names this store already, so nothing changes. If the node does not sign because its data directory is a copy or an old disk image, " +
+      "give it a store of its own: `sealstone store restore`, or an empty data directory; then rotate again"
+    );
+  return seats.length < ACTIVE_VALIDATORS_MIN
+    ? `a set of ${seats.length} cannot do without any of its seats: this waits until there are ${ACTIVE_VALIDATORS_MIN}`
+    : undefined;
+}

@@ -1,0 +1,85 @@
+/** Which node a command asks, and how its answers fail. */
+
+import { Option } from "commander";
+import { type HttpAnswer, request } from "../../client/http.ts";
+import {
+  type Answer,
+  type ChainId,
+  createLightClient,
+  createRpc,
+  type LightClient,
+  type Rpc,
+  type RpcFailure,
+} from "../../client/index.ts";
+import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
+import { CommandFailure } from "../command/failure.ts";
+
+export interface NodeChoice {
+  readonly node: string;
+}
+
+const REQUEST_DEADLINE_MS = 10_000;
+
+/** Made anew for each command: an option belongs to one. */
+export const nodeOption = (): Option =>
+  new Option("--node <url>", "address of a validator, builder or full node").env("SEALSTONE_NODE").default("http://127.0.0.1:8080");
+
+/** Throws CommandFailure "usage" for what is no address. */
+export function rpcOf({ node }: NodeChoice): Rpc {
+  return createRpc({ baseUrl: baseUrlOf(node), deadlineMs: REQUEST_DEADLINE_MS });
+}
+
+/** Follows the validator sets of the chain that the node has named. Its word was taken for the chain id, so no checkpoint would add anything. */
+export const lightClientOf = (rpc: Rpc, chainId: ChainId): LightClient => createLightClient({ rpc, chainId, checkpoint: "genesis" });
+
+/** What people paste behind the address of a node: one of its own routes. */
+const ROUTE =
+  /\/(v1(\/(accounts|blocks|boundaries|builder|bundles|certificates|events|genesis|markets|members|openapi\.json|sealing|status|transactions|views)(\/.*)?)?|health|ready|metrics|index\.html)\/*$/;
+
+/** People leave out the protocol, or paste the URL of a route. Any other path is kept, and so are user and password: show only `nameOf` it. */
+export function baseUrlOf(text: string): string {
+  const url = httpUrlOf(/^[a-z]+:\/\//i.test(text) ? text : `http://${text}`);
+  // An @ behind the host is the end of a password whose / ? or # was not encoded.
+  if (url === undefined || /:[^/?#]*[/?#].*@/.test(text.replace(/^[a-z]+:\/\//i, ""))) {
+    const encoding = text.includes("@") ? "; percent-encode / ? # in a password" : "";
+    throw new CommandFailure(
+      "usage",
+      `--node must be an address such as http://127.0.0.1:8080, not ${JSON.stringify(nameOf(text))}${encoding}`,
+    );
+  }
+  url.search = "";
+  url.hash = "";
+  url.pathname = url.pathname.replace(ROUTE, "");
+  return url.href.replace(/\/+$/, "");
+}
+
+/** A node's address for messages (CL12). */
+export const nameOf = withoutCredentials;
+
+/** What the node answers at `/v1/PATH`. Throws CommandFailure; `advice` is for a node that does not answer. */
+export async function requestJson(node: string, { path, advice }: { readonly path: string; readonly advice: string }): Promise<HttpAnswer> {
+  const url = `${baseUrlOf(node)}/v1/${path}`;
+  const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: REQUEST_DEADLINE_MS, signal: undefined });
+  if (answer.ok && answer.value.json !== undefined) return answer.value;
+  const why = answer.ok ? `HTTP ${answer.value.httpStatus}` : reasonOf(answer.failure);
+  throw new CommandFailure("environment", `${nameOf(url)} does not answer; ${advice} (${why})`);
+}
+
+/** The value, or CommandFailure with what the node or the network said. */
+export function answered<T>(answer: Answer<T>, { node }: NodeChoice): T {
+  if (answer.ok) return answer.value;
+  throw new CommandFailure(answer.failure.type === "refused" ? "usage" : "environment", describeFailure(answer.failure, node));
+}
+
+export function describeFailure(failure: RpcFailure, node: string): string {
+  return `${nameOf(node)}: ${reasonOf(failure)}`;
+}
+
+const reasonOf = (failure: RpcFailure): string => ("message" in failure ? failure.message : failure.type);
+
+export async function fetchJson({ node }: NodeChoice, path: string): Promise<unknown> {
+  const { httpStatus, json } = await requestJson(node, { path, advice: "is a node running there, and is --node right?" });
+  if (httpStatus < 300) return json;
+  const said = typeof json === "object" && json !== null && "error" in json ? JSON.stringify(json.error) : `HTTP ${httpStatus}`;
+  throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);
+}
