@@ -1,0 +1,167 @@
+/** `defineModule`: the one declaration of a module, from which its bytes, routes, client and commands are derived.
+ *  Numbers follow the order of declaration, so a later version adds operations, tables, events and errors only at the end. */
+
+import type { Shape } from "../schema/index.ts";
+import { encodeUtf8 } from "../schema/utf8.ts";
+import { DeclarationError, findMistakes } from "./declaration_check.ts";
+import { createLayout, type Fields, type Layout } from "./layout.ts";
+import { ERROR_CODE_FIRST, TABLE_DEPTH_DEFAULT } from "./limits.ts";
+
+export { DeclarationError } from "./declaration_check.ts";
+export type { Fields, Layout, Values } from "./layout.ts";
+
+export type Named<T> = Readonly<Record<string, T>>;
+
+export interface TableDeclaration {
+  /** Empty for a table with a single entry. */
+  readonly key: Fields;
+  readonly value: Fields;
+  /** The table holds fewer than 2^depth records of 128 bytes. 24 when left out. */
+  readonly depth?: number;
+  /** Keeps the entries in key order, so that the absence of a key can be proved. */
+  readonly ordered?: boolean;
+}
+
+export interface QueryDeclaration {
+  /** A route of its own, such as `/v1/lending/:owner`. Each `:name` is a field of `input`. */
+  readonly path?: string;
+  readonly input: Fields;
+  readonly output: Shape;
+}
+
+export interface ModuleDeclaration {
+  /** From 1 to 255, and unique on a chain. */
+  readonly id: number;
+  readonly name: string;
+  /** From 1. An upgrade plan names the version that it activates. */
+  readonly version: number;
+  /** Earlier modules whose services this one uses. */
+  readonly needs?: readonly ModuleApi[];
+  /** Their values stand in the plan that activates the module. */
+  readonly parameters?: Fields;
+  readonly tables?: Named<TableDeclaration>;
+  readonly operations?: Named<Fields>;
+  readonly events?: Named<Fields>;
+  /** For each error, what the sender can do about it. */
+  readonly errors?: Named<string>;
+  readonly queries?: Named<QueryDeclaration>;
+  /** Only for modules that are older than the module tree: the root fields and operation kinds that they keep. */
+  readonly legacy?: object;
+}
+
+export interface TableApi<T extends TableDeclaration = TableDeclaration> {
+  readonly name: string;
+  readonly number: number;
+  readonly key: Layout<T["key"]>;
+  readonly value: Layout<T["value"]>;
+  readonly depth: number;
+  readonly ordered: boolean;
+}
+
+export interface ErrorApi {
+  readonly name: string;
+  /** From 128. Other modules use the same codes for their own errors. */
+  readonly code: number;
+  readonly advice: string;
+}
+
+export interface QueryApi<Q extends QueryDeclaration = QueryDeclaration> {
+  readonly name: string;
+  readonly number: number;
+  readonly path: string | undefined;
+  readonly input: Q["input"];
+  readonly output: Q["output"];
+}
+
+type Section = "parameters" | "tables" | "operations" | "events" | "errors" | "queries";
+
+/** One section of a declaration; empty where it is left out. */
+export type SectionOf<D, S extends Section> = S extends keyof D ? NonNullable<D[S]> : Record<never, never>;
+
+type Layouts<S> = { readonly [K in keyof S]: S[K] extends Fields ? Layout<S[K]> : never };
+type TableApis<S> = { readonly [K in keyof S]: S[K] extends TableDeclaration ? TableApi<S[K]> : never };
+type QueryApis<S> = { readonly [K in keyof S]: S[K] extends QueryDeclaration ? QueryApi<S[K]> : never };
+
+/** A checked declaration with its numbers and layouts. Each record iterates in the order of declaration. */
+export interface ModuleApi {
+  readonly id: number;
+  readonly name: string;
+  readonly version: number;
+  readonly needs: readonly ModuleApi[];
+  readonly parameters: Layout;
+  readonly tables: Named<TableApi>;
+  readonly operations: Named<Layout>;
+  readonly events: Named<Layout>;
+  readonly errors: Named<ErrorApi>;
+  readonly queries: Named<QueryApi>;
+  readonly legacy: object | undefined;
+  /** What validators must agree on, for the declaration's hash. Queries and the wording of errors are not part of it. */
+  readonly bytes: Uint8Array;
+}
+
+/** The `ModuleApi` of one declaration, with its names and types. Generic code takes `A extends ModuleApi` and indexes `A["tables"]`. */
+export interface ApiOf<D extends ModuleDeclaration> {
+  readonly id: D["id"];
+  readonly name: D["name"];
+  readonly version: number;
+  readonly needs: D extends { readonly needs: infer N extends readonly ModuleApi[] } ? N : readonly [];
+  readonly parameters: Layout<D extends { readonly parameters: infer P extends Fields } ? P : Record<never, never>>;
+  readonly tables: TableApis<SectionOf<D, "tables">>;
+  readonly operations: Layouts<SectionOf<D, "operations">>;
+  readonly events: Layouts<SectionOf<D, "events">>;
+  readonly errors: { readonly [K in keyof SectionOf<D, "errors">]: ErrorApi };
+  readonly queries: QueryApis<SectionOf<D, "queries">>;
+  readonly legacy: D extends { readonly legacy: infer L extends object } ? L : undefined;
+  readonly bytes: Uint8Array;
+}
+
+/** Checks a declaration and computes its numbers and layouts. Throws a `DeclarationError` that names every mistake. */
+export function defineModule<const D extends ModuleDeclaration>(declaration: D): ApiOf<D> {
+  const mistakes = findMistakes(declaration);
+  if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
+  const { id, name, version, needs = [], legacy } = declaration;
+  const api = {
+    id,
+    name,
+    version,
+    needs,
+    parameters: createLayout("parameters", 0, declaration.parameters ?? {}),
+    tables: numbered(declaration.tables, tableOf),
+    operations: numbered(declaration.operations, createLayout),
+    events: numbered(declaration.events, createLayout),
+    errors: numbered(declaration.errors, (name, number, advice) => ({ name, code: ERROR_CODE_FIRST + number, advice })),
+    queries: numbered(declaration.queries, (name, number, { path, input, output }) => ({ name, number, path, input, output })),
+    legacy,
+  };
+  return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
+}
+
+function numbered<T, R>(section: Named<T> | undefined, make: (name: string, number: number, entry: T) => R): Named<R> {
+  const record = Object.fromEntries(Object.entries(section ?? {}).map(([name, entry], number) => [name, make(name, number, entry)]));
+  // Without a prototype, a lookup by a user's text cannot find `constructor` or `toString`.
+  return Object.setPrototypeOf(record, null) as Named<R>;
+}
+
+function tableOf(name: string, number: number, { key, value, depth = TABLE_DEPTH_DEFAULT, ordered = false }: TableDeclaration): TableApi {
+  return { name, number, key: createLayout(name, number, key), value: createLayout(name, number, value), depth, ordered };
+}
+
+/** The UTF-8 of a JSON text that has only lists, strings, integers and booleans, and therefore one spelling. */
+function canonicalBytes(api: Omit<ModuleApi, "bytes">): Uint8Array {
+  const fieldsOf = ({ fields }: Layout): unknown[] =>
+    Object.entries(fields).map(([name, { kind }]) => {
+      const detail = "bytesMax" in kind ? kind.bytesMax : "values" in kind ? kind.values : 0;
+      return [name, kind.type, detail, kind.isIndexed === true];
+    });
+  const layoutsOf = (layouts: Named<Layout>): unknown[] => Object.values(layouts).map((layout) => [layout.name, fieldsOf(layout)]);
+  const tables = Object.values(api.tables).map(({ name, key, value, depth, ordered }) => [
+    name,
+    fieldsOf(key),
+    fieldsOf(value),
+    depth,
+    ordered,
+  ]);
+  const head = ["sealstone/declaration/1", api.id, api.name, api.version, api.needs.map(({ id }) => id)];
+  const sections = [fieldsOf(api.parameters), tables, layoutsOf(api.operations), layoutsOf(api.events), Object.keys(api.errors)];
+  return encodeUtf8(JSON.stringify([...head, ...sections]));
+}

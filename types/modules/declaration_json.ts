@@ -1,0 +1,108 @@
+/** A declaration as plain JSON, and back. Nodes serve it, so that commands and the explorer work without the module's source.
+ *  Sections are lists, because their order gives the numbers and not every JSON library keeps the order of keys. */
+
+import { type Field, fieldOfKind, type Infer, Mismatch, type Schema, t } from "../schema/index.ts";
+import { DeclarationError, defineModule, type Layout, type ModuleApi, type ModuleDeclaration, type Named } from "./declaration.ts";
+import { ERRORS_MAX, EVENTS_MAX, FIELDS_MAX, MODULE_ID_MAX, OPERATIONS_MAX, QUERIES_MAX, TABLES_MAX } from "./limits.ts";
+
+const field = t.object({
+  name: t.string,
+  kind: t.optional(t.json).describe("The field's type, such as { type: 'text', bytesMax: 32 }. Only the output of a query may lack it."),
+  jsonSchema: t.optional(t.json).describe("In place of `kind`, for an output that exists only in JSON."),
+  isOptional: t.optional(t.bool),
+  description: t.optional(t.string),
+});
+const fields = t.list(field, FIELDS_MAX);
+const layout = t.object({ name: t.string, fields });
+
+export const declarationSchema = t
+  .object({
+    id: t.u8,
+    name: t.string,
+    version: t.u16,
+    needs: t.list(t.object({ id: t.u8, name: t.string, version: t.u16 }), MODULE_ID_MAX),
+    parameters: fields,
+    tables: t.list(t.object({ name: t.string, key: fields, value: fields, depth: t.u8, ordered: t.bool }), TABLES_MAX),
+    operations: t.list(layout, OPERATIONS_MAX),
+    events: t.list(layout, EVENTS_MAX),
+    errors: t.list(t.object({ name: t.string, advice: t.string }), ERRORS_MAX),
+    queries: t.list(t.object({ name: t.string, path: t.optional(t.string), input: fields, output: fields }), QUERIES_MAX),
+  })
+  .named("Declaration");
+
+export type DeclarationJson = Infer<typeof declarationSchema>;
+type FieldJson = Infer<typeof field>;
+
+export function declarationToJson(api: ModuleApi): DeclarationJson {
+  const layoutsOf = (layouts: Named<Layout>) => Object.values(layouts).map(({ name, fields }) => ({ name, fields: fieldsToJson(fields) }));
+  return {
+    id: api.id,
+    name: api.name,
+    version: api.version,
+    needs: api.needs.map(({ id, name, version }) => ({ id, name, version })),
+    parameters: fieldsToJson(api.parameters.fields),
+    tables: Object.values(api.tables).map(({ name, key, value, depth, ordered }) => ({
+      name,
+      key: fieldsToJson(key.fields),
+      value: fieldsToJson(value.fields),
+      depth,
+      ordered,
+    })),
+    operations: layoutsOf(api.operations),
+    events: layoutsOf(api.events),
+    errors: Object.values(api.errors).map(({ name, advice }) => ({ name, advice })),
+    queries: Object.values(api.queries).map(({ name, path, input, output }) => ({
+      name,
+      ...(path === undefined ? {} : { path }),
+      input: fieldsToJson(input),
+      output: fieldsToJson(output),
+    })),
+  };
+}
+
+/** The result has the same `bytes` as the original. A query's output that is no field is read as any JSON. Never throws. */
+export function declarationFromJson(json: unknown): { readonly api: ModuleApi } | { readonly error: string } {
+  const read = declarationSchema.match(json);
+  if (read instanceof Mismatch) return { error: read.message };
+  const repeated: string[] = [];
+  const byName = <T extends { readonly name: string }, R>(list: readonly T[], convert: (item: T) => R): Named<R> => {
+    const record = Object.fromEntries(list.map((item) => [item.name, convert(item)]));
+    repeated.push(...list.filter(({ name }, index) => list.findIndex((other) => other.name === name) < index).map(({ name }) => name));
+    return record;
+  };
+  const fieldsOf = (list: readonly FieldJson[]) => byName(list, fieldFromJson);
+  try {
+    const api = defineModule({
+      id: read.id,
+      name: read.name,
+      version: read.version,
+      needs: read.needs.map(defineModule),
+      parameters: fieldsOf(read.parameters),
+      tables: byName(read.tables, ({ key, value, depth, ordered }) => ({ key: fieldsOf(key), value: fieldsOf(value), depth, ordered })),
+      operations: byName(read.operations, ({ fields }) => fieldsOf(fields)),
+      events: byName(read.events, ({ fields }) => fieldsOf(fields)),
+      errors: byName(read.errors, ({ advice }) => advice),
+      queries: byName(read.queries, ({ path, input, output }) => ({ path, input: fieldsOf(input), output: fieldsOf(output) })),
+    } as unknown as ModuleDeclaration);
+    return repeated.length === 0 ? { api } : { error: `the name ${JSON.stringify(repeated[0])} appears twice in one list` };
+  } catch (error) {
+    if (error instanceof DeclarationError) return { error: error.message };
+    throw error;
+  }
+}
+
+function fieldsToJson(schemas: Named<Schema<unknown>>): FieldJson[] {
+  return Object.entries(schemas).map(([name, schema]) => {
+    const { jsonSchema } = schema;
+    if (!("kind" in schema)) return { name, jsonSchema, isOptional: "isOptional" in schema };
+    const { kind } = schema as Field<unknown>;
+    return typeof jsonSchema.description === "string" ? { name, kind, description: jsonSchema.description } : { name, kind };
+  });
+}
+
+/** Undefined for an unknown kind, which `defineModule` then reports. */
+function fieldFromJson({ kind, jsonSchema, isOptional, description }: FieldJson): Schema<unknown> | undefined {
+  if (kind !== undefined) return description === undefined ? fieldOfKind(kind) : fieldOfKind(kind)?.describe(description);
+  const schema = { ...t.json, jsonSchema: Object(jsonSchema) as Schema<unknown>["jsonSchema"] };
+  return isOptional === true ? t.optional(schema) : schema;
+}

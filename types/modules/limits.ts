@@ -1,0 +1,30 @@
+/** What a declaration may contain. Sizes are those of the encoding, padding between fields included. */
+
+/** Id 0 is the kernel's, and the module tree has 256 leaves. */
+export const MODULE_ID_MAX = 255;
+export const MODULE_VERSION_MAX = 65_535;
+/** A module has 16 roots, and two of them are for its parameters and its events. */
+export const TABLES_MAX = 14;
+/** The number of an operation or an event is one byte. */
+export const OPERATIONS_MAX = 256;
+export const EVENTS_MAX = 256;
+export const QUERIES_MAX = 256;
+/** A result is one byte, and the codes below this one are the kernel's. */
+export const ERROR_CODE_FIRST = 128;
+export const ERRORS_MAX = 256 - ERROR_CODE_FIRST;
+export const FIELDS_MAX = 64;
+export const NAME_LENGTH_MAX = 32;
+export const ADVICE_LENGTH_MAX = 500;
+
+/** A key must fit the first 128-byte record of its entry. */
+export const KEY_BYTES_MAX = 96;
+export const VALUE_BYTES_MAX = 4_096;
+export const EVENT_BYTES_MAX = 1_024;
+export const PARAMETERS_BYTES_MAX = 1_024;
+/** A head slot and 1,022 continuations, so that every operation also fits a sealed transaction. */
+export const OPERATION_BYTES_MAX = 50 + 1_022 * 52;
+
+/** A table holds fewer than 2^depth records of 128 bytes. */
+export const TABLE_DEPTH_MIN = 4;
+export const TABLE_DEPTH_MAX = 28;
+export const TABLE_DEPTH_DEFAULT = 24;
