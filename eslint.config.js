@@ -22,4 +22,9 @@ export default [
     plugins: { "@typescript-eslint": tseslint.plugin },
     rules: { "@typescript-eslint/no-floating-promises": "error", "@typescript-eslint/no-misused-promises": "error" },
   },
+  {
+    // These files belong to the dashboard's project, which is not in a folder above them.
+    files: ["modules/*/panel/**/*.{ts,tsx}", "scripts/dashboard/*.ts"],
+    languageOptions: { parserOptions: { projectService: false, project: "client/dashboard/tsconfig.json" } },
+  },
 ];

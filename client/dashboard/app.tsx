@@ -1,38 +1,24 @@
-/** The frame of the page: its name, the ways to its parts, and the part that is open. */
+/** The frame of the page: its name, the navigation, and the open panel. */
 
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { Chaos } from "./chaos/chaos.tsx";
 import { EXPLORER_PAGES, Explorer } from "./explorer/explorer.tsx";
 import type { Feed } from "./feed/feed.ts";
 import { Icon } from "./look/icon.tsx";
-import { MarketPage } from "./markets/market.tsx";
 import { Overview } from "./overview/overview.tsx";
-import { type Route, route } from "./route.ts";
+import type { Panel } from "./panel.ts";
+import { route } from "./route.ts";
 import { useStore } from "./store.ts";
 
-interface Part {
-  readonly name: string;
-  /** The first one is where its link leads. */
-  readonly pages: readonly string[];
-  readonly show: (feed: Feed, route: Route) => preact.JSX.Element;
-  readonly isThere?: (feed: Feed) => boolean;
-}
+const OVERVIEW: Panel = { name: "Overview", pages: [""], show: (feed) => <Overview feed={feed} /> };
+const EXPLORER: Panel = { name: "Explorer", pages: EXPLORER_PAGES, show: (feed, at) => <Explorer feed={feed} route={at} /> };
+const CHAOS: Panel = { name: "Chaos", pages: ["chaos"], show: (feed) => <Chaos feed={feed} /> };
 
-const PARTS: readonly [Part, ...Part[]] = [
-  { name: "Overview", pages: [""], show: (feed) => <Overview feed={feed} /> },
-  { name: "Explorer", pages: EXPLORER_PAGES, show: (feed, at) => <Explorer feed={feed} route={at} /> },
-  {
-    ...{ name: "Markets", pages: ["markets"], isThere: ({ state }) => state.value.hasMarkets },
-    show: (feed, { name }) => <MarketPage feed={feed} name={name} />,
-  },
-  { name: "Chaos", pages: ["chaos"], show: (feed) => <Chaos feed={feed} />, isThere: ({ site }) => site.testnet !== undefined },
-];
-
-export function App({ feed }: { readonly feed: Feed }) {
+export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {
   const at = useStore(route);
   useTitle(feed);
-  const parts = PARTS.filter(({ isThere }) => isThere?.(feed) ?? true);
-  const open = parts.find(({ pages }) => pages.includes(at.page)) ?? PARTS[0];
+  const parts = [OVERVIEW, EXPLORER, ...useActivePanels(feed, panels), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
+  const open = parts.find(({ pages }) => pages.includes(at.page)) ?? OVERVIEW;
   return (
     <>
       <button type="button" class="skip" onClick={toContent}>
@@ -56,6 +42,17 @@ export function App({ feed }: { readonly feed: Feed }) {
       </main>
     </>
   );
+}
+
+/** A panel stays once it was active, so it does not disappear while the nodes are down. */
+function useActivePanels(feed: Feed, panels: readonly Panel[]): readonly Panel[] {
+  const { nodes } = useStore(feed.state);
+  const active = useRef(new Set<Panel>()).current;
+  for (const panel of panels) {
+    const { isActive } = panel;
+    if (isActive === undefined || nodes.some(({ status }) => status !== undefined && isActive(status.json))) active.add(panel);
+  }
+  return panels.filter((panel) => active.has(panel));
 }
 
 /** No link: what stands behind `#` names the part of the page that is open. */

@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
-import { extname, join, relative, sep } from "node:path";
+import { dirname, extname, join, relative, sep } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
@@ -22,10 +22,10 @@ export interface PageFile {
 /** By path, without a slash in front. */
 export type PageFiles = ReadonlyMap<string, PageFile>;
 
-const SOURCE = join(PROJECT_ROOT, "client", "dashboard");
-export const BUILT = join(SOURCE, "built");
+const SOURCE = join(PROJECT_ROOT, "scripts", "dashboard");
+export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
 /** What the page is made of. */
-const PARTS = ["client", "crypto", "types", "package-lock.json"];
+const PARTS = ["client", "crypto", "modules", "scripts/dashboard", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
@@ -78,7 +78,7 @@ function newestMs(path: string): number {
   if (!stats.isDirectory()) return stats.mtimeMs;
   const names = readdirSync(path).filter((name) => !name.startsWith("built"));
   // The folder of the built files is younger than they are.
-  return Math.max(path === SOURCE ? 0 : stats.mtimeMs, ...names.map((name) => newestMs(join(path, name))));
+  return Math.max(path === dirname(BUILT) ? 0 : stats.mtimeMs, ...names.map((name) => newestMs(join(path, name))));
 }
 
 /** Several processes may build at once: each does so beside the place, and moves the whole there. */

@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { extname, join, resolve } from "node:path";
+import { extname, join, resolve, sep } from "node:path";
 import process from "node:process";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { buildPage } from "../../node/dashboard/files.ts";
@@ -32,7 +32,8 @@ export async function buildPackage(): Promise<void> {
 
 function copyAssets(folder: string): void {
   for (const file of readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })) {
-    const isDashboard = folder === "client" && file.startsWith("dashboard");
+    // The package has the built dashboard, and none of its sources.
+    const isDashboard = file.split(sep).some((name) => name === "dashboard" || name === "panel");
     if (ASSETS.includes(extname(file)) && !isDashboard) cpSync(join(PROJECT_ROOT, folder, file), join(TARGET, folder, file));
   }
 }

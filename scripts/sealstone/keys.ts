@@ -1,7 +1,6 @@
 /** `sealstone keys`: a new account. Its seed goes to a file that only its owner can read, and is never printed. */
 
 import { writeFileSync } from "node:fs";
-import process from "node:process";
 import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../../client/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";

@@ -22,10 +22,7 @@ export function BlockPage({ node, name }: { readonly node: string; readonly name
     <section class="panel">
       <header class="title">
         <h1>Block {numberText(height)}</h1>
-        <Seal
-          checked={asShown<"block">(proof, (proven) => isShown(proven, block))}
-          what={`Block ${height}, its place and its transactions`}
-        />
+        <Seal checked={asShown(proof, (proven) => isShown(proven, block))} what={`Block ${height}, its place and its transactions`} />
         <nav aria-label="Blocks beside this one">
           {height > 1 && <a href={`#/block/${height - 1}`}>← {numberText(height - 1)}</a>}
           <a href={`#/block/${height + 1}`}>{numberText(height + 1)} →</a>

@@ -48,7 +48,7 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
                   <a href={`#/block/${details.height}`}>Block {numberText(details.height)}</a>, {details.lane} lane, number{" "}
                   {details.index + 1}{" "}
                   <Seal
-                    checked={asShown<"place">(proof, ({ value }) => value.height === details.height && value.index === details.index)}
+                    checked={asShown(proof, ({ value }) => value.height === details.height && value.index === details.index)}
                     what="Its place in the chain"
                   />
                 </span>,
@@ -84,7 +84,7 @@ type FinalProps = TransactionProps & { readonly details: Details };
 function Result({ feed, node, hash, details }: FinalProps) {
   const { hasMarkets: isProvable } = useStore(feed.state);
   const question = { type: "receipt", hash: hash as TransactionHash } as const;
-  const checked = asShown<"receipt">(
+  const checked = asShown(
     useProof<"receipt">(node, isProvable ? question : undefined, `${hash} ${isProvable}`),
     ({ value }) =>
       value.height === details.height &&
@@ -109,7 +109,7 @@ const textOfAll = (operations: readonly (Operation | undefined)[]): string =>
 /** The hash of an open transaction names all that it says. */
 function Content({ node, hash, details: { sender, operations = [], operationCount, lane } }: FinalProps) {
   const question = { type: "content", hash: hash as TransactionHash } as const;
-  const checked = asShown<"content">(
+  const checked = asShown(
     useProof<"content">(node, sender === undefined ? undefined : question, hash),
     ({ value }) =>
       lane === "open" &&

@@ -14,6 +14,8 @@ export interface NodeStatus {
   readonly whyNotFinal: string | undefined;
   readonly hasStopped: boolean;
   readonly hasMarkets: boolean;
+  /** The whole response, for the panels of modules. */
+  readonly json: JsonObject;
   readonly pool: Pool;
   readonly peers: readonly Peer[];
   readonly finality: Durations;
@@ -72,6 +74,7 @@ export function nodeStatusOf(value: unknown): NodeStatus | undefined {
     ...{ chainId, finalHeight, chainName: textOf(json.name) ?? "", whyNotFinal: textOf(json.whyNotFinal) },
     ...{ validator: integerOf(json.validator), runtime: textOf(json.runtime) ?? "", version: textOf(json.version) ?? "" },
     hasMarkets: finalHeight >= (integerOf(objectOf(json.markets)?.fromHeight) ?? Number.POSITIVE_INFINITY),
+    json,
     hasStopped: json.hasStoppedSigning === true || json.hasDiverged === true,
     ...{ pool: poolOf(json.pool), finality: durationsOf(json.finality) },
     peers: listOf(json.peers, peerOf, LIST_MAX) ?? [],

@@ -1,53 +1,62 @@
-/** Has what a node says checked in this browser, and orders signed. The thread for that is started when it is first needed. */
+/** Sends proofs to the worker that checks them. The worker starts when it is first needed. */
 
 import { useEffect, useState } from "preact/hooks";
+import { assert } from "../../../types/assert.ts";
 import { after, whileSeen } from "../attention.ts";
-import type { Act, Asked, Checked, Done, Question, Told } from "./questions.ts";
+import type { Checked, Question, Task, Unanswered, Verdict, WorkerRequest, WorkerResponse } from "./questions.ts";
 
-const waiting = new Map<number, (answer: Told["answer"]) => void>();
+const waiting = new Map<number, (result: unknown) => void>();
+let createWorker: (() => Worker) | undefined;
 let worker: Worker | undefined;
-let asked = 0;
+let nextId = 0;
 
-function start(): Worker {
-  const made = new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
-  made.onmessage = ({ data }: MessageEvent<Told>) => {
-    waiting.get(data.id)?.(data.answer);
-    waiting.delete(data.id);
-  };
-  return made;
+export function setWorkerFactory(factory: () => Worker): void {
+  createWorker = factory;
 }
 
-function send(path: string, message: Question | Act): Promise<Told["answer"]> {
+function start(): Worker {
+  assert(createWorker !== undefined, "the dashboard was started with a worker");
+  const started = createWorker();
+  started.onmessage = ({ data }: MessageEvent<WorkerResponse>) => {
+    waiting.get(data.id)?.(data.result);
+    waiting.delete(data.id);
+  };
+  return started;
+}
+
+/** Runs a task in the worker, against the node at `path`. */
+export function runTask<Result>(path: string, task: Task): Promise<Result | Unanswered> {
   worker ??= start();
-  const id = asked++;
-  // Relative paths count from the page, and the thread's file stands elsewhere.
-  worker.postMessage({ id, path: new URL(path, document.baseURI).href, message } satisfies Asked);
-  return new Promise((resolve) => waiting.set(id, resolve));
+  const id = nextId++;
+  // The worker's file has another base URL than the page.
+  worker.postMessage({ id, path: new URL(path, document.baseURI).href, task } satisfies WorkerRequest);
+  return new Promise((resolve) => waiting.set(id, (result) => resolve(result as Result | Unanswered)));
 }
 
 export const prove = <Type extends Question["type"]>(path: string, question: Question & { readonly type: Type }): Promise<Checked<Type>> =>
-  send(path, question) as Promise<Checked<Type>>;
-
-export const act = (path: string, what: Act): Promise<Done> => send(path, what) as Promise<Done>;
+  runTask<Checked<Type>>(path, question);
 
 const AGAIN_MS = 1_000;
 /** Why there is no proof now, and may be one soon. */
 const PASSING: ReadonlySet<string> = new Set(["unanswered", "notCertified", "notFinal", "stale"]);
 
-/** Undefined while it is first checked; checked anew whenever `key` changes, until there is a verdict, and every `everyMs` where that is given. */
-export function useProof<Type extends Question["type"]>(
+/** `useVerdict` for the questions that every chain answers. */
+export const useProof = <Type extends Question["type"]>(
   path: string,
   question: Extract<Question, { readonly type: Type }> | undefined,
   key: string,
   everyMs?: number,
-): Checked<Type> | undefined {
-  const [checked, setChecked] = useState<{ readonly key: string; readonly value: Checked<Type> } | undefined>(undefined);
+): Checked<Type> | undefined => useVerdict(path, question, key, everyMs);
+
+/** Undefined during the first check. Checks again when `key` changes, while the reason of a failure may pass, and every `everyMs` if given. */
+export function useVerdict<Value>(path: string, question: Task | undefined, key: string, everyMs?: number): Verdict<Value> | undefined {
+  const [checked, setChecked] = useState<{ readonly key: string; readonly value: Verdict<Value> } | undefined>(undefined);
   useEffect(() => {
     if (question === undefined) return undefined;
     let isWanted = true;
     let callOff: (() => void) | undefined;
     const check = async (): Promise<void> => {
-      const value = await prove<Type>(path, question);
+      const value = await runTask<Verdict<Value>>(path, question);
       if (!isWanted) return;
       setChecked({ key, value });
       const againMs = !value.ok && PASSING.has(value.reason) ? AGAIN_MS : everyMs;

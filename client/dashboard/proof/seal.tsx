@@ -1,9 +1,9 @@
 /** The sign beside what was checked: verified, not proven yet, or false. False is what the validators cannot have signed, and turns red. */
 
 import { Icon } from "../look/icon.tsx";
-import type { Checked, Question } from "./questions.ts";
+import type { Verdict } from "./questions.ts";
 
-type Reason = Extract<Checked<Question["type"]>, { readonly ok: false }>["reason"];
+type Reason = Extract<Verdict<unknown>, { readonly ok: false }>["reason"];
 
 /** What honest nodes say, too. */
 const NOT_YET = {
@@ -40,14 +40,14 @@ const FALSE: Readonly<Record<Exclude<Reason, keyof typeof NOT_YET>, string>> = {
 };
 
 /** What was proven has to be what stands on the page. */
-export function asShown<Type extends Question["type"]>(
-  checked: Checked<Type> | undefined,
-  isShown: (proven: Extract<Checked<Type>, { readonly ok: true }>) => boolean,
-): Checked<Type> | undefined {
+export function asShown<Value>(
+  checked: Verdict<Value> | undefined,
+  isShown: (proven: Extract<Verdict<Value>, { readonly ok: true }>) => boolean,
+): Verdict<Value> | undefined {
   return checked?.ok !== true || isShown(checked) ? checked : { ok: false, reason: "otherEvent" };
 }
 
-export function Seal({ checked, what }: { readonly checked: Checked<Question["type"]> | undefined; readonly what: string }) {
+export function Seal({ checked, what }: { readonly checked: Verdict<unknown> | undefined; readonly what: string }) {
   if (checked === undefined) return <span class="seal open">checking…</span>;
   if (checked.ok) {
     return (

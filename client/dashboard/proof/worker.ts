@@ -1,30 +1,28 @@
-/** A thread of its own for all that takes the page too long: it checks what nodes say by the light client of the SDK (a certificate takes some 25 ms), and
- *  signs and seals orders. The chain is the one of the first genesis that it hears; who knows the chain's id compares it with what the page shows. */
+/** The worker of the page. It verifies responses with the SDK's light client (about 25 ms for a certificate) and runs the tasks of panels. It trusts
+ *  the first genesis that it sees; the page shows that chain's id for the user to compare. */
 
 import type { ChainId } from "../../../types/ids.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { operationJson } from "../../../types/transactions/operation_json.ts";
-import type { CertifiedAccount } from "../../answers.ts";
-import { type ChainTrust, hashHeader } from "../../certified_header.ts";
+import { hashHeader } from "../../certified_header.ts";
 import { createChainKnowledge } from "../../chain_knowledge.ts";
-import type { Answer } from "../../http.ts";
 import { createNodeLightClient, type LightClient } from "../../light_client.ts";
-import { type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../market_proof.ts";
 import { createRpc, type Rpc } from "../../rpc.ts";
-import type { Asked, Checked, Done, Question, Told } from "./questions.ts";
-import { perform } from "./trading.ts";
+import type { Checked, Question, Unanswered, WorkerRequest, WorkerResponse } from "./questions.ts";
 
-/** What a worker has; the types of pages know it not. */
+/** The worker's global object, which the DOM types do not describe. */
 const own = globalThis as unknown as {
-  onmessage: (event: MessageEvent<Asked>) => void;
-  postMessage(reported: unknown): void;
+  onmessage: (event: MessageEvent<WorkerRequest>) => void;
+  postMessage(response: WorkerResponse): void;
 };
 
-interface Node {
+export interface Node {
   readonly rpc: Rpc;
   readonly chainId: ChainId;
   readonly light: LightClient;
 }
+
+/** What a panel's `worker.ts` exports as `tasks`, by the `type` of the task. */
+export type Tasks = Readonly<Record<string, (task: never, node: Node) => Promise<unknown>>>;
 
 const NO_PROOF = { ok: false, reason: "noProof" } as const;
 const DEADLINE_MS = 10_000;
@@ -44,17 +42,16 @@ async function open(path: string): Promise<Node | undefined> {
   return { rpc: known, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
 }
 
-async function answer({ path, message }: Asked): Promise<Checked<Question["type"]> | Done> {
+async function run({ path, task }: WorkerRequest, tasks: ReadonlyMap<string, Tasks[string]>): Promise<unknown> {
   const opening = nodes.get(path) ?? open(path);
   nodes.set(path, opening);
   const node = await opening;
-  if (node === undefined) nodes.delete(path);
-  if ("seed" in message) return node === undefined ? { isDone: false, text: "the node does not answer" } : perform(message, node);
-  return node === undefined ? { ok: false, reason: "unanswered" } : check(message, node);
+  if (node !== undefined) return (tasks.get(task.type) ?? check)(task as never, node);
+  nodes.delete(path);
+  return unanswered("the node does not answer");
 }
 
-async function check(question: Question, node: Node): Promise<Checked<Question["type"]>> {
-  const { rpc, light } = node;
+async function check(question: Question, { light }: Node): Promise<Checked<Question["type"]>> {
   switch (question.type) {
     case "head":
       return light.head();
@@ -78,52 +75,18 @@ async function check(question: Question, node: Node): Promise<Checked<Question["
       const { value } = proven;
       return value === undefined ? NO_PROOF : { ...proven, value: { ...value, operations: value.operations.map(operationJson) } };
     }
-    case "holdings": {
-      const id = { owner: question.owner, number: 0 };
-      return verified(node, await subaccountProof(rpc, id), (certified, trust) => verifyHoldings({ ...id, certified }, trust));
-    }
-    case "fill":
-      return checkFill(question, node);
     default:
       return question satisfies never;
   }
 }
 
-async function checkFill(question: Extract<Question, { readonly type: "fill" }>, node: Node): Promise<Checked<"fill">> {
-  const proven = await verified(node, await node.rpc.marketEvent(question), verifyMarketEvent);
-  if (!proven.ok) return proven;
-  const { height, index, event } = proven.value;
-  if (height !== question.height || index !== question.index || event.type !== "fill") return { ok: false, reason: "otherEvent" };
-  const own = await verified(node, await subaccountProof(node.rpc, question), (certified, trust) =>
-    verifySlot({ ...question, certified }, trust),
-  );
-  if (!own.ok) return own;
-  return own.value.slot === event[question.party].subaccount ? proven : { ok: false, reason: "otherOwner" };
+/** Answers the page's questions, and the tasks that panels add. */
+export function serveTasks(ofPanels: readonly Tasks[]): void {
+  const tasks = new Map(ofPanels.flatMap((each) => Object.entries(each)));
+  own.onmessage = ({ data }) => {
+    const respond = (result: unknown): void => own.postMessage({ id: data.id, result });
+    run(data, tasks).then(respond, (error: unknown) => respond(unanswered(String(error))));
+  };
 }
 
-async function subaccountProof(rpc: Rpc, id: SubaccountId): Promise<Answer<CertifiedAccount | undefined>> {
-  const shown = await rpc.subaccount(id);
-  return shown.ok ? { ok: true, value: shown.value.certified } : shown;
-}
-
-/** Against the validators of the proof's own epoch. */
-async function verified<Value>(
-  { light }: Node,
-  shown: Answer<CertifiedAccount | undefined>,
-  verify: (shown: CertifiedAccount, trust: ChainTrust) => ProvenMarket<Value>,
-): Promise<ProvenMarket<Value> | Extract<Checked<"fill">, { readonly ok: false }>> {
-  if (!shown.ok) {
-    const { failure } = shown;
-    return { ok: false, reason: failure.type !== "refused" ? "unanswered" : failure.code === "notFound" ? "noProof" : "notCertified" };
-  }
-  if (shown.value === undefined) return { ok: false, reason: "notCertified" };
-  const known = await light.trustOf(shown.value);
-  return known.ok ? verify(shown.value, known.trust) : known;
-}
-
-own.onmessage = ({ data }) => {
-  const reported = (answered: Told["answer"]): void => own.postMessage({ id: data.id, answer: answered } satisfies Told);
-  // Whoever waits on the page hears of a fault of ours, too.
-  const failed = (error: unknown): void => reported({ ok: false, reason: "unanswered", isDone: false, text: String(error) });
-  answer(data).then(reported, failed);
-};
+const unanswered = (text: string): Unanswered => ({ ok: false, reason: "unanswered", text });

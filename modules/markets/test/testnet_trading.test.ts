@@ -9,12 +9,12 @@ import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import t, { type Test } from "tap";
-import { perform } from "../../../client/dashboard/proof/trading.ts";
 import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAgent } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { checkTrading } from "../../../test/testnet/dashboard_journeys.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { perform } from "../panel/trading.ts";
 
 t.setTimeout(240_000);
 

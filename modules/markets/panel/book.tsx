@@ -1,6 +1,6 @@
 /** The order book: its depth as a picture, then asks above bids, with bars as long as all that stands up to there. */
 
-import { countOf, numberText } from "../words.ts";
+import { countOf, numberText } from "../../../client/dashboard/words.ts";
 import type { Level, ShownBook } from "./answers.ts";
 
 interface Depth extends Level {

@@ -1,10 +1,10 @@
 /** A market: its prices over time, its order book, its latest trades, and a place to trade. Prices are in ticks and sizes in lots, as in all commands. */
 
-import { Nothing } from "../explorer/facts.tsx";
-import { useAnswer } from "../explorer/use_answer.ts";
-import type { Feed } from "../feed/feed.ts";
-import { useStore } from "../store.ts";
-import { countOf, numberText } from "../words.ts";
+import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import type { Feed } from "../../../client/dashboard/feed/feed.ts";
+import { useStore } from "../../../client/dashboard/store.ts";
+import { countOf, numberText } from "../../../client/dashboard/words.ts";
 import { bookOf, marketsOf } from "./answers.ts";
 import { Book } from "./book.tsx";
 import { Candles } from "./candles.tsx";

@@ -1,16 +1,16 @@
-/** Orders of whoever trades on the page, in the thread that also checks proofs. The seed comes with each act and is not kept. */
+/** Signs and sends the user's orders, in the dashboard's worker. The seed comes with each action and is not kept. */
 
+import type { RpcFailure } from "../../../client/http.ts";
+import { accountFromSeed } from "../../../client/keys.ts";
+import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
+import { linked } from "../../../client/operations.ts";
+import type { Rpc } from "../../../client/rpc.ts";
+import { createTrader, type TradeResult } from "../../../client/trader.ts";
 import { tryFromHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
-import type { RpcFailure } from "../../http.ts";
-import { accountFromSeed } from "../../keys.ts";
-import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../market_operations.ts";
-import { linked } from "../../operations.ts";
-import type { Rpc } from "../../rpc.ts";
-import { createTrader, type TradeResult } from "../../trader.ts";
-import type { Act, Done } from "./questions.ts";
+import type { Act, Done } from "./tasks.ts";
 
-/** Results that name no fault of their own. */
+/** Result codes that do not name the cause of a failure. */
 const FINE: ReadonlySet<string> = new Set(["ok", "linkedOperationFailed"]);
 
 const ADVICE: Readonly<Record<string, string>> = {

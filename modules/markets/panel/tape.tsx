@@ -1,9 +1,9 @@
 /** The latest trades of a market. */
 
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../ask.ts";
-import { after, whileSeen } from "../attention.ts";
-import { clockText, numberText } from "../words.ts";
+import { ask } from "../../../client/dashboard/ask.ts";
+import { after, whileSeen } from "../../../client/dashboard/attention.ts";
+import { clockText, numberText } from "../../../client/dashboard/words.ts";
 import { type Fill, fillsOf } from "./answers.ts";
 
 const EVERY_MS = 700;

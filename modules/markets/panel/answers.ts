@@ -1,7 +1,7 @@
 /** What a node answers about markets, as far as the page shows it. Read by hand once more, since the SDK's own readers bring along all codecs, which only the
  *  thread that checks proofs needs. */
 
-import { integerOf, type JsonObject, listOf, objectOf, textOf } from "../../json.ts";
+import { integerOf, type JsonObject, listOf, objectOf, textOf } from "../../../client/json.ts";
 
 export interface ShownMarket {
   readonly market: number;

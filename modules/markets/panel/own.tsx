@@ -1,14 +1,13 @@
 /** What a trader holds, has open and has traded. Holdings and trades are shown with their proofs. */
 
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { asShown, Seal } from "../../../client/dashboard/proof/seal.tsx";
+import { numberText } from "../../../client/dashboard/words.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { useAnswer } from "../explorer/use_answer.ts";
-import { useProof } from "../proof/prove.ts";
-import { asShown, Seal } from "../proof/seal.tsx";
-import { numberText } from "../words.ts";
 import { type Fill, fillsOf, heldOf } from "./answers.ts";
+import { useFillProof, useHoldingsProof } from "./tasks.ts";
 
 const EVERY_MS = 1_000;
-const PROOF_EVERY_MS = 2_000;
 const FILLS_SHOWN = 6;
 
 interface OwnProps {
@@ -18,7 +17,7 @@ interface OwnProps {
 
 export function Own({ node, owner, market, cancel }: OwnProps & { readonly market: number; readonly cancel: (id: number) => void }) {
   const held = useAnswer(`${node}/v1/accounts/${owner}/subaccounts/0`, heldOf, EVERY_MS);
-  const holdings = useProof(node, { type: "holdings", owner }, owner, PROOF_EVERY_MS);
+  const holdings = useHoldingsProof(node, owner);
   const page = useAnswer(`${node}/v1/accounts/${owner}/fills?count=${FILLS_SHOWN}`, fillsOf, EVERY_MS);
   return (
     <div class="own">
@@ -63,8 +62,8 @@ export function Own({ node, owner, market, cancel }: OwnProps & { readonly marke
 function OwnFill({ node, owner, fill }: OwnProps & { readonly fill: Fill }) {
   const { height, index, market, price, size } = fill;
   const party = fill.buyer === owner ? "buyer" : "seller";
-  const proof = useProof<"fill">(node, { type: "fill", height, index, party, owner, number: fill.subaccounts[party] }, party);
-  const checked = asShown<"fill">(
+  const proof = useFillProof(node, { type: "fill", height, index, party, owner, number: fill.subaccounts[party] });
+  const checked = asShown(
     proof,
     ({ value: { event } }) => event.type === "fill" && event.market === market && event.price === price && event.size === size,
   );

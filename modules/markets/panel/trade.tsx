@@ -2,16 +2,15 @@
  *  each trade with its proof. The seed is kept in memory alone, and goes away with the page. */
 
 import { useState } from "preact/hooks";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { createStore, useStore } from "../../../client/dashboard/store.ts";
+import { shortHash } from "../../../client/dashboard/words.ts";
+import { objectOf, textOf } from "../../../client/json.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
-import { objectOf, textOf } from "../../json.ts";
-import { useAnswer } from "../explorer/use_answer.ts";
-import { act } from "../proof/prove.ts";
-import type { Act, Done } from "../proof/questions.ts";
-import { createStore, useStore } from "../store.ts";
-import { shortHash } from "../words.ts";
 import { outcomeOf, type ShownMarket } from "./answers.ts";
 import { Own } from "./own.tsx";
+import { type Act, act, type Done } from "./tasks.ts";
 
 interface Trader {
   readonly account: string;

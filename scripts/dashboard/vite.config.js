@@ -22,6 +22,7 @@ const withoutTrees = {
 };
 
 export default {
+  oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   worker: {
     plugins: () => [withoutTrees],
     // Codecs that the page never uses are left out.
@@ -29,8 +30,8 @@ export default {
   },
   resolve: {
     alias: [
-      { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("proof/sha256.ts") },
-      { find: /^lru-cache$/, replacement: fileOf("proof/lru_cache.ts") },
+      { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("../../client/dashboard/proof/sha256.ts") },
+      { find: /^lru-cache$/, replacement: fileOf("../../client/dashboard/proof/lru_cache.ts") },
     ],
   },
 };

@@ -2,11 +2,11 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
-import { useAnswer } from "../explorer/use_answer.ts";
-import type { Band } from "../feed/testnet.ts";
-import { colour, useScheme, useWidth } from "../look/scheme.ts";
-import { paintBands, type TimeAxis } from "../overview/paint_bands.ts";
-import { numberText } from "../words.ts";
+import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import type { Band } from "../../../client/dashboard/feed/testnet.ts";
+import { colour, useScheme, useWidth } from "../../../client/dashboard/look/scheme.ts";
+import { paintBands, type TimeAxis } from "../../../client/dashboard/overview/paint_bands.ts";
+import { numberText } from "../../../client/dashboard/words.ts";
 import { type Candle, candlesOf } from "./answers.ts";
 
 const SPANS = ["1s", "1m", "1h", "1d"] as const;

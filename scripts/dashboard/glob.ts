@@ -1,0 +1,9 @@
+/** The type of `import.meta.glob`, which Vite replaces with imports of the matching files. */
+
+declare global {
+  interface ImportMeta {
+    glob<Export>(pattern: string, options: { readonly eager: true; readonly import?: string }): Readonly<Record<string, Export>>;
+  }
+}
+
+export {};

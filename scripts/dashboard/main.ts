@@ -1,0 +1,12 @@
+/** Entry of the dashboard. Panels are found by their path, because importing the module list would put the node into the page. */
+
+import "./glob.ts";
+import type { Panel } from "../../client/dashboard/panel.ts";
+import { startDashboard } from "../../client/dashboard/start.tsx";
+
+import.meta.glob("../../modules/*/panel/*.css", { eager: true });
+
+await startDashboard({
+  panels: Object.values(import.meta.glob<Panel>("../../modules/*/panel/index.tsx", { eager: true, import: "panel" })),
+  createWorker: () => new Worker(new URL("./worker.ts", import.meta.url), { type: "module" }),
+});

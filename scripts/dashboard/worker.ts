@@ -1,0 +1,6 @@
+/** Entry of the dashboard's worker, with the tasks that panels add to it. */
+
+import "./glob.ts";
+import { serveTasks, type Tasks } from "../../client/dashboard/proof/worker.ts";
+
+serveTasks(Object.values(import.meta.glob<Tasks>("../../modules/*/panel/worker.ts", { eager: true, import: "tasks" })));
