@@ -1,12 +1,11 @@
 /** Markets as every part of the system sees them: what a chain chooses for them, their terms, and what reads answer. The rules (X1 to X28)
  *  belong to the ledger. Amounts are numbers: markets count in grains, of which there are less than 2^52 of any asset. */
 
-import { asciiBytes } from "../bytes.ts";
-import { hashFromBytes } from "../codec.ts";
+import { asciiBytes, toHex } from "../bytes.ts";
 import type { AccountId } from "../ids.ts";
 
 /** Reserved account in which everything lies that the markets hold. It is no sender on a chain with markets. */
-export const MARKETS_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone markets account 000001"));
+export const MARKETS_ACCOUNT: AccountId = toHex<AccountId>(asciiBytes("sealstone markets account 000001"));
 
 /** Stands for all markets where an operation names one. */
 export const ALL_MARKETS = 2 ** 32 - 1;

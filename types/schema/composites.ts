@@ -1,6 +1,6 @@
 /** Schemas that are made of other schemas. They exist in JSON only. */
 
-import { createSchema, type Infer, Mismatch, type Schema } from "./schema.ts";
+import { createSchema, type Infer, Mismatch, type Scalar, type Schema, type Selection } from "./schema.ts";
 
 export type Shape = Readonly<Record<string, Schema<unknown>>>;
 
@@ -32,8 +32,9 @@ export function object<S extends Shape>(shape: S): ObjectSchema<S> {
   const schemas = new Map(entries);
   const properties = Object.fromEntries(entries.map(([key, schema]) => [key, schema.jsonSchema]));
   const required = entries.filter(([, schema]) => !("isOptional" in schema)).map(([key]) => key);
-  const match = (json: unknown): unknown => {
+  const match = (json: unknown, selection?: Selection): unknown => {
     if (!isObject(json)) return NO_OBJECT;
+    if (selection !== undefined) return matchSelected(schemas, json, selection);
     const result: Record<string, unknown> = {};
     for (const [key, schema] of entries) {
       const value = schema.match(Object.hasOwn(json, key) ? json[key] : undefined);
@@ -53,14 +54,26 @@ export function object<S extends Shape>(shape: S): ObjectSchema<S> {
   return { ...createSchema({ type: "object", properties, required }, match, write), shape } as ObjectSchema<S>;
 }
 
+function matchSelected(schemas: ReadonlyMap<string, Schema<unknown>>, json: Readonly<Record<string, unknown>>, selection: Selection) {
+  const result: Record<string, unknown> = {};
+  for (const { key, isTolerant, inner } of selection) {
+    // A selection over a union also names the fields of its other members.
+    if (!schemas.has(key)) continue;
+    const value = schemas.get(key)?.match(Object.hasOwn(json, key) ? json[key] : undefined, inner);
+    if (value instanceof Mismatch && !isTolerant) return value.under(key);
+    result[key] = isTolerant && (value === null || value instanceof Mismatch) ? undefined : value;
+  }
+  return result;
+}
+
 /** At most `countMax` items. One item that does not match fails the whole list. */
 export function list<T>(item: Schema<T>, countMax: number): Schema<readonly T[]> {
   const mismatch = new Mismatch(`a list of at most ${countMax} items`);
-  const match = (json: unknown): readonly T[] | Mismatch => {
+  const match = (json: unknown, selection?: Selection): readonly T[] | Mismatch => {
     if (!Array.isArray(json) || json.length > countMax) return mismatch;
     const items: T[] = [];
     for (const each of json) {
-      const value = item.match(each);
+      const value = item.match(each, selection);
       if (value instanceof Mismatch) return value.under(items.length);
       items.push(value);
     }
@@ -91,7 +104,7 @@ export function record<T>(item: Schema<T>, countMax: number): Schema<Readonly<Re
 
 /** A field of an object that may be missing. */
 export function optional<S extends Schema<unknown>>(inner: S): Optional<S> {
-  const match = (json: unknown): unknown => (json === undefined ? undefined : inner.match(json));
+  const match = (json: unknown, selection?: Selection): unknown => (json === undefined ? undefined : inner.match(json, selection));
   const schema = createSchema(inner.jsonSchema, match, (value) => (value === undefined ? undefined : inner.write(value)));
   return { ...schema, isOptional: true, inner } as Optional<S>;
 }
@@ -100,7 +113,7 @@ export function nullable<T>(inner: Schema<T>): Schema<T | null> {
   const { description, ...jsonSchema } = inner.jsonSchema;
   return createSchema<T | null>(
     { anyOf: [jsonSchema, { type: "null" }], ...(description === undefined ? {} : { description }) },
-    (json) => (json === null ? null : inner.match(json)),
+    (json, selection) => (json === null ? null : inner.match(json, selection)),
     (value) => (value === null ? null : inner.write(value)),
   );
 }
@@ -115,9 +128,18 @@ export function union<Tag extends string, const M extends readonly (Schema<unkno
   const mismatch = new Mismatch(tags.join(" or "), [tag]);
   return createSchema<unknown>(
     { anyOf: members.map(({ jsonSchema }) => jsonSchema) },
-    (json) => (isObject(json) ? (memberOf(json)?.match(json) ?? mismatch) : NO_OBJECT),
+    (json, selection) => (isObject(json) ? (memberOf(json)?.match(json, selection) ?? mismatch) : NO_OBJECT),
     (value) => memberOf(value as Record<string, unknown>)?.write(value),
   ) as Schema<Infer<M[number]>>;
+}
+
+/** A value of `scalar`, or else one of `other`. */
+export function either<A, B>(scalar: Scalar<A>, other: Schema<B>): Schema<A | B> {
+  return createSchema<A | B>(
+    { anyOf: [scalar.jsonSchema, other.jsonSchema] },
+    (json) => scalar.read(json) ?? other.match(json),
+    (value) => (scalar.check(value) === undefined ? scalar.write(value as A) : other.write(value as B)),
+  );
 }
 
 /** Any JSON value, passed on as it is. Only the size of the whole document bounds it. */

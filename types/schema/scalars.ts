@@ -74,6 +74,15 @@ export const string: Scalar<string> = createScalar({
   isValid: (value) => typeof value === "string" && value.length <= STRING_CHARACTERS_MAX,
 });
 
+/** Text that matches `pattern`, which is anchored at both ends and bounds the length. */
+export function matching(pattern: RegExp): Scalar<string> {
+  return createScalar({
+    jsonSchema: { type: "string", pattern: pattern.source },
+    expected: `text that matches ${pattern.source}`,
+    isValid: (value) => typeof value === "string" && pattern.test(value),
+  });
+}
+
 /** One of the given values. */
 export function literal<const T extends string | number | boolean>(...values: readonly T[]): Scalar<T> {
   return createScalar({

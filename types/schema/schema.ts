@@ -25,10 +25,13 @@ export class Mismatch {
   }
 }
 
+/** The fields of an object that a reader asks for, as select.ts compiles them. */
+export type Selection = readonly { readonly key: string; readonly isTolerant: boolean; readonly inner: Selection | undefined }[];
+
 export interface Schema<T> {
   readonly jsonSchema: JsonSchema;
   /** The value, or what is wrong with the JSON and where. */
-  match(json: unknown): T | Mismatch;
+  match(json: unknown, selection?: Selection): T | Mismatch;
   /** The value, or undefined if the JSON does not match. Unknown fields of objects are ignored. */
   read(json: unknown): T | undefined;
   /** What is wrong with the JSON and where, or undefined if it matches. */
@@ -56,7 +59,7 @@ export interface Scalar<T> extends Schema<T> {
 
 export function createSchema<T>(
   jsonSchema: JsonSchema,
-  match: (json: unknown) => T | Mismatch,
+  match: Schema<T>["match"],
   write: (value: T) => unknown = (value) => value,
 ): Schema<T> {
   return {

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import tap from "tap";
 import { toHex } from "../../../types/bytes.ts";
-import { fieldOfKind, t } from "../../../types/schema/index.ts";
+import { fieldOfKind, select, t } from "../../../types/schema/index.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../types/schema/utf8.ts";
 import { fc } from "../../support/seeded.ts";
 
@@ -125,4 +125,28 @@ tap.test("object, list, union: unknown fields are ignored, bounds hold, and a mi
     (items) => (page.read({ items }) === undefined) === (page.explain({ items }) !== undefined),
   );
   test.doesNotThrow(() => fc.assert(neverThrows));
+});
+
+tap.test("select: reads the named fields only, and a tolerant one is undefined when it is missing, null or invalid", async (test) => {
+  const peer = t.object({ id: t.u8, score: t.nullable(t.number), addresses: t.list(t.string, 1) });
+  const status = t.object({ height: t.u32, version: t.string, peers: t.nullable(t.list(peer, 2)) });
+  const reader = select(status, ["height", { "peers?": ["id", "score?"] }]);
+  const rows = [
+    [{ height: 1, version: 5 }, undefined],
+    [{ height: 1, peers: null }, undefined],
+    [{ height: 1, peers: [{ id: 1 }, { id: 2 }, { id: 3 }] }, undefined],
+    [{ height: 1, peers: [{ score: 1 }] }, undefined],
+    [{ height: 1, peers: [{ id: 1, score: "high", addresses: 7 }] }, [{ id: 1, score: undefined }]],
+    [{ height: 1, peers: [{ id: 1, score: 0.5 }] }, [{ id: 1, score: 0.5 }]],
+  ];
+  for (const [json, peers] of rows) test.strictSame(reader.read(json), { height: 1, peers });
+  test.match(reader.explain({ peers: [] }), /^height: expected /);
+  const either = t.union("type", t.object({ type: t.literal("a"), x: t.u8 }), t.object({ type: t.literal("b"), y: t.u8 }));
+  test.strictSame(select(either, ["type", "x", "y"]).read({ type: "b", x: 1, y: 2 }), { type: "b", y: 2 });
+});
+
+tap.test("either: a scalar, or else the other schema", async (test) => {
+  const plan = t.either(t.literal("none"), t.object({ fee: t.u128 }));
+  test.strictSame(["none", { fee: "1" }, "some"].map(plan.read), ["none", { fee: 1n }, undefined]);
+  test.strictSame(["none", { fee: 1n }].map(plan.write), ["none", { fee: "1" }]);
 });

@@ -1,0 +1,270 @@
+/** The RPC routes of markets. Prices are in ticks, sizes in lots, and money is in grains. */
+
+import { defineRoute, parameter } from "../rpc/route.ts";
+import {
+  accountParameter,
+  certifiedProof,
+  count,
+  extensible,
+  HEIGHT_MAX,
+  hashParameter,
+  height,
+  LIST_MAX,
+  nextPage,
+  pageSize,
+  timestamp,
+  wholeMs,
+} from "../rpc/values.ts";
+import { t } from "../schema/index.ts";
+import { GONE_REASONS, type GoneReason } from "./market_event.ts";
+import { type AgentRights, MARKET_STATES, type MarketState } from "./markets.ts";
+
+export const BOOK_DEPTH_MAX = 1_000;
+export const CANDLES_MAX = 1_000;
+export const TRADES_PAGE_MAX = 100;
+
+const SUBACCOUNT = "an account is 64 lower-case hex digits, a subaccount a number from 0 to 65535";
+const NO_MARKET = { notFound: "the chain has no markets, or no such market" };
+const NO_HISTORY = { notFound: "the node knows nothing by that name, or keeps no history of the markets" };
+const NO_PROOF = { ...NO_HISTORY, busy: "no certified header names a state that has it yet" };
+
+export const marketParameter = parameter(t.integer(1, 2 ** 32 - 2), { error: "a market is a number from 1 on" });
+/** A height and the index of an event in it. */
+export const eventPositionParameter = parameter(
+  t.matching(/^(0|[1-9]\d{0,14})\.(0|[1-9]\d{0,6})$/).describe("height.index, as in 1200.3"),
+  {
+    error: "a place is a height and the number of an event in it, such as 1200.3",
+  },
+);
+const ofAccount = { id: accountParameter(SUBACCOUNT) };
+const ofSubaccount = { ...ofAccount, number: parameter(t.u16, { error: SUBACCOUNT }) };
+const ofOrder = { ...ofSubaccount, order: parameter(count, { error: "an order has a number" }) };
+
+const market = count;
+const ticks = count.describe("in ticks");
+const lots = count.describe("in lots");
+const grains = count.describe("in grains");
+const signed = t.integer(-Number.MAX_SAFE_INTEGER);
+const fee = signed.describe("in grains of the quote asset; negative: a rebate");
+const side = t.literal("buy", "sell");
+const state = t.literal(...(Object.keys(MARKET_STATES) as MarketState[]));
+const why = t.literal(...(Object.keys(GONE_REASONS) as GoneReason[]));
+const span = t.literal("1s", "1m", "1h", "1d");
+const tillMs = wholeMs.describe("when it expires, in ms since 1970; 0: never");
+const place = count.describe("in the queue: at one price the lower one trades first");
+const toHeight = height.describe("the last height that is indexed");
+
+const terms = {
+  market,
+  base: count.describe("the asset that is traded"),
+  quote: count.describe("the asset that prices are in"),
+  lot: count.describe("grains of the base asset in a lot"),
+  tickValue: count.describe("grains of the quote asset that a lot is worth at one tick"),
+  state,
+};
+const listedMarket = t.object({
+  ...terms,
+  orderValueMin: count.describe("least value of a new order, in grains of the quote asset; a sell counts at no more than the best price"),
+  bandPpm: count.describe("how far beyond the first price that it meets a taker trades, in millionths"),
+  bid: t.nullable(ticks),
+  ask: t.nullable(ticks),
+});
+const asset = t.object({
+  asset: count,
+  grainDigits: count.describe("a grain is 10 to this power of the asset's smallest units"),
+  unit: count.describe("grains that make about a dollar; 0: no prices are in this asset"),
+  held: count.describe("grains in all subaccounts together"),
+});
+const feeLevel = t.object({
+  fromUnits: count.describe("traded in 30 days, in units of the quote asset"),
+  takerPpm: signed,
+  makerPpm: signed.describe("negative: a rebate"),
+});
+
+export const marketsRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets",
+  summary: "All markets with their terms and best prices",
+  response: t
+    .object({ height, markets: t.list(listedMarket, LIST_MAX), assets: t.list(asset, LIST_MAX), feeLevels: t.list(feeLevel, LIST_MAX) })
+    .named("Markets"),
+  errors: { notFound: "the chain has no markets" },
+});
+
+const levels = t.list(t.object({ price: ticks, size: lots, orders: count }), LIST_MAX).describe("the best price first");
+
+export const bookRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets/:market/book",
+  summary: "An order book",
+  parameters: { market: marketParameter, depth: pageSize(BOOK_DEPTH_MAX, 20, "depth") },
+  advice: "for example /v1/markets/1/book?depth=10",
+  response: t.object({ height, market, bids: levels, asks: levels }).named("Book"),
+  errors: NO_MARKET,
+});
+
+const candle = t.object({ startMs: timestamp, open: ticks, high: ticks, low: ticks, close: ticks, size: lots, trades: count });
+
+export const candlesRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets/:market/candles",
+  summary: "The latest candles, the newest last. A span without a trade has none",
+  parameters: {
+    market: marketParameter,
+    span: parameter(span, { default: "1m", error: "span must be one of 1s, 1m, 1h, 1d" }),
+    before: parameter(t.integer(0, HEIGHT_MAX), { isOptional: true, error: "before must be a time in ms" }),
+    count: pageSize(CANDLES_MAX, 100),
+  },
+  advice: "for example /v1/markets/1/candles?span=1m&count=60",
+  response: t.object({ market, span, candles: t.list(candle, LIST_MAX) }),
+  errors: NO_HISTORY,
+});
+
+const position = { height, index: count.describe("among the events of its height"), timeMs: timestamp };
+const orderOwner = {
+  owner: t.nullable(t.account),
+  subaccount: t.nullable(count),
+  id: count.describe("of the order"),
+  layer: t.nullable(count).describe("of a quote; null: it is an order with an id of its own"),
+};
+const party = t.object({ ...orderOwner, fee, left: count.describe("lots that are open afterwards") });
+const taker = t.literal("buy", "sell", "both").describe("both: sealed orders crossed");
+const orderChange = { ...position, market, side, price: ticks, size: lots, ...orderOwner };
+
+export const fill = t.object({ ...position, market, price: ticks, size: lots, taker, buyer: party, seller: party });
+
+/** As proofs and the event stream have it. */
+export const marketEvent = t.union(
+  "type",
+  t.object({ type: t.literal("fill"), ...fill.shape }),
+  t.object({ type: t.literal("rested"), ...orderChange, place, tillMs }),
+  t.object({ type: t.literal("gone"), ...orderChange, why }),
+  t.object({ type: t.literal("market"), ...position, ...terms }),
+);
+
+export const latestFillsRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets/:market/fills",
+  summary: "The latest trades of a market: up to 1,000, of up to 64 heights",
+  parameters: { market: marketParameter, from: parameter(t.integer(0, HEIGHT_MAX), { default: 0, error: "from must be a height" }) },
+  advice: "for example /v1/markets/1/fills?from=1200",
+  response: t.object({ toHeight: height.describe("continue from the next height"), fills: t.list(fill, LIST_MAX) }).named("LatestFills"),
+  errors: NO_HISTORY,
+});
+
+export const fillsRoute = defineRoute({
+  method: "GET",
+  path: "/v1/accounts/:id/fills",
+  summary: "The trades of all subaccounts of an account, the newest first",
+  parameters: { ...ofAccount, before: parameter(eventPositionParameter, { isOptional: true }), count: pageSize(TRADES_PAGE_MAX, 50) },
+  advice: "for example /v1/accounts/<key>/fills?count=20",
+  response: t.object({ account: t.account, toHeight, fills: t.list(fill, LIST_MAX), next: nextPage }).named("Fills"),
+  errors: NO_HISTORY,
+});
+
+export const agentRoute = defineRoute({
+  method: "GET",
+  path: "/v1/accounts/:id/agent",
+  summary: "The subaccount for which an agent trades",
+  parameters: ofAccount,
+  advice: "for example /v1/accounts/<key>/agent",
+  response: t
+    .object({
+      height,
+      serves: t.object({ owner: t.account, number: count }),
+      rights: t.literal<AgentRights>("none", "cancel", "trade"),
+      market: t.nullable(market).describe("null: all markets"),
+      tillMs,
+    })
+    .named("Agent"),
+  errors: { notFound: "the chain has no markets, or the account is no agent" },
+});
+
+const holding = t.object({
+  asset: count,
+  free: grains,
+  reserved: count.describe("grains that open orders may need"),
+  volume: count.describe("grains traded in the current 30 days"),
+  volumeBefore: count.describe("grains traded in the 30 days before"),
+});
+const openOrder = t.object({ market, id: count, side, price: ticks, size: lots, tillMs, place });
+
+export const subaccountRoute = defineRoute({
+  method: "GET",
+  path: "/v1/accounts/:id/subaccounts/:number",
+  summary: "The holdings and open orders of a subaccount, with a proof of the holdings",
+  parameters: ofSubaccount,
+  advice: "for example /v1/accounts/<key>/subaccounts/0",
+  response: t
+    .object({
+      height,
+      owner: t.account,
+      number: count,
+      slot: count.describe("its index in the ledger"),
+      holdings: t.list(holding, LIST_MAX),
+      openOrders: count,
+      cancelAfter: count.describe("above this height all its orders are cancelled; 0: never"),
+      quoteNumber: count.describe("a quote needs this number or a higher one"),
+      orders: t.list(openOrder, LIST_MAX),
+      proof: t.nullable(certifiedProof.shape.proof),
+      header: t.nullable(certifiedProof.shape.header),
+      certificate: t.nullable(certifiedProof.shape.certificate),
+    })
+    .named("Subaccount"),
+  errors: { notFound: "the chain has no markets, or no such subaccount" },
+});
+
+export const orderRoute = defineRoute({
+  method: "GET",
+  path: "/v1/accounts/:id/subaccounts/:number/orders/:order",
+  summary: "The status of an order, also after its end. `height`, `index` and `timeMs` are those of its last event",
+  parameters: ofOrder,
+  advice: "for example /v1/accounts/<key>/subaccounts/0/orders/7",
+  response: t
+    .object({
+      toHeight,
+      id: count,
+      status: t.literal("open", "filled", "gone"),
+      why: t.nullable(why),
+      market,
+      side,
+      filledSize: lots,
+      averagePrice: t.nullable(t.number).describe("in ticks; null: nothing was filled"),
+      fees: fee,
+      openSize: count.describe("lots that are open, or were when the order ended"),
+      ...position,
+      timeMs: wholeMs,
+    })
+    .named("OrderOutcome"),
+  errors: NO_HISTORY,
+});
+
+export const marketEventRoute = defineRoute({
+  method: "GET",
+  path: "/v1/markets/events/:place",
+  summary: "An event of the markets, with its proof",
+  parameters: { place: eventPositionParameter },
+  advice: "for example /v1/markets/events/1200.3",
+  response: t.object({ event: extensible(marketEvent), ...certifiedProof.shape }).named("MarketEvent"),
+  errors: NO_PROOF,
+});
+
+export const receiptProofRoute = defineRoute({
+  method: "GET",
+  path: "/v1/transactions/:hash/proof",
+  summary: "The proof of a transaction's result, on a chain with markets",
+  parameters: { hash: hashParameter },
+  advice: "send the hash that submit returned",
+  response: certifiedProof.named("MarketProof"),
+  errors: NO_PROOF,
+});
+
+export const orderProofRoute = defineRoute({
+  method: "GET",
+  path: "/v1/accounts/:id/subaccounts/:number/orders/:order/proof",
+  summary: "The proof of an open order",
+  parameters: ofOrder,
+  advice: "for example /v1/accounts/<key>/subaccounts/0/orders/7/proof",
+  response: receiptProofRoute.response,
+  errors: NO_PROOF,
+});

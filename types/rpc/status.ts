@@ -1,0 +1,154 @@
+/** Routes that report on the node itself: its status, its health and its metrics. */
+
+import type { ChainId } from "../ids.ts";
+import { t } from "../schema/index.ts";
+import { defineRoute } from "./route.ts";
+import { blockHash, builtBy, count, documentedAs, height, LIST_MAX, validator, validators } from "./values.ts";
+
+const BUCKETS_MAX = 4_096;
+
+export const durations = t
+  .object({
+    count,
+    sumMs: t.number,
+    p50Ms: t.optional(t.number),
+    p99Ms: t.optional(t.number),
+    histogram: t.object({
+      boundsMs: t.list(t.number, BUCKETS_MAX).describe("upper bounds of the buckets, ascending"),
+      counts: t.list(count, BUCKETS_MAX).describe("for each bucket, not cumulative"),
+    }),
+  })
+  .named("Durations");
+
+const pool = t.object({ transactions: count, bytes: count });
+const marketsPlan = t.object({ fromHeight: count.describe("0: from genesis"), parametersHash: t.hash });
+const reportedMarkets = t.either(t.literal("none", "olderRelease"), marketsPlan).describe("olderRelease: the validator cannot be asked");
+
+const peer = t.object({
+  peer: t.string.describe("libp2p peer id"),
+  validator: t.optional(validator),
+  builder: t.optional(t.account),
+  isLinked: t.bool.describe("whether a direct link to it works"),
+  addresses: t.list(t.string, LIST_MAX),
+  score: t.number.describe("0 is neutral; far below that the peer is banned for a time"),
+  roundTripMs: t.optional(t.number),
+  clockAheadMs: t.optional(t.number),
+  markets: t.optional(reportedMarkets),
+  queuedBytes: count,
+  status: t.optional(t.object({ epoch: count, view: count, finalHeight: height, finalHash: blockHash, oldestHeight: height })),
+});
+
+const unreachable = t.object({
+  validator: t.nullable(validator).describe("null: it joins with the next validator set"),
+  key: t.optional(t.hash).describe("its Ed25519 public key, on a chain with members"),
+  forMs: t.number,
+  reason: t.string.describe("what the last attempt met at each address"),
+});
+
+export const sealingStatus = t.object({
+  phase: t.literal("dealing", "answering", "revealing", "live").describe("of the distributed key generation"),
+  detail: t.string,
+  isKeyProven: t.bool.describe("whether a certified header names the key"),
+  round: count,
+  missing: validators,
+  barred: validators,
+  revealed: validators,
+  isWhole: t.bool.describe("whether every validator has its share"),
+  ownShare: t.literal("none", "held", "lost"),
+  keyId: t.optional(t.hash),
+  pool,
+  unopenedBlocks: count.describe("final blocks that wait to be decrypted"),
+  unopened: t.list(t.object({ height, positionCount: count, openedCount: count, waitingFor: t.optional(validators) }), LIST_MAX),
+  finality: durations,
+  opening: durations,
+});
+
+export const buildersStatus = t.object({
+  links: count.describe("builders with a working link"),
+  bidsReceived: count,
+  bidToProposal: durations,
+  blocksByBuilders: count,
+  blocksBySelf: count.describe("blocks that their proposers built"),
+  paid: t.u128,
+  lastBlock: t.nullable(t.object({ height, ...builtBy })),
+});
+
+export const statusRoute = defineRoute({
+  method: "GET",
+  path: "/v1/status",
+  summary: "The state of this node. Totals count from its start",
+  response: t
+    .object({
+      chainId: t.id<ChainId>(),
+      name: t.string.describe("of the chain"),
+      application: t.string,
+      runtime: t.string,
+      validator: t.nullable(validator).describe("this node's validator index; null: it is no validator"),
+      epoch: count,
+      validators: count.describe("size of the validator set"),
+      height: height.describe("the highest final block"),
+      view: count,
+      leader: validator,
+      finalHeight: height.describe("the highest final block that is executed"),
+      finalHash: blockHash,
+      executedHeight: height.describe("the same as `finalHeight`"),
+      stateRoot: t.hash,
+      oldestHeight: height.describe("the lowest block that this node has"),
+      joining: t
+        .nullable(t.object({ phase: t.literal("loading"), height, partsLoaded: count, parts: count }))
+        .describe("progress of state sync; null: none is running"),
+      peers: t.list(peer, LIST_MAX),
+      unreachable: t.list(unreachable, LIST_MAX),
+      whyNotLinked: t.nullable(t.string).describe("why a validator or candidate lacks links to a quorum; null: it has them"),
+      pool,
+      isCatchingUp: t.bool,
+      hasDiverged: t.bool.describe("whether its state differs from a certified one"),
+      hasStoppedSigning: t.bool,
+      waitingFor: t.string.describe("what finality waits for, for programs"),
+      whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
+      finality: durations,
+      sealing: t.nullable(sealingStatus).describe("null: the chain takes no sealed transactions"),
+      builders: t.nullable(buildersStatus).describe("null: the chain takes no builders"),
+      markets: t.nullable(marketsPlan).describe("null: this node knows of no markets, now or later"),
+      otherMarkets: t
+        .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)
+        .describe("connected validators that are configured with other markets"),
+      memoryBytes: count,
+      cpuMs: t.number,
+      uptimeMs: t.number,
+      version: t.string,
+    })
+    .named("Status"),
+});
+
+export const healthRoute = defineRoute({
+  method: "GET",
+  path: "/health",
+  summary: "Whether the process is alive",
+  response: t.object({ status: t.literal("alive") }),
+});
+
+export const notReady = t.object({ status: t.literal("notReady"), reason: t.string });
+
+export const readyRoute = defineRoute({
+  method: "GET",
+  path: "/ready",
+  summary: "Whether the node has the newest blocks",
+  response: t.object({ status: t.literal("ready"), height }),
+  otherResponses: { 503: { description: "the node is behind or has no peers, or no block becomes final", schema: notReady } },
+});
+
+export const metricsRoute = defineRoute({
+  method: "GET",
+  path: "/metrics",
+  summary: "Metrics in the text format of Prometheus",
+  contentType: "text/plain",
+  response: t.string,
+});
+
+export const openApiRoute = defineRoute({
+  method: "GET",
+  path: "/v1/openapi.json",
+  summary: "This document, in OpenAPI 3.1",
+  response: documentedAs(t.json, { type: "object" }),
+});
