@@ -41,6 +41,7 @@ export const TAGS = {
   memberKey: tag("sls/member-key/1"),
   report: tag("sls/report/1"),
   seatAnswer: tag("sls/answer/1"),
+  upgradePlan: tag("sls/upgrade/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

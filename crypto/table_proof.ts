@@ -1,0 +1,103 @@
+/** Verifies that a declared table has an entry, or has none for a key, against a state root (MK17). It needs SHA-256 only, so a light
+ *  client in a browser can run it. */
+
+import { bytesEqual, concatBytes, fromHex, toHex } from "../types/bytes.ts";
+import type { StateRoot } from "../types/ids.ts";
+import type { ModuleApi, TableApi, Values } from "../types/modules/declaration.ts";
+import { compareTableKeys, ENTRY_STATUS, tableLayoutOf } from "../types/modules/table_layout.ts";
+import {
+  META_FIELD,
+  MODULE_LEAVES,
+  MODULES_TAG,
+  type TableProof,
+  type TableRecord,
+  tableProofCodec,
+} from "../types/modules/table_proof.ts";
+import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
+import { sha256 } from "./hashes.ts";
+
+export type TableVerdict<V = Values> =
+  /** `value` undefined: the table has no entry with this key. */
+  | { readonly ok: true; readonly value: V | undefined }
+  /** `wrongDeclaration`: the proof is sound, but the chain runs another declaration of the module than `api`. */
+  | { readonly ok: false; readonly reason: "malformed" | "wrongRoot" | "wrongDeclaration" | "wrongKey" | "notAdjacent" };
+
+/** What a plan and the state name a declaration by. */
+export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
+
+/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. */
+export function plannedModuleOf(api: ModuleApi, values: Values = {}): PlannedModule {
+  const parameters = new Uint8Array(api.parameters.bytes);
+  api.parameters.encode(values, parameters, 0);
+  return { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
+}
+
+/** Never throws on any proof. Asserts that the key passes `table.key.check`. */
+export function verifyTableProof(options: {
+  readonly root: StateRoot;
+  readonly api: ModuleApi;
+  readonly table: TableApi;
+  readonly key: Values;
+  readonly proof: Uint8Array;
+}): TableVerdict {
+  const { api, table } = options;
+  const decoded = tableProofCodec.decode(options.proof);
+  if (!decoded.ok) return { ok: false, reason: "malformed" };
+  const proof = decoded.value;
+  if (!bytesEqual(stateRootOf(proof, api.id), fromHex(options.root))) return { ok: false, reason: "wrongRoot" };
+  const settingsLeaf = hashPair(sha256(api.bytes), proof.settings);
+  if (!bytesEqual(settingsLeaf, proof.moduleLeaves[MODULE_LEAVES.settings] as Uint8Array)) return { ok: false, reason: "wrongDeclaration" };
+  const { treeDepth } = tableLayoutOf(table);
+  if (proof.records.some(({ slot, siblings }) => siblings.length !== treeDepth || slot >= proof.count))
+    return { ok: false, reason: "malformed" };
+  const tableRoot = proof.moduleLeaves[MODULE_LEAVES.tables + table.number] as Uint8Array;
+  if (!proof.records.every((record) => bytesEqual(tableRootOf(record, proof.count), tableRoot))) return { ok: false, reason: "wrongRoot" };
+  return readEntry(table, options.key, proof.records);
+}
+
+/** What records that are known to be in the table say about a key. */
+function readEntry(table: TableApi, key: Values, records: readonly TableRecord[]): TableVerdict {
+  const layout = tableLayoutOf(table);
+  const wanted = new Uint32Array(layout.keyWords);
+  table.key.encode(key, new Uint8Array(wanted.buffer), 0);
+  const wordsOf = ({ record }: TableRecord): Uint32Array => new Uint32Array(record.slice().buffer);
+  // A free entry, or a later record of an entry, may hold any bytes where a first record has its key.
+  const isEntry = (each: TableRecord): boolean =>
+    each.slot > 0 && (each.slot - 1) % layout.recordsPerEntry === 0 && wordsOf(each)[layout.status] === ENTRY_STATUS.used;
+  const orderOf = (each: TableRecord): number => compareTableKeys(layout.keyOrder, wordsOf(each), 0, wanted);
+  const [first, second] = records as [TableRecord, TableRecord | undefined];
+  if (isEntry(first) && orderOf(first) === 0) {
+    const isWhole = records.length === layout.recordsPerEntry && records.every(({ slot }, index) => slot === first.slot + index);
+    const value = isWhole ? table.value.decode(concatBytes(records.map(({ record }) => record)), 4 * layout.value) : undefined;
+    return value === undefined ? { ok: false, reason: "malformed" } : { ok: true, value };
+  }
+  const isBefore = first.slot === 0 || (isEntry(first) && orderOf(first) < 0);
+  if (!table.ordered || !isBefore) return { ok: false, reason: "wrongKey" };
+  if (records.length > 2 || second?.slot === 0) return { ok: false, reason: "malformed" };
+  const isAdjacent = wordsOf(first)[layout.next] === (second?.slot ?? 0) && (second === undefined || orderOf(second) > 0);
+  return isAdjacent ? { ok: true, value: undefined } : { ok: false, reason: "notAdjacent" };
+}
+
+function stateRootOf(proof: TableProof, id: number): Uint8Array {
+  const modules = climb(rootOf(proof.moduleLeaves), id, proof.moduleSiblings);
+  return climb(hashPair(proof.metaRoot, hashPair(modules, MODULES_TAG)), META_FIELD, proof.stateSiblings);
+}
+
+function tableRootOf({ slot, record, siblings }: TableRecord, count: number): Uint8Array {
+  const length = new Uint8Array(32);
+  new DataView(length.buffer).setUint32(0, count, true);
+  const leaf = rootOf([0, 32, 64, 96].map((at) => record.subarray(at, at + 32)));
+  return hashPair(climb(leaf, slot, siblings), length);
+}
+
+/** The root over a power of two of leaves. */
+function rootOf(leaves: readonly Uint8Array[]): Uint8Array {
+  const half = leaves.length / 2;
+  return half < 1 ? (leaves[0] as Uint8Array) : hashPair(rootOf(leaves.slice(0, half)), rootOf(leaves.slice(half)));
+}
+
+function climb(leaf: Uint8Array, index: number, siblings: readonly Uint8Array[]): Uint8Array {
+  return siblings.reduce((node, sibling, level) => ((index >>> level) & 1 ? hashPair(sibling, node) : hashPair(node, sibling)), leaf);
+}
+
+const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => sha256(concatBytes([left, right]));

@@ -1,0 +1,133 @@
+/** What the kernel gives a declared module: its tables, the bank, its events, and the block and operation under way.
+ *
+ *  Most things come in two forms. The word form reads and writes 32-bit words at the offsets of the declaration and allocates nothing.
+ *  The object form takes and returns decoded values. A call that cannot go on (the table is full, the funds are short, the work is
+ *  spent) ends the handler, and the kernel rolls the operation back with that code (MK6). */
+
+import type { AccountId } from "../../types/ids.ts";
+import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { UndoLog } from "../tables/undo_log.ts";
+
+/** The codes with which a movement of money can fail. */
+export type BankCodeName =
+  | "assetNotFound"
+  | "sameAccount"
+  | "payerNotFound"
+  | "payeeNotFound"
+  | "insufficientFunds"
+  | "debitsOverflow"
+  | "creditsOverflow"
+  | "accountTableFull";
+
+export interface PageRequest<K = Values> {
+  /** From 1 to PAGE_ENTRIES_MAX. */
+  readonly limit: number;
+  /** Ordered tables only: start at this key, or at the next one above it. */
+  readonly from?: K | undefined;
+  /** The cursor of the previous page. */
+  readonly cursor?: string | undefined;
+}
+
+export interface Page<K = Values, V = Values> {
+  /** In key order if the table is ordered, otherwise in slot order. A page may be short, or empty, and still have a cursor. */
+  readonly entries: readonly { readonly key: K; readonly value: V }[];
+  /** Undefined: this is the last page. */
+  readonly cursor: string | undefined;
+}
+
+/** Each method throws a TypeError for a key or value that does not fit the declaration. */
+export interface TableReader<K = Values, V = Values> {
+  /** How many entries it has. */
+  readonly count: number;
+  get(key: K): V | undefined;
+  has(key: K): boolean;
+  list(request: PageRequest<K>): Page<K, V>;
+}
+
+export interface ObjectTable<K = Values, V = Values> extends TableReader<K, V> {
+  put(key: K, value: V): void;
+  /** Returns false if there was no such entry. */
+  delete(key: K): boolean;
+}
+
+/** An entry is named by its slot, which stays valid until the entry is removed. Slot 0 means none. */
+export interface WordTable {
+  find(key: Uint32Array, at: number): number;
+  /** The slot of the key. If the key is new, its value is all zero. */
+  insert(key: Uint32Array, at: number): number;
+  remove(slot: number): void;
+  /** One word of the value. */
+  word(slot: number, word: number): number;
+  setWord(slot: number, word: number, value: number): void;
+  readKey(slot: number, target: Uint32Array, at: number): void;
+  readValue(slot: number, target: Uint32Array, at: number): void;
+  /** The words must be a canonical encoding of the value. */
+  writeValue(slot: number, source: Uint32Array, at: number): void;
+  /** Ordered tables only: the entry with this key or the next one above it. */
+  seek(key: Uint32Array, at: number): number;
+  /** Ordered tables only: the entry with the next key. `next(0)` is the first. */
+  next(slot: number): number;
+}
+
+/** MK12. An amount of zero moves nothing and always succeeds. `asset` left out is the fee asset. */
+export interface ObjectBank {
+  /** The module's own account. Nobody can sign for it. */
+  readonly account: AccountId;
+  readonly feeAsset: number;
+  /** Moves money from the sender to the module. Only in an operation. */
+  take(movement: { readonly amount: bigint; readonly asset?: number }): void;
+  /** Moves money from the module to an open account. */
+  pay(movement: { readonly to: AccountId; readonly amount: bigint; readonly asset?: number }): void;
+  /** `pay` that returns the code of a failure and lets the handler go on: for a payout to an account that may have been closed. */
+  tryPay(movement: { readonly to: AccountId; readonly amount: bigint; readonly asset?: number }): "ok" | BankCodeName;
+  /** What an account can spend; 0 if it is not open. */
+  balanceOf(query: { readonly account: AccountId; readonly asset?: number }): bigint;
+}
+
+/** An amount is four words, and an account id eight. */
+export interface WordBank {
+  takeWords(asset: number, amount: Uint32Array, at: number): void;
+  /** Returns a result code: 0, or the number of a BankCodeName. */
+  tryPayWords(to: Uint32Array, toAt: number, asset: number, amount: Uint32Array, at: number): number;
+}
+
+/** The block that is being executed. In a query, the last executed one. */
+export interface BlockInfo {
+  readonly height: number;
+  readonly timeMs: number;
+}
+
+/** Valid only while an operation runs. */
+export interface Sender {
+  readonly id: AccountId;
+  /** The id as eight words. Do not write to them. */
+  readonly words: Uint32Array;
+}
+
+type FieldsOf<L> = L extends { readonly fields: infer F extends Fields } ? F : never;
+export type ValuesOf<L> = Values<FieldsOf<L>>;
+export type ObjectTableOf<T> = T extends { readonly key: infer K; readonly value: infer V } ? ObjectTable<ValuesOf<K>, ValuesOf<V>> : never;
+
+export interface ModuleContext<A extends ModuleApi = ModuleApi> {
+  readonly api: A;
+  readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
+  readonly bank: ObjectBank & WordBank;
+  readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>) => void };
+  readonly emitWords: { readonly [K in keyof A["events"]]: (words: Uint32Array, at: number) => void };
+  /** From the plan that activated this version. */
+  readonly parameters: ValuesOf<A["parameters"]>;
+  /** What a word-form handler returns. */
+  readonly codes: Readonly<
+    Record<"ok" | (keyof A["errors"] & string) | BankCodeName, ResultCode<(keyof A["errors"] & string) | BankCodeName>>
+  >;
+  readonly block: BlockInfo;
+  readonly sender: Sender;
+  /** MK7: the work that the running handler or hook may still do. A loop in a hook stops before it is spent. */
+  readonly work: { readonly left: number };
+  /** For an index that the module keeps in memory: an action saved here is undone when the operation is rolled back. */
+  readonly undo: Pick<UndoLog, "saveAction">;
+}
+
+declare const CODE_NAME: unique symbol;
+/** A number from `codes`. The brand keeps a handler from returning a code that its module does not declare. */
+export type ResultCode<Name extends string = string> = number & { readonly [CODE_NAME]: Name };

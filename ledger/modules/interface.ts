@@ -1,0 +1,102 @@
+/** The interface between the kernel and a module: `implement` turns a declaration and its handlers into a `ModuleState`, and
+ *  `createLedger` takes a list of these. The rules stand in SPEC.md. */
+
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { InferShape } from "../../types/schema/index.ts";
+import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
+
+export type * from "./context.ts";
+export type * from "./reader.ts";
+
+/** One version of one module. A list holds every version that its chain has run or will run. */
+export interface ModuleState {
+  readonly api: ModuleApi;
+  /** Builds the handlers. Runs at every activation of a plan and after a restore, and must not touch the tables: `rebuild` may. */
+  readonly create?: ((context: ModuleContext) => Handlers) | undefined;
+}
+
+/** MK7: the most work that one call may do. A unit is about one record read or written. */
+export type WorkBounds = Readonly<
+  Record<"operation" | "query" | "activate" | "beginBlock" | "endBlock" | "rebuild" | "admit" | "price", number>
+>;
+
+/** What `activate` learns about the version that it replaces. */
+export interface Migration {
+  /** 0: the module was not active. Equal to the own version: the plan changes only the parameters. */
+  readonly fromVersion: number;
+  /** The tables of that version. A table with the same name and declaration in both versions is kept, and all others start empty. */
+  readonly previous: Readonly<Record<string, TableReader>>;
+}
+
+/** An operation of any kind that is about to run. The object is reused, so a hook must not keep it. */
+export interface PendingOperation {
+  /** The kind of its first slot; 128 for an operation of a declared module. */
+  readonly kind: number;
+  /** Of a long operation; otherwise both are 0. */
+  readonly module: number;
+  readonly operation: number;
+  /** From `at`: the payload of a long operation, otherwise the 16 words of the slot. */
+  readonly words: Uint32Array;
+  readonly at: number;
+}
+
+/** Hooks run in the order of the module list (MK14). */
+export interface Hooks {
+  /** Runs before `beginBlock` at the height of a plan that names the module. If it fails, the whole plan is dropped (UP6). */
+  activate?(migration: Migration): void;
+  /** Builds what the module keeps in memory from its tables. Read-only. Runs after every `create`. */
+  rebuild?(): void;
+  beginBlock?(block: BlockInfo): void;
+  endBlock?(block: BlockInfo): void;
+  /** Returns false to fail the operation with `vetoed`. Read-only. It is never asked about an upgrade plan. */
+  admit?(operation: PendingOperation): boolean;
+  /** The fee of a transaction of so many slots, given what the chain's parameters and earlier modules ask. Read-only. */
+  price?(fee: number, slots: number): number;
+  /** Bounds that differ from WORK_DEFAULTS. */
+  readonly work?: Partial<WorkBounds>;
+}
+
+type ErrorNameOf<A extends ModuleApi> = (keyof A["errors"] & string) | BankCodeName;
+
+/** Returns the query's output, or undefined for "not found". Read-only. */
+export type QueryHandler<Q> = Q extends { readonly input: infer I; readonly output: infer O extends ModuleApi["queries"][string]["output"] }
+  ? (input: ValuesOf<{ fields: I }>) => InferShape<O> | undefined
+  : never;
+
+/** A section that the declaration leaves empty needs no handlers. */
+type Section<Name extends string, T> = keyof T extends never ? { readonly [K in Name]?: T } : { readonly [K in Name]: T };
+
+export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
+  /** What later modules that name this one in `needs` find in their context, under this module's name. */
+  readonly service?: unknown;
+} & Section<
+    "operations",
+    /** The arguments stand from word `at`, at the offsets of the declaration. The kernel has checked that they are canonical. */
+    { readonly [K in keyof A["operations"]]: (words: Uint32Array, at: number) => ResultCode<ErrorNameOf<A>> }
+  > &
+  Section<"queries", { readonly [K in keyof A["queries"]]: QueryHandler<A["queries"][K]> }>;
+
+/** The state side of a module. A module with `needs` names their services in the type of its context:
+ *  `implement(lending, ({ oracles }: ModuleContext<typeof lending> & { oracles: OracleService }) => …)`. */
+export function implement<A extends ModuleApi, Context extends ModuleContext<A> = ModuleContext<A>>(
+  api: A,
+  create: (context: Context) => NoInfer<Handlers<A>>,
+): ModuleState {
+  return { api, create: create as unknown as ModuleState["create"] };
+}
+
+/** The object form of an operation's handler: it takes decoded arguments, and returns "ok" or the name of an error. */
+export function decoded<A extends ModuleApi, K extends keyof A["operations"] & string>(
+  { api, codes }: { readonly api: A; readonly codes: ModuleContext<A>["codes"] },
+  name: K,
+  handler: (input: ValuesOf<A["operations"][K]>) => "ok" | ErrorNameOf<A>,
+): (words: Uint32Array, at: number) => ResultCode<ErrorNameOf<A>> {
+  const layout = api.operations[name] as ModuleApi["operations"][string];
+  return (words, at) => {
+    const input = layout.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
+    const result: unknown = handler(input as ValuesOf<A["operations"][K]>);
+    if (typeof result === "string" && result in codes) return codes[result as "ok"];
+    const got = typeof result === "string" ? `"${result}"` : result instanceof Object && "then" in result ? "a promise" : typeof result;
+    throw new TypeError(`${api.name}.${name} must return "ok" or the name of a declared error, and returned ${got}`);
+  };
+}

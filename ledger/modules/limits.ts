@@ -1,0 +1,32 @@
+/** Bounds on what declared modules do. They decide result codes, so validators must agree on them. */
+
+import type { WorkBounds } from "./interface.ts";
+
+/** MK7: the bounds of a module that declares none of its own. */
+export const WORK_DEFAULTS: WorkBounds = {
+  operation: 1_024,
+  query: 65_536,
+  activate: 2 ** 24,
+  beginBlock: 65_536,
+  endBlock: 65_536,
+  rebuild: 2 ** 30,
+  admit: 16,
+  price: 16,
+};
+
+export const PAGE_ENTRIES_MAX = 1_000;
+/** A page of an unordered table ends after so many free entries. */
+export const PAGE_SKIPS_MAX = 256;
+
+/** MK13: once the events of a block reach either bound, an operation that emits another one fails. */
+export const BLOCK_EVENTS_MAX = 2 ** 18;
+export const BLOCK_EVENT_BYTES_MAX = 16 * 1024 * 1024;
+/** log2 of the limit of a module's list of events in one block. */
+export const EVENTS_DEPTH = 32;
+
+/** The result of a block reports at most so many failures of handlers, and so much text for each. */
+export const BLOCK_FAILURES_MAX = 16;
+export const FAILURE_LENGTH_MAX = 4_096;
+
+/** A fee stays below this, so that arithmetic on it is exact (L25). */
+export const FEE_LIMIT = 2 ** 44;

@@ -1,0 +1,56 @@
+/** What a node reads of declared modules and upgrade plans, between blocks: `ledger.modules`, and `modules` of `ledger.freezeAccounts()`. */
+
+import type { AccountId } from "../../types/ids.ts";
+import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { PlanCodeName } from "../../types/modules/result_codes.ts";
+import type { PlannedModule, SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { TableReader } from "./context.ts";
+
+export interface ModulesReader {
+  /** Every version of every module that this node has, in list order. */
+  readonly known: readonly ModuleApi[];
+  /** The modules that a plan has activated, in list order. */
+  readonly active: readonly ActiveModule[];
+  readonly upgrades: UpgradeStatus;
+  /** What submitting the plan in the next block would return. Until the first plan is accepted a receipt says only `unknownKind`. */
+  checkPlan(signed: SignedPlan): "ok" | PlanCodeName;
+}
+
+export interface ActiveModule {
+  readonly api: ModuleApi;
+  /** Its entry in the plan that activated it. */
+  readonly planned: PlannedModule;
+  /** The height of that plan. */
+  readonly fromHeight: number;
+  readonly parameters: Values;
+  readonly account: AccountId;
+  readonly tables: Readonly<Record<string, TableReader>>;
+  /** The input must pass the checks of the query's fields. */
+  query(name: string, input: Values): QueryResult;
+}
+
+export type QueryResult =
+  /** `output` undefined: not found. */
+  | { readonly ok: true; readonly output: Readonly<Record<string, unknown>> | undefined }
+  /** The handler threw, or exceeded its work. `message` is for the node's log. */
+  | { readonly ok: false; readonly message: string };
+
+export interface UpgradeStatus {
+  /** What the next plan must have as its `sequence`. */
+  readonly nextSequence: number;
+  /** Accepted, and waiting for its height. */
+  readonly pending: UpgradePlan | undefined;
+  /** The modules of the pending plan that this node lacks. It stops before the plan's height unless the list is empty. */
+  readonly missing: readonly PlannedModule[];
+  /** The last plan whose height was reached. `isApplied` false: it could not be activated and was dropped (UP6). */
+  readonly last: { readonly plan: UpgradePlan; readonly isApplied: boolean } | undefined;
+}
+
+/** The declared tables as they were at one height, for proofs against that height's root. */
+export interface FrozenModules {
+  /** The declarations that were active at that height. */
+  readonly apis: readonly ModuleApi[];
+  /** `proof` is for `verifyTableProof`. Returns undefined if the module or table did not exist, and if the table is not ordered and the
+   *  entry is not in the slot in which it was at that height: only an ordered table proves absence. The key must pass its `check`. */
+  prove(module: string, table: string, key: Values): { readonly value: Values | undefined; readonly proof: Uint8Array } | undefined;
+}
