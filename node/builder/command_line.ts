@@ -34,7 +34,7 @@ const KEYGEN_OPTIONS = {
   cost: { type: "string", value: "N", about: "how hard the passphrase is to guess" },
 } as const;
 
-/** Of `register`, `unbond` and `withdraw`, which need a client and stand in `scripts/`. */
+/** Of `register`, `unbond` and `withdraw`, which a module adds. */
 export const REGISTRATION_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration" },
   bond: { type: "string", value: "N", about: "register: in the smallest unit of the fee asset" },

@@ -1,6 +1,43 @@
 /** How a module adds commands to the command line. */
 
-/** What a command leaves behind for the shell. */
+import type { Command } from "commander";
+
+/** An action sets the exit code here. */
 export interface Ending {
   exitCode: number;
+}
+
+/** Takes the arguments from the subcommand's name on. Returns the exit code, or throws CommandFailure. */
+export type Subcommand = (args: readonly string[]) => Promise<number>;
+
+/** What a module's `commands` part exports as `commands`. */
+export interface ModuleCommands {
+  /** Adds commands to `sealstone`. */
+  readonly add?: (program: Command, ending: Ending) => void;
+  /** The examples at the end of `--help`, by the name of each command that `add` adds. */
+  readonly examples?: Readonly<Record<string, readonly string[]>>;
+  /** Subcommands of `sealstone validator`, by name. */
+  readonly validator?: Readonly<Record<string, Subcommand>>;
+  /** Subcommands of `sealstone builder`, by name. */
+  readonly builder?: Readonly<Record<string, Subcommand>>;
+}
+
+/** What the command line needs of one entry of the module list. */
+export interface CommandsEntry {
+  readonly commands?: () => Promise<{ readonly commands: ModuleCommands }>;
+}
+
+export async function loadCommands(modules: readonly CommandsEntry[]): Promise<readonly ModuleCommands[]> {
+  const loaded = await Promise.all(modules.flatMap(({ commands }) => commands?.() ?? []));
+  return loaded.map(({ commands }) => commands);
+}
+
+/** The subcommand of a module that `name` names. Arguments that begin with an option run a node, which loads no commands. */
+export async function findSubcommand(
+  modules: readonly CommandsEntry[],
+  { program, name }: { readonly program: "validator" | "builder"; readonly name: string | undefined },
+): Promise<Subcommand | undefined> {
+  if (name === undefined || name.startsWith("-")) return undefined;
+  const all = (await loadCommands(modules)).flatMap((commands) => Object.entries(commands[program] ?? {}));
+  return new Map(all).get(name);
 }

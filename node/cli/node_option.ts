@@ -1,4 +1,4 @@
-/** Which node a command asks, and how its answers fail. */
+/** Which node a command asks, and how a failed request becomes an error message. */
 
 import { Option } from "commander";
 import { type HttpAnswer, request } from "../../client/http.ts";
@@ -18,7 +18,7 @@ export interface NodeChoice {
   readonly node: string;
 }
 
-const REQUEST_DEADLINE_MS = 10_000;
+export const REQUEST_DEADLINE_MS = 10_000;
 
 /** Made anew for each command: an option belongs to one. */
 export const nodeOption = (): Option =>

@@ -1,15 +1,50 @@
-/** What became of a transaction that a command has sent, in words. */
+/** Follows a command's transaction, and describes its result. */
 
-import type { FollowResult } from "../../client/index.ts";
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ExecutedStatus, type FollowResult, type Rpc, submitAndFollow } from "../../client/index.ts";
 import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
+import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
+import { printResult } from "../command/options.ts";
 import { describeFailure } from "./node_option.ts";
 
 export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };
 
-/** `words.not`: what has not happened. `words.again`: what to do about a transaction that may still be executed. */
+/** `not` says what has not happened. `again` says what to do about a transaction that may still be executed. */
+type Words = { readonly not: string; readonly again: string };
+
+/** Submits a transaction and waits until it is executed. Prints its status with `more`, and explains failed operations on standard error. Throws
+ *  CommandFailure "liveness" if it is not executed. */
+export async function submitAndReport(
+  transaction: Parameters<typeof submitAndFollow>[1],
+  { rpc, node, words, more }: { readonly rpc: Rpc; readonly node: string; readonly words: Words; readonly more?: object },
+): Promise<ExecutedStatus> {
+  const result = await submitAndFollow(rpc, transaction, FOLLOWING);
+  if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words }));
+  printResult({ ...result.status, ...more });
+  for (const message of explainCodes(result.status)) warn(message);
+  return result.status;
+}
+
+export const warn = (message: string): void => void process.stderr.write(`${message}\n`);
+
+export const exitCodeOfStatus = ({ code }: { readonly code: number }): number => (code === 0 ? EXIT_CODES.ok : EXIT_CODES.usage);
+
+/** Asks until `isDone` accepts the value, at most `countMax` times. Returns the last value. */
+export async function poll<Value>(
+  ask: () => Promise<Value>,
+  { isDone, countMax, pauseMs }: { readonly isDone: (value: Value) => boolean; readonly countMax: number; readonly pauseMs: number },
+): Promise<Value> {
+  for (let count = 1; ; count++) {
+    const value = await ask();
+    if (isDone(value) || count === countMax) return value;
+    await sleep(pauseMs);
+  }
+}
+
 export function describeUnfinished(
   result: Exclude<FollowResult, { type: "executed" }>,
-  { node, words }: { readonly node: string; readonly words: { readonly not: string; readonly again: string } },
+  { node, words }: { readonly node: string; readonly words: Words },
 ): string {
   const last = result.type === "deadline" && result.failure !== undefined ? ` (${describeFailure(result.failure, node)})` : "";
   const why =
@@ -23,7 +58,7 @@ export function describeUnfinished(
   return `${words.not} yet: ${why}. It may still happen${until === undefined ? "" : ` until height ${until}`}: ${words.again}`;
 }
 
-/** A sentence for each way in which an operation failed. */
+/** A message for each way in which an operation failed. */
 export function explainCodes({ operationCodeNames }: { readonly operationCodeNames: readonly string[] }): readonly string[] {
   return Object.entries(OPERATION_CODE_DESCRIPTIONS)
     .filter(([name]) => name !== "ok" && operationCodeNames.includes(name))

@@ -24,6 +24,9 @@ export class CommandFailure extends Error {
   }
 }
 
+/** A mistake in what the user gave. */
+export const usageFailure = (message: string): CommandFailure => new CommandFailure("usage", message);
+
 /** Any thrown value as a failure. What is no CommandFailure is a fault of the program, told with its stack. */
 export function failureOf(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;

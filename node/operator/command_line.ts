@@ -82,7 +82,7 @@ const TEMPLATE_NEEDED =
   '{ "assets": [{ "asset": 0, "decimals": 6, "issuer": "ACCOUNT" }] }, where ACCOUNT is an Ed25519 public key in hex; ' +
   '{ "application": "null" } makes a chain that only orders bytes';
 
-const COMMANDS = ["keygen", "genesis"];
+export const COMMANDS = ["keygen", "genesis"];
 
 const helpText = (): string =>
   [

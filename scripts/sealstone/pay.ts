@@ -1,28 +1,24 @@
 /** `sealstone pay`: one payment, open or sealed, followed until it is executed. Exit code 128: it is not, and the answer says until when it may be. */
 
-import process from "node:process";
 import type { Command } from "commander";
 import {
-  type AccountId,
   type ChainId,
   type Checkpoint,
   createLightClient,
-  type FollowResult,
+  type ExecutedStatus,
   feeFor,
-  Height,
   openAccount,
   type Rpc,
   sealTransaction,
   signOpen,
-  submitAndFollow,
   transfer,
 } from "../../client/index.ts";
-import { readAccount } from "../../node/cli/account.ts";
+import { nextEnvelope, parseAccount, readAccount } from "../../node/cli/account.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
-import { describeUnfinished, explainCodes, FOLLOWING } from "../../node/cli/outcome.ts";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import { integerOf, printResult } from "../../node/command/options.ts";
+import { exitCodeOfStatus, submitAndReport, warn } from "../../node/cli/outcome.ts";
+import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
+import { integerOf } from "../../node/command/options.ts";
 
 interface PayOptions extends NodeChoice {
   readonly to: string;
@@ -35,7 +31,6 @@ interface PayOptions extends NodeChoice {
   readonly checkpoint?: string;
 }
 
-const EXPIRES_AFTER = 300;
 const UNFINISHED = { not: "not paid", again: "do not pay again before" };
 
 export function addPay(program: Command, ending: Ending): void {
@@ -56,60 +51,48 @@ export function addPay(program: Command, ending: Ending): void {
     )
     .addOption(nodeOption())
     .action(async (options: PayOptions) => {
-      const result = await pay(options);
-      if (result.type !== "executed")
-        throw new CommandFailure("liveness", describeUnfinished(result, { node: options.node, words: UNFINISHED }));
-      printResult({ ...result.status });
-      for (const message of explainCodes(result.status)) process.stderr.write(`${message}\n`);
-      if (result.status.operationCodeNames.includes("payeeNotFound")) process.stderr.write("If --to is right, --open does that.\n");
-      if (result.status.code !== 0) ending.exitCode = EXIT_CODES.usage;
+      const status = await pay(options);
+      if (status.operationCodeNames.includes("payeeNotFound")) warn("If --to is right, --open does that.");
+      ending.exitCode = exitCodeOfStatus(status);
     });
 }
 
-async function pay(options: PayOptions): Promise<FollowResult> {
-  const to = options.to.toLowerCase().replace(/^0x/, "");
-  if (!/^[0-9a-f]{64}$/.test(to))
-    throw new CommandFailure("usage", `--to must be an account's 64 hex digits, not ${JSON.stringify(options.to)}`);
+async function pay(options: PayOptions): Promise<ExecutedStatus> {
+  const to = parseAccount(options.to);
+  if (to === undefined) throw usageFailure(`--to must be an account's 64 hex digits, not ${JSON.stringify(options.to)}`);
   if (!/^[1-9]\d{0,38}$/.test(options.amount)) {
-    throw new CommandFailure(
-      "usage",
-      `--amount must be a whole number above 0, in the asset's smallest unit, not ${JSON.stringify(options.amount)}`,
-    );
+    throw usageFailure(`--amount must be a whole number above 0, in the asset's smallest unit, not ${JSON.stringify(options.amount)}`);
   }
   const account = await readAccount(options.seedFile);
   const rpc = rpcOf(options);
   const { chainId, genesis } = answered(await rpc.genesis(), options);
   if (options.chain !== undefined && options.chain.toLowerCase() !== chainId) {
-    throw new CommandFailure("usage", `${nameOf(options.node)} runs chain ${chainId}, not the one that you named`);
+    throw usageFailure(`${nameOf(options.node)} runs chain ${chainId}, not the one that you named`);
   }
   const { parameters } = genesis;
   const asset = integerOf(options.asset, { name: "--asset", min: 1, max: 0xffff_ffff, fallback: parameters.feeAsset });
   const [status, own] = await Promise.all([rpc.status(), rpc.account({ account: account.id, asset: parameters.feeAsset })]);
   const { finalHeight } = answered(status, options);
-  const { base, used } = answered(own, options).nonces ?? { base: 0, used: [] };
-  const payee = { account: to as AccountId, asset };
+  const envelope = nextEnvelope(answered(own, options), finalHeight);
+  const payee = { account: to, asset };
   const isOpening = options.open === true && answered(await rpc.account(payee), options).available === undefined;
   const operations = [...(isOpening ? [openAccount(payee)] : []), transfer({ to: payee.account, asset, amount: BigInt(options.amount) })];
   const gasLimit = operations.length;
-  const common = {
-    ...{ account, chainId, finalHeight, nonce: (used.at(-1) ?? base - 1) + 1, expiryHeight: Height.plus(finalHeight, EXPIRES_AFTER) },
-    operations,
-  };
+  const common = { account, chainId, finalHeight, operations, ...envelope };
   const fee = feeFor(parameters, { gasLimit });
   const made =
     options.sealed === true
       ? sealTransaction({ ...common, gasLimit, fee, key: await sealingKey(rpc, chainId, options) })
       : signOpen({ ...common, feeMax: BigInt(fee) });
-  if (!made.ok) throw new CommandFailure("usage", `the payment cannot be made: ${made.reason}`);
-  return submitAndFollow(rpc, made.transaction, FOLLOWING);
+  if (!made.ok) throw usageFailure(`the payment cannot be made: ${made.reason}`);
+  return submitAndReport(made.transaction, { rpc, node: options.node, words: UNFINISHED });
 }
 
-/** E25. Who names no chain believes the node's genesis, and loses nothing by believing all sets since. */
+/** E25: a user who names no chain trusts the node's genesis, and loses nothing by trusting all validator sets since. */
 function checkpointOf({ chain, checkpoint = chain === undefined ? "genesis" : undefined }: PayOptions): Checkpoint | "genesis" | undefined {
   if (checkpoint === undefined || checkpoint === "genesis") return checkpoint;
   const [, epoch, validatorSetHash, timeMs] = /^(\d{1,15}):([0-9a-f]{64})(?::(\d{1,15}))?$/.exec(checkpoint) ?? [];
-  if (validatorSetHash === undefined)
-    throw new CommandFailure("usage", `--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
+  if (validatorSetHash === undefined) throw usageFailure(`--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
   return { epoch: Number(epoch), validatorSetHash, timeMs: timeMs === undefined ? undefined : Number(timeMs) };
 }
 
@@ -128,9 +111,6 @@ async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
     );
   if (proven.reason === "unanswered") throw new CommandFailure("environment", describeFailure(proven.failure, choice.node));
   if (proven.reason === "checkpointNeeded")
-    throw new CommandFailure(
-      "usage",
-      `the validators may have changed since what you trust, which is over ten days old; give --checkpoint ${CHECKPOINT}`,
-    );
+    throw usageFailure(`the validators may have changed since what you trust, which is over ten days old; give --checkpoint ${CHECKPOINT}`);
   throw new CommandFailure("safety", `${nameOf(choice.node)} shows a key that the validators have not certified (${proven.reason})`);
 }

@@ -1,9 +1,9 @@
-/** The small commands of `sealstone`: an account's keys, payments, trading, questions to a node. */
+/** The small commands of `sealstone`: an account's keys, payments, questions to a node, and the commands of modules. */
 
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError } from "commander";
-import { addMarkets } from "../../modules/markets/commands/index.ts";
-import type { Ending } from "../../node/cli/commands.ts";
+import { MODULES } from "../../modules/index.ts";
+import { type Ending, loadCommands, type ModuleCommands } from "../../node/cli/commands.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
@@ -22,7 +22,9 @@ export async function runProgram(args: readonly string[]): Promise<number> {
   // Only completion asks for them, and they cost time.
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
-    await createProgram(ending, options).parseAsync(args.length === 0 ? ["--help"] : [...args], { from: "user" });
+    await createProgram(ending, options, await loadCommands(MODULES)).parseAsync(args.length === 0 ? ["--help"] : [...args], {
+      from: "user",
+    });
   } catch (error) {
     // It has said what was wrong, or printed what was asked for.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
@@ -32,7 +34,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
 }
 
 /** `options`: of the large commands, in their order. */
-export function createProgram(ending: Ending, options: readonly OptionTable[]): Command {
+export function createProgram(ending: Ending, options: readonly OptionTable[], modules: readonly ModuleCommands[]): Command {
   const program = new Command("sealstone")
     .description("A BFT consensus cluster for trading venues. Each command explains itself with --help.")
     .version(softwareVersion())
@@ -41,8 +43,9 @@ export function createProgram(ending: Ending, options: readonly OptionTable[]): 
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
   for (const [index, { name, purpose }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose), options[index] ?? {});
-  for (const add of [addCheckpoint, addKeys, addPay, addMarkets, addQuery, addStore, addWatch, addWhy]) add(program, ending);
-  addWhatAllHave(program);
+  const ofModules = modules.flatMap(({ add }) => add ?? []);
+  for (const add of [addCheckpoint, addKeys, addPay, ...ofModules, addQuery, addStore, addWatch, addWhy]) add(program, ending);
+  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   for (const command of program.commands) command.exitOverride();
@@ -56,11 +59,11 @@ function hidePasswords(command: Command): void {
 }
 
 /** Examples, and `--json` also where nothing else is printed: a script need not know which commands those are. */
-function addWhatAllHave(command: Command): void {
-  const examples = EXAMPLES[command.name()];
+function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
+  const examples = byName[command.name()];
   if (examples === undefined) return;
   command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
   if (lacksJson) command.option("--json", "changes nothing: the answer is always JSON");
-  for (const each of command.commands) addWhatAllHave(each);
+  for (const each of command.commands) addWhatAllHave(each, byName);
 }

@@ -2,6 +2,7 @@
 
 import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../../client/index.ts";
+import { parseAccount } from "../../node/cli/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { integerOf, printResult } from "../../node/command/options.ts";
@@ -44,9 +45,9 @@ interface QueryOptions extends NodeChoice {
 }
 
 function accountNamed(name: string | undefined, subject: string): AccountId {
-  const account = name?.toLowerCase().replace(/^0x/, "") ?? "";
-  if (!/^[0-9a-f]{64}$/.test(account)) throw new CommandFailure("usage", `query ${subject} needs the account's 64 hex digits`);
-  return account as AccountId;
+  const account = parseAccount(name ?? "");
+  if (account === undefined) throw new CommandFailure("usage", `query ${subject} needs the account's 64 hex digits`);
+  return account;
 }
 
 async function history(name: string | undefined, options: QueryOptions) {

@@ -2,9 +2,12 @@
 
 import type { Command } from "commander";
 import t from "tap";
+import { loadCommands } from "../../node/cli/commands.ts";
 import { LARGE_COMMANDS } from "../../scripts/sealstone/large_commands.ts";
 import { createProgram } from "../../scripts/sealstone/program.ts";
+import { MODULES } from "../support/modules.ts";
 
+const OF_MODULES = await loadCommands(MODULES);
 const NOT_OURS = [...LARGE_COMMANDS.map(({ name }) => name), "complete"];
 
 const leavesOf = (command: Command): readonly Command[] =>
@@ -18,7 +21,7 @@ function examplesOf(command: Command): readonly string[] {
 
 /** The name of the command that would run. */
 function read(line: string): string | undefined {
-  const program = createProgram({ exitCode: 0 }, []);
+  const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
   const ran: string[] = [];
   for (const leaf of leavesOf(program)) leaf.action(() => void ran.push(leaf.name()));
   program.parse(line.split(" "), { from: "user" });
@@ -26,7 +29,7 @@ function read(line: string): string | undefined {
 }
 
 t.test("sealstone: each command has examples, which it takes as they are and with --json", async (t) => {
-  const leaves = leavesOf(createProgram({ exitCode: 0 }, []));
+  const leaves = leavesOf(createProgram({ exitCode: 0 }, [], OF_MODULES));
   t.ok(leaves.length >= 18);
   for (const leaf of leaves) {
     const lines = examplesOf(leaf).flatMap((line) => [line, `${line} --json`]);

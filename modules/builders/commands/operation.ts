@@ -17,7 +17,7 @@ import {
   type TransactionCodeName,
 } from "../../../ledger/transactions/result_codes.ts";
 import { withdrawableAt } from "../../../node/builder/standing.ts";
-import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
@@ -39,14 +39,14 @@ export interface BuilderOperation {
   readonly genesis: Genesis;
   readonly account: Account;
   readonly rpc: Pick<Rpc, "status" | "account" | "submit" | "transaction">;
-  /** What people know `rpc` by. */
+  /** The node's address, for messages. */
   readonly baseUrl: string;
   readonly follow: FollowOptions;
 }
 
 /** Time enough for a busy chain; a transaction that is not ordered by then never is. */
 const EXPIRY_HEIGHTS = 512;
-/** A node so far below its peers has not the state to judge by. */
+/** The state of a node that lags more than this is too old to check a command against. */
 const LAG_HEIGHTS_MAX = 16;
 
 /** What to print, and the exit code. Throws CommandFailure where nothing was sent, or where its end is not known. */
@@ -55,8 +55,8 @@ export async function runBuilderOperation(
 ): Promise<{ readonly output: Readonly<Record<string, unknown>>; readonly exitCode: number }> {
   const { command, genesis, account, rpc } = given;
   const { name } = command;
-  const at = await place(given);
-  requireSense(given, at);
+  const at = await readSender(given);
+  requireFeasible(given, at);
   if (name === "register") await requireRecipient(given, at);
   const signed = signOpen({
     account,
@@ -66,7 +66,7 @@ export async function runBuilderOperation(
     feeMax: feeOf(genesis),
     operations: [operationOf(command, account.id)],
   });
-  if (!signed.ok) throw new CommandFailure("usage", `the ${name} cannot be encoded (${signed.reason}); check --bond`);
+  if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);
   const { hash } = signed.transaction;
   const result = await submitAndFollow(rpc, signed.transaction, given.follow);
   if (result.type !== "executed") throw new CommandFailure("environment", `${name} ${hash}: ${messageFor(result)}`);
@@ -90,29 +90,29 @@ interface SenderState {
   readonly builder: AccountStatus["builder"];
 }
 
-async function place({ rpc, genesis, account, baseUrl }: BuilderOperation): Promise<SenderState> {
+async function readSender({ rpc, genesis, account, baseUrl }: BuilderOperation): Promise<SenderState> {
   const { feeAsset } = genesis.parameters;
   const [status, record] = [await rpc.status(), await rpc.account({ account: account.id, asset: feeAsset })];
   if (!status.ok) throw failed(baseUrl, status.failure);
   if (!record.ok) throw failed(baseUrl, record.failure);
   const chainId = chainIdOf(genesis);
   if (status.value.chainId !== chainId) {
-    throw new CommandFailure("usage", `${baseUrl} is a node of chain ${status.value.chainId}, genesis is of ${chainId}; check --rpc`);
+    throw usageFailure(`${baseUrl} is a node of chain ${status.value.chainId}, genesis is of ${chainId}; check --rpc`);
   }
-  requireLevel(status.value, baseUrl);
+  requireCaughtUp(status.value, baseUrl);
   const { available, nonces, builder } = record.value;
   const height = status.value.executedHeight;
   if (available === undefined || nonces === undefined) {
     const where = `at height ${height}, says ${baseUrl}, account ${account.id} is not open in the chain's fee asset ${feeAsset}`;
-    throw new CommandFailure("usage", `${where}; ${openingAdvice(feeAsset)}`);
+    throw usageFailure(`${where}; ${openingAdvice(feeAsset)}`);
   }
   let nonce = nonces.base;
   while (nonces.used.includes(nonce)) nonce++;
   return { nonce, height, available, builder };
 }
 
-/** A node that is behind knows neither balances nor nonces of now. */
-function requireLevel({ executedHeight, isCatchingUp, isValidator, peers }: NodeStatus, baseUrl: string): void {
+/** A node that is behind has outdated balances and nonces. */
+function requireCaughtUp({ executedHeight, isCatchingUp, isValidator, peers }: NodeStatus, baseUrl: string): void {
   const advice = "wait until it is level, or give --rpc URL of another node of the chain";
   const isAlone = isValidator === false && peers?.count === 0;
   if (isAlone) throw new CommandFailure("environment", `${baseUrl} is at height ${executedHeight} and linked with nobody; ${advice}`);
@@ -122,41 +122,35 @@ function requireLevel({ executedHeight, isCatchingUp, isValidator, peers }: Node
   throw new CommandFailure("environment", `${baseUrl} is still catching up with the chain, ${where}; ${advice}`);
 }
 
-/** What the state says already; a node that tells nothing about builders leaves it to the chain. */
-function requireSense({ command, genesis }: BuilderOperation, { available, builder, height }: SenderState): void {
+/** Refuses what the account's state shows would fail. If the node reports nothing about builders, the chain decides. */
+function requireFeasible({ command, genesis }: BuilderOperation, { available, builder, height }: SenderState): void {
   const unsent = "; nothing was sent";
   if (command.name === "register") {
     const { builderBondMin } = genesis.parameters;
     const held = builder === undefined || builder === "none" ? 0n : builder.bond;
     if (builder !== undefined && held + command.bond < builderBondMin) {
       const sum = held === 0n ? `--bond ${command.bond} is` : `--bond ${command.bond} on top of ${held} is`;
-      throw new CommandFailure(
-        "usage",
-        `${sum} below this chain's least bond, ${builderBondMin}: it needs ${builderBondMin - held}${unsent}`,
-      );
+      throw usageFailure(`${sum} below this chain's least bond, ${builderBondMin}: it needs ${builderBondMin - held}${unsent}`);
     }
     const needed = command.bond + feeOf(genesis);
     if (available >= needed) return;
-    throw new CommandFailure("usage", `the account has ${available}; bond and fee are ${needed}: pay it what is missing${unsent}`);
+    throw usageFailure(`the account has ${available}; bond and fee are ${needed}: pay it what is missing${unsent}`);
   }
   if (builder === undefined) return;
-  if (builder === "none") throw new CommandFailure("usage", `the account is no builder at height ${height}: register it first${unsent}`);
+  if (builder === "none") throw usageFailure(`the account is no builder at height ${height}: register it first${unsent}`);
   const { unbondingHeight } = builder;
   if (command.name === "unbond") {
     if (unbondingHeight === undefined) return;
-    throw new CommandFailure("usage", `it has unbonded at height ${unbondingHeight} already; ${withdrawText(unbondingHeight)}${unsent}`);
+    throw usageFailure(`it has unbonded at height ${unbondingHeight} already; ${withdrawText(unbondingHeight)}${unsent}`);
   }
-  if (unbondingHeight === undefined) throw new CommandFailure("usage", `the builder has not unbonded: unbond first${unsent}`);
+  if (unbondingHeight === undefined) throw usageFailure(`the builder has not unbonded: unbond first${unsent}`);
   if (height + 1 >= withdrawableAt(unbondingHeight)) return;
-  throw new CommandFailure(
-    "usage",
-    `the bond is locked (bondLocked); ${withdrawText(unbondingHeight)}, the chain is at ${height}${unsent}`,
-  );
+  throw usageFailure(`the bond is locked (bondLocked); ${withdrawText(unbondingHeight)}, the chain is at ${height}${unsent}`);
 }
 
 const withdrawText = (unbondingHeight: Height): string => `withdraw works from height ${withdrawableAt(unbondingHeight)} on`;
 
-/** To an account that is not open no fee can go, so the builder would never gain anything by a bid. */
+/** An account that is not open cannot receive fees, so the builder would never gain by a bid. */
 async function requireRecipient({ command, genesis, account, rpc, baseUrl }: BuilderOperation, { height }: SenderState): Promise<void> {
   if (command.name !== "register" || command.recipient === undefined || command.recipient === account.id) return;
   const { feeAsset } = genesis.parameters;
@@ -164,8 +158,7 @@ async function requireRecipient({ command, genesis, account, rpc, baseUrl }: Bui
   if (!record.ok) throw failed(baseUrl, record.failure);
   if (record.value.available !== undefined) return;
   const what = `--recipient ${command.recipient} is not open in the chain's fee asset ${feeAsset} at height ${height}`;
-  throw new CommandFailure(
-    "usage",
+  throw usageFailure(
     `${what}: no fee could go there, and the builder would never bid; have it opened by openAccount first; nothing was sent`,
   );
 }
@@ -183,7 +176,7 @@ function feeOf({ parameters: { feePerTransaction, feePerOperation } }: Genesis):
   return BigInt(feePerTransaction) + BigInt(feePerOperation);
 }
 
-/** What failed, by name and in a sentence: its one operation, or the transaction as a whole. */
+/** Names and explains the failure of the one operation, or of the whole transaction. */
 function failureOf({ code, operationCodes }: Pick<ExecutedStatus, "code" | "operationCodes">): Readonly<Record<string, string>> {
   const failed = operationCodes.find((each) => each !== 0);
   const name = describeCode(failed ?? code);

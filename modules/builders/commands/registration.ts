@@ -1,34 +1,26 @@
 /** `npm run builder -- register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
 
-import { accountFromSeed } from "../../../client/keys.ts";
-import { withoutCredentials } from "../../../client/node_address.ts";
 import { createRpc } from "../../../client/rpc.ts";
 import { type BuilderNodeConfig, REGISTRATION_OPTIONS, readBuilderConfig } from "../../../node/builder/command_line.ts";
-import { CommandFailure, reportFailure } from "../../../node/command/failure.ts";
+import { accountOfKeys } from "../../../node/cli/account.ts";
+import { nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
+import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
 import { printResult, readOptions, required } from "../../../node/command/options.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { builderAccountOf } from "../../../node/config/identity.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
 import { amountBelow } from "../../../node/config/whole_number.ts";
-import { assert } from "../../../types/assert.ts";
 import { type AccountId, parseHash } from "../../../types/ids.ts";
 import { type BuilderCommand, runBuilderOperation } from "./operation.ts";
 
-export const REGISTRATION_COMMANDS = ["register", "unbond", "withdraw"] as const;
-export type RegistrationCommand = (typeof REGISTRATION_COMMANDS)[number];
+type RegistrationCommand = BuilderCommand["name"];
 
-const REQUEST_DEADLINE_MS = 10_000;
 const FOLLOW = { deadlineMs: 60_000, pauseMsMin: 50, pauseMsMax: 1_000 };
 
 /** Runs one command and returns its exit code. Never rejects. */
-export async function runRegistration(command: RegistrationCommand, arguments_: readonly string[]): Promise<number> {
-  try {
-    return await register(command, arguments_);
-  } catch (error) {
-    return reportFailure(error);
-  }
-}
+export const runRegistration = (command: RegistrationCommand, arguments_: readonly string[]): Promise<number> =>
+  register(command, arguments_).catch(reportFailure);
 
 async function register(command: RegistrationCommand, arguments_: readonly string[]): Promise<number> {
   const { bond, recipient, ...common } = REGISTRATION_OPTIONS;
@@ -39,17 +31,9 @@ async function register(command: RegistrationCommand, arguments_: readonly strin
   const genesis = await readGenesis(config.genesis);
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, values["passphrase-file"]));
   builderAccountOf(genesis, keys);
-  const account = accountFromSeed(keys.ed25519Seed);
-  assert(account !== undefined, "a key file holds a seed of 32 bytes");
   const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
-  const { output, exitCode } = await runBuilderOperation({
-    command: asked,
-    genesis,
-    account,
-    rpc,
-    baseUrl: withoutCredentials(baseUrl),
-    follow: FOLLOW,
-  });
+  const operation = { command: asked, genesis, account: accountOfKeys(keys), rpc, baseUrl: nameOf(baseUrl), follow: FOLLOW };
+  const { output, exitCode } = await runBuilderOperation(operation);
   printResult(output);
   return exitCode;
 }
@@ -65,18 +49,18 @@ function commandOf(
 
 function bondOf(text: string): bigint {
   const bond = amountBelow(128).safeParse(text);
-  if (!bond.success) throw new CommandFailure("usage", `--bond ${bond.error.issues[0]?.message ?? "is no amount"}`);
+  if (!bond.success) throw usageFailure(`--bond ${bond.error.issues[0]?.message ?? "is no amount"}`);
   return bond.data;
 }
 
 function accountOf(text: string | undefined): AccountId | undefined {
   if (text === undefined) return undefined;
   const account = parseHash<AccountId>(text);
-  if (account === undefined) throw new CommandFailure("usage", "--recipient must be an account: 64 lower-case hex digits");
+  if (account === undefined) throw usageFailure("--recipient must be an account: 64 lower-case hex digits");
   return account;
 }
 
 function ownRpc({ rpc }: BuilderNodeConfig): string {
-  if (rpc.port === 0) throw new CommandFailure("usage", "the configuration names no fixed RPC port; give --rpc URL of a node of the chain");
+  if (rpc.port === 0) throw usageFailure("the configuration names no fixed RPC port; give --rpc URL of a node of the chain");
   return `http://${rpc.host.includes(":") ? `[${rpc.host}]` : rpc.host}:${rpc.port}`;
 }

@@ -1,4 +1,4 @@
-/** What the commands on markets say to people. */
+/** The text output of the market commands. */
 
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../ledger/transactions/result_codes.ts";
@@ -7,7 +7,7 @@ import { CommandFailure } from "../../../node/command/failure.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { MARKET_CODE_DESCRIPTIONS } from "../state/market_codes.ts";
 
-/** For whoever sent less. */
+/** Explains the minimum order value. */
 export function leastOrderIn({ market, quote, tickValue, orderValueMin }: ListedMarket): string {
   return `In market ${market}, price · size · ${tickValue} must reach ${orderValueMin} grains of asset ${quote}; when you sell, the price counts up to the best one in the book.`;
 }
@@ -29,7 +29,7 @@ const WHY_UNSENT: Readonly<Record<string, string>> = {
   emptyBook: "nobody waits on the other side of the book; give a --price to wait there yourself",
 };
 
-/** Whose move it is where a transaction has no result. */
+/** The failure for a transaction without a result. */
 export function failureOfTrade(result: Exclude<TradeResult, { type: "executed" }>, node: string): CommandFailure {
   if (result.type === "failed" || (result.type === "notSent" && result.reason === "unanswered")) {
     const { failure } = result;

@@ -1,4 +1,4 @@
-/** What a request about seats would come to, where the chain takes it and its owner would not want that. Read from `GET /v1/members`. */
+/** Finds member requests that the chain would accept although their owner would regret them. Works on the response of `GET /v1/members`. */
 
 import { ACTIVE_VALIDATORS_MIN } from "../../../engine/replica/epochs/choose_set.ts";
 import { configSchema } from "../../../node/config/config.ts";
@@ -16,7 +16,7 @@ import type { membersJson } from "../node.ts";
 
 type Members = Pick<ReturnType<typeof membersJson>, "seats" | "members" | "own">;
 
-/** Whose seat would go by this request of member `own`. */
+/** The member that this request of member `own` would remove from the validator set. */
 export function whoGoes(operation: MemberOperation, own: AccountId, { members }: Members): AccountId | undefined {
   if (operation.type === "approve") return operation.isExpulsion ? operation.member : undefined;
   const isAllUnbonded = operation.type === "unbond" && members.some(({ member, bond }) => member === own && bond === `${operation.amount}`);
@@ -25,7 +25,7 @@ export function whoGoes(operation: MemberOperation, own: AccountId, { members }:
 
 const KEYLESS_ACCOUNTS = [FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
 
-/** The chain does not ask the new owner, and a wrong one takes seat and bond along for good. `isOpen`: it has an account in the fee asset. */
+/** The chain does not ask the new owner, so a mistyped one loses the member and its bond for good. `isOpen`: it has an account in the fee asset. */
 export function whyNoOwner(heir: AccountId, { isOpen }: { readonly isOpen: boolean }): string | undefined {
   if (KEYLESS_ACCOUNTS.includes(heir)) return `${heir} is an account of the chain itself, and nobody has its key`;
   return isOpen
@@ -39,7 +39,7 @@ interface Sender {
   readonly owner: AccountId;
   /** Of the fee asset; undefined without an account there. */
   readonly available: bigint | undefined;
-  /** Of the fee asset: it pays by issuing. */
+  /** The issuer of the fee asset pays by issuing. */
   readonly isIssuer: boolean;
   readonly fee: bigint;
   readonly isRegistration: boolean;
@@ -76,7 +76,7 @@ export function whyNoAddress(word: string): string | undefined {
     : undefined;
 }
 
-/** E15 counts seats, and does not know who is up. Undefined: those who stay and take their turns are a quorum of the smaller set, or it does not shrink. */
+/** E15 counts validators and does not know which are up. Undefined if the remaining live validators are a quorum, or the set does not shrink. */
 export function whyNeeded(going: AccountId, { seats, members }: Members): string | undefined {
   const standingOf = (id: AccountId) => members.find(({ member }) => member === id);
   const staying = seats.filter(({ member }) => member !== going && (standingOf(member)?.leavingMs ?? null) === null);
@@ -88,7 +88,7 @@ export function whyNeeded(going: AccountId, { seats, members }: Members): string
   return `without this member the chain would stand still: of the ${staying.length} who stay, ${names} lose their turns; bring them back or take their seats away first`;
 }
 
-/** Undefined: the node's keys and store get the seat with the next epoch. */
+/** Undefined if the node's keys and store become active with the next epoch. */
 export function whyRotationIsVain({ seats, own }: Members): string | undefined {
   if (seats.some(({ key, store }) => key === own?.key && store === own.store))
     return (

@@ -1,6 +1,8 @@
-/** Commands of `sealstone validator` about seats: apart, so that a validator that runs loads nothing of them. */
+/** The subcommands of `sealstone validator` that change the validator set. Their code loads only when one of them runs. */
 
-const COMMANDS = ["status", "register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"] as const;
-export type MemberCommand = (typeof COMMANDS)[number];
+import type { ModuleCommands, Subcommand } from "../../../node/cli/commands.ts";
 
-export const isMemberCommand = (word: string | undefined): word is MemberCommand => COMMANDS.some((command) => command === word);
+const NAMES = ["status", "register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"];
+const run: Subcommand = async (args) => (await import("./request.ts")).runMemberCommand(args);
+
+export const commands: ModuleCommands = { validator: Object.fromEntries(NAMES.map((name) => [name, run])) };

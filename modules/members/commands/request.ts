@@ -1,17 +1,17 @@
-/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `bond`, `unbond` and `status`: a seat among the validators, on a chain whose set can change (E13). They
- *  take the configuration of the validator that they are about, since it names the keys, and ask the node that runs with it. What names no keys
- *  needs only `--owner` and `--node`, so the owner's key can stay on another machine. */
+/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `bond`, `unbond` and `status`, on a chain whose validator set can
+ *  change (E13). The validator's configuration names its keys and its node. A request without keys needs only `--owner` and `--node`, so the owner's key
+ *  can stay on another machine. */
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { type Account, accountFromSeed, createRpc, feeFor, Height, type Rpc, submitAndFollow } from "../../../client/index.ts";
+import { type Account, feeFor } from "../../../client/index.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../../crypto/key_file.ts";
-import { readAccount } from "../../../node/cli/account.ts";
-import { answered, baseUrlOf, nameOf, requestJson } from "../../../node/cli/node_option.ts";
-import { describeUnfinished, explainCodes, FOLLOWING } from "../../../node/cli/outcome.ts";
-import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
+import { accountOfKeys, nextEnvelope, readAccount } from "../../../node/cli/account.ts";
+import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
+import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import { helpOf, type OptionTable, printResult, readOptionsAndWords, required } from "../../../node/command/options.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
@@ -21,6 +21,7 @@ import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { toHex } from "../../../types/bytes.ts";
+import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, type ChainId, parseHash, type StoreId } from "../../../types/ids.ts";
 import {
   type KeyChange,
@@ -31,9 +32,9 @@ import {
 } from "../../../types/members/member_request.ts";
 import type { membersJson } from "../node.ts";
 import { whoGoes, whyNeeded, whyNoAddress, whyNoOwner, whyNoSender, whyNoUnbond, whyRotationIsVain } from "./advice.ts";
-import { isMemberCommand, type MemberCommand } from "./index.ts";
 
 type Members = ReturnType<typeof membersJson>;
+type MemberCommand = MemberOperation["type"] | "status";
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
 
 const OPTIONS = {
@@ -69,23 +70,22 @@ const HELP = helpOf(OPTIONS, {
 });
 
 const WORDLESS: readonly MemberCommand[] = ["status", "rotate", "leave"];
-const EXPIRES_AFTER = 300;
 const NO_ADDRESS =
   "without an ADDRESS the others cannot dial this member, and it may miss its turns; give one with `sealstone validator address`";
 const UNFINISHED = { not: "not done", again: "look at `validator status` before you ask again" };
-const REQUEST_DEADLINE_MS = 10_000;
+/** A node that is a few blocks behind catches up within this time. */
+const CATCH_UP_POLLING = { countMax: 20, pauseMs: 250 };
 
-export async function runMemberCommand([command, ...rest]: readonly string[]): Promise<number> {
-  if (!isMemberCommand(command)) throw new CommandFailure("usage", `${command} is no command about members`);
+export async function runMemberCommand([name, ...rest]: readonly string[]): Promise<number> {
+  const command = name as MemberCommand;
   if (rest.includes("--help")) {
     process.stdout.write(`${HELP}\n`);
     return EXIT_CODES.ok;
   }
   const { values, words } = readOptionsAndWords(rest, OPTIONS);
   const surplus = words[WORDLESS.includes(command) ? 0 : 1];
-  if (surplus !== undefined)
-    throw new CommandFailure("usage", `"${nameOf(surplus)}" is a word too many for ${command}; --help has examples`);
-  if (values.expel === true && command !== "approve") throw new CommandFailure("usage", "--expel belongs to approve");
+  if (surplus !== undefined) throw usageFailure(`"${nameOf(surplus)}" is a word too many for ${command}; --help has examples`);
+  if (values.expel === true && command !== "approve") throw usageFailure("--expel belongs to approve");
   const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
   const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
   const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
@@ -98,53 +98,28 @@ export async function runMemberCommand([command, ...rest]: readonly string[]): P
     readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
   let keys: ValidatorKeys | undefined;
   const ownKeys = async (): Promise<ValidatorKeys> => (keys ??= await keysIn((config ?? (await configOf())).keyFile));
-  const owner = values.owner === undefined ? ownAccount(await ownKeys()) : await ownerIn(values.owner, keysIn);
-  const rpc = createRpc({ baseUrl: node, deadlineMs: REQUEST_DEADLINE_MS });
-  const { chainId, genesis } = answered(await rpc.genesis(), { node });
-  const { feeAsset } = genesis.parameters;
+  const owner = values.owner === undefined ? accountOfKeys(await ownKeys()) : await ownerIn(values.owner, keysIn);
+  const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
-  if (operation.type === "owner") {
-    const heir = answered(await rpc.account({ account: operation.owner, asset: feeAsset }), { node });
-    const unfit = whyNoOwner(operation.owner, { isOpen: heir.nonces !== undefined });
-    if (unfit !== undefined) throw new CommandFailure("usage", unfit);
-  }
-  const { member = owner.id, bond } = members.members.find((each) => each.owner === owner.id) ?? {};
-  const bondMin = genesis.members?.bondMin;
-  if (operation.type === "unbond" && bond !== undefined && bondMin !== undefined) {
-    const unfit = whyNoUnbond({ amount: operation.amount, bond: BigInt(bond), bondMin });
-    if (unfit !== undefined) throw new CommandFailure("usage", unfit);
-  }
-  const going = whoGoes(operation, member, members);
-  const need = going && whyNeeded(going, members);
-  if (need !== undefined) throw new CommandFailure("usage", need);
-  const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;
-  if (vain !== undefined) warn(vain);
-  if (operation.type === "register" && operation.address === "") warn(NO_ADDRESS);
-  const fee = BigInt(feeFor(genesis.parameters, { gasLimit: 1 }));
-  const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
-  return await send({ rpc, node, owner, member, members, chainId, feeAsset, isIssuer, fee }, operation);
+  return send(operation, { node, owner, members, chainId, genesis });
 }
 
-const warn = (message: string): void => void process.stderr.write(`${message}\n`);
+function refuseIf(reason: string | undefined): void {
+  if (reason !== undefined) throw usageFailure(reason);
+}
 
 async function membersOf(node: string): Promise<Members> {
   const advice = "start the node of this configuration first, or name another with --node";
   const { httpStatus, json } = await requestJson(node, { path: "members", advice });
   const answer = json as Members & { readonly error?: { readonly message: string } };
-  if (httpStatus >= 300) throw new CommandFailure("usage", `${nameOf(node)}: ${answer.error?.message ?? httpStatus}`);
+  if (httpStatus >= 300) throw usageFailure(`${nameOf(node)}: ${answer.error?.message ?? httpStatus}`);
   return answer;
-}
-
-function ownAccount({ ed25519Seed }: ValidatorKeys): Account {
-  const account = accountFromSeed(ed25519Seed);
-  if (account === undefined) throw new CommandFailure("usage", "the key file holds no seed of 32 bytes");
-  return account;
 }
 
 /** Members of genesis are owned by the accounts of their first keys. */
 async function ownerIn(file: string, keysIn: KeysIn): Promise<Account> {
   const isKeyFile = (await readTextFile(file, "owner")).includes("{");
-  return isKeyFile ? ownAccount(await keysIn(file)) : readAccount(file);
+  return isKeyFile ? accountOfKeys(await keysIn(file)) : readAccount(file);
 }
 
 interface Request {
@@ -172,7 +147,7 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
     case "approve":
       return { type: "approve", member: memberNamed(required(word, "a MEMBER"), request.members), isExpulsion: request.isExpulsion };
     case "register": {
-      // Who only takes a `leave` back is still where it was.
+      // A member that only revokes its `leave` keeps its address.
       const known = request.members.members.find(({ owner }) => owner === request.owner.id)?.address ?? "";
       return { type: "register", address: word === undefined ? known : addressNamed(word), ...(await changeOf(request)) };
     }
@@ -181,34 +156,30 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
   }
 }
 
-/** A file shows that somebody has the account's key. */
+/** An account's id, or its seed or key file, which also shows that somebody has the key. */
 async function accountNamed(word: string, keysIn: KeysIn): Promise<AccountId> {
   const account = parseHash<AccountId>(word.toLowerCase());
   if (account !== undefined) return account;
   if (existsSync(word)) return (await ownerIn(word, keysIn)).id;
-  throw new CommandFailure("usage", `an ACCOUNT is 64 hex digits, or the name of its seed file, not "${word}"`);
+  throw usageFailure(`an ACCOUNT is 64 hex digits, or the name of its seed file, not "${word}"`);
 }
 
 function amountNamed(word: string): bigint {
   if (/^[1-9]\d{0,37}$/.test(word)) return BigInt(word);
-  throw new CommandFailure("usage", `an AMOUNT is a whole number above 0, in the smallest unit of the fee asset, not "${word}"`);
+  throw usageFailure(`an AMOUNT is a whole number above 0, in the smallest unit of the fee asset, not "${word}"`);
 }
 
 function addressNamed(word: string): string {
-  const unfit = whyNoAddress(word);
-  if (unfit !== undefined) throw new CommandFailure("usage", unfit);
+  refuseIf(whyNoAddress(word));
   return word;
 }
 
-/** By its whole name, or by how only it begins. */
+/** Finds a member by its id or a unique prefix. */
 function memberNamed(name: string, { members }: Members): AccountId {
   const found = members.filter(({ member }) => member.startsWith(name.toLowerCase()));
   const [only] = found;
   if (only === undefined || found.length > 1)
-    throw new CommandFailure(
-      "usage",
-      `${name} names ${found.length === 0 ? "no member" : `${found.length} members`}; \`status\` lists them`,
-    );
+    throw usageFailure(`${name} names ${found.length === 0 ? "no member" : `${found.length} members`}; \`status\` lists them`);
   return only.member;
 }
 
@@ -217,10 +188,7 @@ async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<
   const keys = await ownKeys();
   const ed25519PublicKey = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
   if (members.own?.key !== ed25519PublicKey)
-    throw new CommandFailure(
-      "usage",
-      "that node runs with other keys: its store has to be named, so ask the node that runs with this configuration",
-    );
+    throw usageFailure("that node runs with other keys: its store has to be named, so ask the node that runs with this configuration");
   const store = members.own.store as StoreId;
   const { suite: bls } = await loadBlsSuite();
   const message = keyProofBytes({ chainId, owner: owner.id, store });
@@ -236,47 +204,40 @@ async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<
   };
 }
 
-interface Sender {
-  readonly rpc: Rpc;
-  readonly node: string;
-  readonly owner: Account;
-  readonly chainId: ChainId;
-  readonly member: AccountId;
-  readonly members: Members;
-  readonly feeAsset: number;
-  readonly isIssuer: boolean;
-  readonly fee: bigint;
-}
-
-const CATCHING_UP = { asksMax: 20, pauseMs: 250 };
-
-/** A node that is a few blocks behind is in step a moment later. */
-async function statusInStep({ rpc, node }: Pick<Sender, "rpc" | "node">) {
-  for (let asks = 1; ; asks++) {
-    const status = answered(await rpc.status(), { node });
-    if (status.isCatchingUp !== true || asks === CATCHING_UP.asksMax) return status;
-    await new Promise((resolve) => setTimeout(resolve, CATCHING_UP.pauseMs));
-  }
-}
-
+/** Refuses a request that would fail or that its owner would regret; otherwise signs and submits it. */
 async function send(
-  { rpc, node, owner, member, members, chainId, feeAsset, isIssuer, fee }: Sender,
   operation: MemberOperation,
+  given: Pick<Request, "owner" | "members" | "chainId"> & { readonly node: string; readonly genesis: Genesis },
 ): Promise<number> {
-  const { finalHeight, isCatchingUp } = await statusInStep({ rpc, node });
-  // Its height would make a request that has expired, and its members are those of the past.
+  const { node, owner, members, chainId, genesis } = given;
+  const rpc = rpcOf(given);
+  const { feeAsset } = genesis.parameters;
+  const accountOf = async (account: AccountId) => answered(await rpc.account({ account, asset: feeAsset }), given);
+  if (operation.type === "owner")
+    refuseIf(whyNoOwner(operation.owner, { isOpen: (await accountOf(operation.owner)).nonces !== undefined }));
+  const { member = owner.id, bond } = members.members.find((each) => each.owner === owner.id) ?? {};
+  const bondMin = genesis.members?.bondMin;
+  if (operation.type === "unbond" && bond !== undefined && bondMin !== undefined)
+    refuseIf(whyNoUnbond({ amount: operation.amount, bond: BigInt(bond), bondMin }));
+  const going = whoGoes(operation, member, members);
+  refuseIf(going && whyNeeded(going, members));
+  const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;
+  if (vain !== undefined) warn(vain);
+  if (operation.type === "register" && operation.address === "") warn(NO_ADDRESS);
+
+  const status = async () => answered(await rpc.status(), given);
+  const { finalHeight, isCatchingUp } = await poll(status, { isDone: (now) => now.isCatchingUp !== true, ...CATCH_UP_POLLING });
+  // The height of such a node would give a request that has expired, and its members are out of date.
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
-  const { nonces, available } = answered(await rpc.account({ account: owner.id, asset: feeAsset }), { node });
-  const unfit = whyNoSender({ owner: owner.id, available, isIssuer, fee, isRegistration: operation.type === "register" }, members);
-  if (unfit !== undefined) throw new CommandFailure("usage", unfit);
-  const { base, used } = nonces ?? { base: 0, used: [] };
-  const nonce = (used.at(-1) ?? base - 1) + 1;
-  const request = { chainId, sender: owner.id, nonce, expiryHeight: Height.plus(finalHeight, EXPIRES_AFTER), feeMax: fee, operation };
+  const account = await accountOf(owner.id);
+  const fee = BigInt(feeFor(genesis.parameters, { gasLimit: 1 }));
+  const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
+  const isRegistration = operation.type === "register";
+  refuseIf(whyNoSender({ owner: owner.id, available: account.available, isIssuer, fee, isRegistration }, members));
+  const request = { chainId, sender: owner.id, feeMax: fee, operation, ...nextEnvelope(account, finalHeight) };
   const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
-  const result = await submitAndFollow(rpc, { hash: hashTransaction(bytes), bytes }, FOLLOWING);
-  if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words: UNFINISHED }));
-  printResult({ ...result.status, member });
-  for (const sentence of explainCodes(result.status)) warn(sentence);
-  return result.status.code === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
+  return exitCodeOfStatus(
+    await submitAndReport({ hash: hashTransaction(bytes), bytes }, { rpc, node, words: UNFINISHED, more: { member } }),
+  );
 }
