@@ -1,0 +1,185 @@
+/** `defineApplication`: a user's state machine, as one module whose handlers take and return objects. It has no runtime of its own:
+ *  `applicationState` gives it to the kernel like any other module. Loads in browsers, and without the ledger. */
+
+import type { AccountId } from "../../types/ids.ts";
+import {
+  type ApiOf,
+  DeclarationError,
+  defineModule,
+  type Fields,
+  type ModuleApi,
+  type ModuleDeclaration,
+  type Named,
+  type QueryDeclaration,
+  type TableDeclaration,
+  type Values,
+} from "../../types/modules/declaration.ts";
+import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts";
+import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import { meantHint } from "../../types/near.ts";
+import type { InferShape } from "../../types/schema/index.ts";
+import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader } from "./context.ts";
+import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
+
+type Tables = Named<TableDeclaration>;
+type None = Record<never, never>;
+
+/** What a query may read: the state after the last executed block. */
+export interface QueryContext<T extends Tables = Tables> {
+  readonly height: number;
+  /** The block's time in ms since 1970. It is the same on every validator, which `Date.now()` is not. */
+  readonly timeMs: number;
+  readonly tables: { readonly [K in keyof T]: TableReader<Values<T[K]["key"]>, Values<T[K]["value"]>> };
+  readonly bank: Pick<ObjectBank, "account" | "feeAsset" | "balanceOf">;
+}
+
+/** What a hook may read and change while a block is executed. */
+export interface HookContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>> extends QueryContext<T> {
+  readonly tables: { readonly [K in keyof T]: ObjectTable<Values<T[K]["key"]>, Values<T[K]["value"]>> };
+  readonly bank: ObjectBank;
+  readonly emit: { readonly [K in keyof E]: (event: Values<E[K]>) => void };
+  /** The work that this call may still do, in about one unit for each record read or written. */
+  readonly work: { readonly left: number };
+}
+
+export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>> extends HookContext<T, E> {
+  /** The account that signed the transaction and pays its fee. */
+  readonly sender: AccountId;
+}
+
+export interface ApplicationHandlers<
+  T extends Tables = Tables,
+  O extends Named<Fields> = Named<Fields>,
+  E extends Named<Fields> = Named<Fields>,
+  Errors extends Named<string> = Named<string>,
+  Q extends Named<QueryDeclaration> = Named<QueryDeclaration>,
+> {
+  /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
+  readonly execute: {
+    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E>) => "ok" | (keyof Errors & string) | BankCodeName;
+  };
+  /** One handler for each query. It returns undefined for "not found". */
+  readonly respond?: {
+    readonly [K in keyof Q]: (input: Values<Q[K]["input"]>, context: QueryContext<T>) => InferShape<Q[K]["output"]> | undefined;
+  };
+  /** Runs once, when this version becomes active: to write first entries, or to migrate the tables of the previous version. */
+  readonly activate?: (context: HookContext<T, E> & Migration) => void;
+  readonly beginBlock?: (context: HookContext<T, E>) => void;
+  readonly endBlock?: (context: HookContext<T, E>) => void;
+}
+
+export interface ApplicationDeclaration<Name, T, O, E, Errors, Q> {
+  /** The name under which the client, the commands and the routes show the application. */
+  readonly name: Name;
+  /** 255 when left out. */
+  readonly id?: number;
+  /** 1 when left out. */
+  readonly version?: number;
+  /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
+  readonly previous?: DefinedApplication;
+  readonly tables?: T;
+  readonly operations: O;
+  readonly events?: E;
+  /** For each error, what the sender can do about it. */
+  readonly errors?: Errors;
+  readonly queries?: Q;
+}
+
+/** A client takes it as it takes any module's declaration. */
+export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
+  readonly handlers: ApplicationHandlers;
+  readonly previous: DefinedApplication | undefined;
+};
+
+const HOOKS = ["activate", "beginBlock", "endBlock"] as const;
+const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
+const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "execute", "respond", ...HOOKS];
+
+/** Checks the declaration and its handlers. Throws a `DeclarationError` that names every mistake. */
+export function defineApplication<
+  const Name extends string,
+  O extends Named<Fields>,
+  T extends Tables = None,
+  E extends Named<Fields> = None,
+  Errors extends Named<string> = None,
+  Q extends Named<QueryDeclaration> = None,
+>(
+  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q>>,
+): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
+  if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
+  const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...sections } = definition;
+  const declaration = { ...sections, id, version };
+  const mistakes = [
+    ...findMistakes(declaration, KEYS),
+    ...findHandlerMistakes({ declared: sections.operations, section: "operations", handlers: execute, place: "execute" }),
+    ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
+    ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
+    ...findPreviousMistakes(previous, declaration),
+  ];
+  if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
+  const handlers = { execute, respond, activate, beginBlock, endBlock };
+  return { ...defineModule(declaration as ModuleDeclaration), handlers, previous } as never;
+}
+
+/** Recognises an application by its shape, since it may come from another copy of this package. */
+export function isApplication(value: unknown): value is DefinedApplication {
+  return isRecord(value) && isRecord(value.handlers) && isRecord(value.handlers.execute) && isRecord(value.operations) && "bytes" in value;
+}
+
+/** The application and the versions before it, oldest first. */
+export function versionsOf(application: DefinedApplication): DefinedApplication[] {
+  return application.previous === undefined ? [application] : [...versionsOf(application.previous), application];
+}
+
+/** The module that runs these handlers in the ledger. */
+export function applicationState(api: ModuleApi, handlers: ApplicationHandlers): ModuleState {
+  return implement(api, (module: ModuleContext): Handlers => {
+    const { tables, bank, emit, work } = module;
+    const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
+    const { execute, respond = {}, activate, beginBlock, endBlock } = handlers;
+    return {
+      operations: mapValues(execute, (handler, name) =>
+        decoded(module, name, (input) => handler(input, { ...context(), sender: module.sender.id })),
+      ),
+      queries: mapValues(respond, (handler) => (input: Values) => handler(input, context())),
+      ...(activate && { activate: (migration: Migration) => activate({ ...context(), ...migration }) }),
+      ...(beginBlock && { beginBlock: () => beginBlock(context()) }),
+      ...(endBlock && { endBlock: () => endBlock(context()) }),
+    };
+  });
+}
+
+function mapValues<T, R>(record: Named<T>, convert: (value: T, name: string) => R): Named<R> {
+  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, convert(value, name)]));
+}
+
+function findHandlerMistakes(given: Readonly<Record<"declared" | "handlers", unknown> & Record<"section" | "place", string>>): string[] {
+  const { declared, handlers, section, place } = given;
+  if (!isRecord(handlers)) return [`${place}: expected an object with a function for each of the ${section}`];
+  const names = isRecord(declared) ? Object.keys(declared) : [];
+  const missing = names.filter((name) => !Object.hasOwn(handlers, name));
+  return [
+    ...missing.map((name) => `${place}.${name}: is missing; add ${name}(input, context) { … } or remove ${section}.${name}`),
+    ...Object.entries(handlers).flatMap(([name, handler]) =>
+      names.includes(name)
+        ? findFunctionMistakes(handler, `${place}.${name}`)
+        : [`${place}.${name}: is not declared in ${section}${meantHint(name, missing) || "; declare it there or remove it"}`],
+    ),
+  ];
+}
+
+function findFunctionMistakes(handler: unknown, place: string): string[] {
+  if (typeof handler !== "function") return [`${place}: expected a function`];
+  if (Object.prototype.toString.call(handler) === "[object Function]") return [];
+  return [
+    `${place}: is async or a generator, but execution is synchronous; make it a plain function, and put outside data into an operation`,
+  ];
+}
+
+function findPreviousMistakes(previous: unknown, { id, name, version }: Pick<ModuleApi, "id" | "name" | "version">): string[] {
+  if (previous === undefined) return [];
+  if (!isApplication(previous)) return ["previous: expected what defineApplication returned for the earlier version"];
+  if (previous.id !== id || previous.name !== name)
+    return [`previous: is "${previous.name}" with id ${previous.id}; keep that name and id`];
+  return previous.version < version ? [] : [`version: must be above ${previous.version}, the version of previous`];
+}

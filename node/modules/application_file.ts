@@ -1,0 +1,120 @@
+/** Loads the file that `--application FILE` names, as entries for the module list. The file is the operator's own code, and runs with
+ *  all rights of the process. */
+
+import { statSync } from "node:fs";
+import module from "node:module";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { stripVTControlCharacters } from "node:util";
+import { applicationState, type DefinedApplication, isApplication, versionsOf } from "../../ledger/modules/application.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import { moduleFile } from "../command/module_file.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../command/paths.ts";
+import { isApplicationFile } from "./application_option.ts";
+
+export interface ApplicationEntry {
+  readonly api: ModuleApi;
+  /** Undefined for a file that exports `states`. */
+  readonly application: DefinedApplication | undefined;
+  readonly state: () => Promise<{ readonly state: ModuleState }>;
+}
+
+export interface LoadedApplication extends ApplicationEntry {
+  /** Absolute. */
+  readonly file: string;
+  /** The entries of all its versions, oldest first; the last one is this one. */
+  readonly versions: readonly ApplicationEntry[];
+}
+
+/** Each value of `copy` evaluates the file anew, with top-level variables of its own. Throws CommandFailure "usage". */
+export async function loadApplication(path: string, { copy }: { readonly copy?: number } = {}): Promise<LoadedApplication> {
+  const file = resolve(path);
+  const fail = (message: string, cause?: unknown) => new CommandFailure("usage", `--application ${file}: ${message}`, { cause });
+  if (!isApplicationFile(file)) throw fail("expected a file that ends in .ts, .mts, .js or .mjs");
+  if (!isFile(file)) throw fail('there is no such file; "sealstone init" writes an example');
+  const exports = await importFile(`${pathToFileURL(file).href}${copy === undefined ? "" : `?copy=${copy}`}`).catch((error: unknown) => {
+    throw fail(describeLoadError(error), error);
+  });
+  const entryOf = (given: ModuleState, application?: DefinedApplication): ApplicationEntry => {
+    // The file may import another copy of the package, whose schemas return objects that this copy does not recognise.
+    const rebuilt = declarationFromJson(declarationToJson(given.api));
+    if ("error" in rebuilt) throw fail(`it was written for another release of sealstone: ${rebuilt.error}`);
+    const api = { ...rebuilt.api, queries: withOutputs(rebuilt.api, given.api) };
+    return { api, application, state: () => Promise.resolve({ state: { ...given, api } }) };
+  };
+  const { application = exports.default, states } = exports;
+  const versions = isApplication(application)
+    ? versionsOf(application).map((version) => entryOf(applicationState(version, version.handlers), version))
+    : statesOf(states).map((state) => entryOf(state));
+  const newest = versions.at(-1);
+  if (newest !== undefined) return { ...newest, file, versions };
+  const found = Object.keys(exports).length === 0 ? "nothing" : Object.keys(exports).join(", ");
+  throw fail(`it exports no application (it exports ${found}); write: export const application = defineApplication({ … })`);
+}
+
+/** The list with every version of the application in `file` appended; the list itself if there is no file. */
+export async function withApplication<Entry extends { readonly api: { readonly name: string; readonly id?: number } }>(
+  modules: readonly Entry[],
+  file: string | undefined,
+): Promise<readonly (Entry | ApplicationEntry)[]> {
+  if (file === undefined) return modules;
+  const { api, versions } = await loadApplication(file);
+  const clash = modules.find((entry) => entry.api.name === api.name || entry.api.id === api.id)?.api;
+  if (clash === undefined) return [...modules, ...versions];
+  const what = clash.name === api.name ? "name" : "id";
+  throw new CommandFailure(
+    "usage",
+    `--application ${file}: the built-in module "${clash.name}" has the same ${what}; choose another ${what}`,
+  );
+}
+
+/** A module that is not in the list yet may be tried the same way: its file exports `states`, its versions from `implement`, oldest first. */
+function statesOf(states: unknown): readonly ModuleState[] {
+  const isState = (state: unknown): boolean => isRecord(state) && isRecord(state.api) && typeof state.create === "function";
+  return Array.isArray(states) && states.every(isState) ? (states as ModuleState[]) : [];
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    // The caller says that there is no such file, which also covers a folder that cannot be entered.
+    return false;
+  }
+}
+
+/** The JSON form of a declaration cannot say how to write a query's output, so the file's own schemas do that. */
+function withOutputs(api: ModuleApi, original: ModuleApi): ModuleApi["queries"] {
+  const queries = Object.entries(api.queries).map(([name, query]) => [name, { ...query, output: original.queries[name]?.output }]);
+  return Object.setPrototypeOf(Object.fromEntries(queries), null) as ModuleApi["queries"];
+}
+
+/** `sealstone/engine` resolves to the engine of this program, so the file needs no installed package beside it. On Deno, deno.json
+ *  does the same for a checkout. */
+async function importFile(url: string): Promise<Readonly<Record<string, unknown>>> {
+  if (OWN_RUNTIME === "deno") return import(url);
+  const hooks = module.registerHooks({
+    resolve(specifier, context, next) {
+      if (specifier !== "sealstone/engine") return next(specifier, context);
+      return next(pathToFileURL(join(PROJECT_ROOT, moduleFile("scripts/entries/engine.ts"))).href, context);
+    },
+  });
+  try {
+    return await import(url);
+  } finally {
+    hooks.deregister();
+  }
+}
+
+/** What the runtime says, with the place in the user's code and without the runtime's own frames. */
+function describeLoadError(error: unknown): string {
+  if (!(error instanceof Error) || error.name === "DeclarationError") return messageOf(error);
+  const lines = stripVTControlCharacters(error.stack ?? error.message).split("\n");
+  const isForeignFrame = (line: string): boolean =>
+    /^\s+at /.test(line) && (/node:|ext:|at async /.test(line) || line.includes(PROJECT_ROOT));
+  return `it does not load:\n${lines.filter((line) => !isForeignFrame(line)).join("\n")}`;
+}
