@@ -77,6 +77,7 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q> {
   readonly version?: number;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
   readonly previous?: DefinedApplication;
+  /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
   readonly operations: O;
   readonly events?: E;
@@ -118,7 +119,8 @@ export function defineApplication<
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock };
-  return { ...defineModule(declaration as ModuleDeclaration), handlers, previous } as never;
+  const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
+  return { ...defineModule({ ...declaration, tables } as ModuleDeclaration), handlers, previous } as never;
 }
 
 /** Recognises an application by its shape, since it may come from another copy of this package. */
@@ -181,5 +183,5 @@ function findPreviousMistakes(previous: unknown, { id, name, version }: Pick<Mod
   if (!isApplication(previous)) return ["previous: expected what defineApplication returned for the earlier version"];
   if (previous.id !== id || previous.name !== name)
     return [`previous: is "${previous.name}" with id ${previous.id}; keep that name and id`];
-  return previous.version < version ? [] : [`version: must be above ${previous.version}, the version of previous`];
+  return version === previous.version + 1 ? [] : [`version: must be ${previous.version + 1}, one more than that of previous`];
 }
