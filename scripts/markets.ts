@@ -1,11 +1,13 @@
 /** Runs random operations through the ledger's markets and through their model: `npm run markets`, see modules/markets/sim/README.md. */
 
 import process from "node:process";
+import { MODULES } from "../modules/index.ts";
 import { compareMarkets } from "../modules/markets/sim/comparison.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { createOutput } from "../node/command/output.ts";
 import { runCommand } from "../node/command/run.ts";
+import { loadModules } from "../simulator/module_sim.ts";
 
 const OPERATIONS = 1_000_000;
 /** A ledger that lives long has seen all; a new one brings other markets. */
@@ -26,7 +28,7 @@ const USAGE = helpOf(OPTIONS, {
   notes: "Exit codes: 0 equal, 1 usage, 129 they differ.",
 });
 
-function main(args: readonly string[]): number {
+async function main(args: readonly string[]): Promise<number> {
   const values = readOptions(args, OPTIONS);
   if (values.help === true) {
     process.stdout.write(`${USAGE}\n`);
@@ -34,6 +36,7 @@ function main(args: readonly string[]): number {
   }
   const wanted = integerOf(values.operations, { name: "--operations", min: 1, max: 1e12, fallback: OPERATIONS });
   const first = integerOf(values.seed, { name: "--seed", min: 0, max: 1e12, fallback: 1 });
+  const modules = await loadModules(MODULES);
   const nowMs = (): number => performance.now();
   const output = createOutput({ json: values.json === true, stdout: process.stdout, stderr: process.stderr, nowMs });
   const startedMs = nowMs();
@@ -43,6 +46,7 @@ function main(args: readonly string[]): number {
     const operations = Math.min(OPERATIONS_OF_SEED, wanted - total.operations);
     const before = total.operations;
     const run = compareMarkets({
+      modules,
       seed,
       operations,
       onProgress: (now) => output.live(`seed ${seed}, ${before + now.operations} operations`),

@@ -1,33 +1,37 @@
-/** Command line of the hunt for planted bugs: `npm run mutants`, see simulator/mutants/README.md. */
+/** Command line of the mutation run: `npm run mutants`, see simulator/mutants/README.md. */
 
 import process from "node:process";
+import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { createOutput } from "../node/command/output.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { createHunter, type MutationResult } from "../simulator/mutants/mutation_run.ts";
-import { MUTANTS_USAGE, type MutantOptions, parseMutantOptions } from "../simulator/mutants/options.ts";
+import { loadModules, type SimulatedModule } from "../simulator/module_sim.ts";
+import { createMutationRun, type MutationResult } from "../simulator/mutants/mutation_run.ts";
+import { type MutantOptions, mutantsUsage, parseMutantOptions } from "../simulator/mutants/options.ts";
 import { describeMutant, describeResult, describeSummary, eventOf, summaryOf } from "../simulator/mutants/report.ts";
-import { MUTANTS } from "../simulator/mutants/table.ts";
+import { mutantsOf } from "../simulator/mutants/table.ts";
 import { runBounded } from "./gate/processes.ts";
 
 async function main(args: readonly string[]): Promise<number> {
-  const parsed = parseMutantOptions(args);
+  const modules = await loadModules(MODULES);
+  const all = mutantsOf(modules);
+  const parsed = parseMutantOptions(args, all);
   if (parsed.type !== "run") {
-    const text = parsed.type === "help" ? MUTANTS_USAGE : MUTANTS.map(describeMutant).join("\n");
+    const text = parsed.type === "help" ? mutantsUsage(all) : all.map(describeMutant).join("\n");
     process.stdout.write(`${text}\n`);
     return EXIT_CODES.ok;
   }
-  return run(parsed.options);
+  return run(parsed.options, modules);
 }
 
-async function run({ mutants, seconds, jobs, json }: MutantOptions): Promise<number> {
+async function run({ mutants, seconds, jobs, json }: MutantOptions, modules: readonly SimulatedModule[]): Promise<number> {
   const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const hunter = createHunter();
-  process.on("exit", () => hunter.endAll());
+  const mutationRun = createMutationRun(modules);
+  process.on("exit", () => mutationRun.endAll());
   for (const signal of END_SIGNALS) process.on(signal, () => process.exit(INTERRUPTED_EXIT_CODE));
   const results = await runBounded<MutationResult>(
     mutants.map((mutant) => async () => {
-      const result = await hunter.hunt(mutant, seconds);
+      const result = await mutationRun.search(mutant, seconds);
       output.say(describeResult(result));
       output.event(eventOf(result));
       return result;

@@ -3,10 +3,12 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import process from "node:process";
+import { MODULES } from "../modules/index.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { runCommand } from "../node/command/run.ts";
-import { PLAYBILL } from "../simulator/epochs/catalog.ts";
-import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
+import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
+import { loadModules, type SimulatedModule } from "../simulator/module_sim.ts";
+import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_USAGE } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
@@ -23,16 +25,18 @@ import type { Fact } from "../simulator/trace/facts.ts";
 const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
 
-function main(args: readonly string[]): number | Promise<number> {
+type SimulateOptions = ParsedOptions & { readonly modules: readonly SimulatedModule[] };
+
+async function main(args: readonly string[]): Promise<number> {
   const parsed = parseSimulateOptions(args);
   if (parsed.type === "help") {
     process.stdout.write(`${SIMULATE_USAGE}\n`);
     return EXIT_CODES.ok;
   }
-  const { options } = parsed;
+  const options = { ...parsed.options, modules: await loadModules(MODULES) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
-  if (options.story !== undefined) return playEpochScenarios(options.story, say);
+  if (options.story !== undefined) return playEpochScenarios(options.story, options.modules, say);
   const startedMs = performance.now();
   const sweep = createSweep(options);
   let last: SweepCase | undefined;
@@ -61,13 +65,13 @@ function main(args: readonly string[]): number | Promise<number> {
 
 type Say = (text: string) => boolean;
 
-async function playEpochScenarios(wanted: string, say: Say): Promise<number> {
-  const scenarios = PLAYBILL.filter(({ name }) => wanted === "all" || name === wanted);
+async function playEpochScenarios(wanted: string, modules: readonly SimulatedModule[], say: Say): Promise<number> {
+  const scenarios = EPOCH_CATALOG.filter(({ name }) => wanted === "all" || name === wanted);
   if (scenarios.length === 0)
-    throw new CommandFailure("usage", `--story takes all or one of ${PLAYBILL.map(({ name }) => name).join(", ")}, not "${wanted}"`);
+    throw new CommandFailure("usage", `--story takes all or one of ${EPOCH_CATALOG.map(({ name }) => name).join(", ")}, not "${wanted}"`);
   let exitCode: number = EXIT_CODES.ok;
   for (const story of scenarios) {
-    const { violation, height, simulatedMs } = await story.run();
+    const { violation, height, simulatedMs } = await story.run(modules);
     say(`${story.name}: ${story.about}`);
     say(violation === undefined ? `  passed, height ${height} after ${simulatedMs} ms` : `  ${violation.invariant}: ${violation.detail}`);
     if (violation !== undefined) exitCode = EXIT_CODES[violation.kind];
@@ -110,7 +114,7 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   const startedMs = performance.now();
   const { invariant } = violation;
   const isTimeOver = (): boolean => performance.now() - startedMs > SHRINK_MS_MAX;
-  const shrunk = shrink(failed.scenario, { invariant, signatures: options.signatures, isTimeOver });
+  const shrunk = shrink(failed.scenario, { ...options, invariant, isTimeOver });
   const file = `shrunk-${invariant}-${failed.seed}.yaml`;
   writeOrFail(file, writeScenario({ ...shrunk.scenario, name: `shrunk from ${failed.name}` }));
   const seconds = ((performance.now() - startedMs) / 1_000).toFixed(1);
@@ -157,7 +161,7 @@ function finish(end: {
 /** The run once more, this time with everything written down: it is the same run. */
 function writeReport(options: SimulateOptions, file: string, shown: SweepCase): void {
   const facts: Fact[] = [];
-  const result = runScenario(shown.scenario, { signatures: options.signatures, observers: [(fact) => facts.push(fact)] });
+  const result = runScenario(shown.scenario, { ...options, observers: [(fact) => facts.push(fact)] });
   const { verdict, violations, violatingFact, traceHash, coverage } = result;
   const replay = replayCommand(options, shown);
   writeOrFail(
@@ -180,9 +184,9 @@ function writeOrFail(file: string, text: string): void {
 
 await runCommand({
   name: "simulate",
-  run: (args) => {
+  run: async (args) => {
     try {
-      return main(args);
+      return await main(args);
     } catch (error) {
       throw error instanceof ScenarioError ? new CommandFailure("usage", error.message, { cause: error }) : error;
     }

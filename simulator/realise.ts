@@ -2,8 +2,7 @@
  *  than on a healthy link, the views in which a Byzantine validator acted, the time at which a triggered fault struck. */
 
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
-import type { SignatureTier } from "./cluster/world.ts";
-import { runScenario } from "./run.ts";
+import { type RunOptions, runScenario } from "./run.ts";
 import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";
 import type { Fact } from "./trace/facts.ts";
 
@@ -11,9 +10,9 @@ import type { Fact } from "./trace/facts.ts";
 const MESSAGES_MAX = 20_000;
 
 /** The scenario with its chances replaced by what they came to. */
-export function realise(scenario: Scenario, signatures: SignatureTier): Scenario {
+export function realise(scenario: Scenario, options: Pick<RunOptions, "modules" | "signatures">): Scenario {
   const record = createRecord();
-  runScenario(scenario, { signatures, observers: [record.observe], onActs: record.onActs });
+  runScenario(scenario, { ...options, observers: [record.observe], onActs: record.onActs });
   const isShaped = scenario.faults.some(({ action }) => action.type === "link" || action.type === "bandwidth");
   const isRealised = isShaped && record.messages.length <= MESSAGES_MAX;
   const faults = scenario.faults.flatMap((fault, index): Fault[] => {

@@ -12,6 +12,7 @@ import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
 import { Livelock } from "./cluster/scheduler.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
+import type { SimulatedModule } from "./module_sim.ts";
 import { nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
@@ -25,6 +26,7 @@ import { createSearchers, type Searchers } from "./workload/searchers.ts";
 import { createWorkload, type Workload } from "./workload/workload.ts";
 
 export interface RunOptions {
+  readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
   /** Hear every fact, before the checkers do. */
   readonly observers?: readonly Observer[];
@@ -60,7 +62,7 @@ const POLL_US = 20_000;
 /** How much longer than its paces say the core may take for a height: leaders that are down or Byzantine validators cost views. */
 const CORE_SLACK = 3;
 
-export function runScenario(scenario: Scenario, options: RunOptions = {}): RunResult {
+export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
   return new Run(scenario, options).finish();
 }
 
@@ -86,7 +88,8 @@ class Run {
   constructor(scenario: Scenario, options: RunOptions) {
     this.#scenario = scenario;
     this.#coverage = createCoverage(scenario.weights.length);
-    this.#world = createWorld(scenario, options.signatures ?? "fast");
+    const { modules } = options;
+    this.#world = createWorld(scenario, { modules, tier: options.signatures ?? "fast" });
     const world = this.#world;
     const count = scenario.weights.length;
     this.#heights = new Array<number>(nodeCountOf(scenario)).fill(0);
@@ -94,12 +97,20 @@ class Run {
     const truths = createSealedTruths();
     const sealing = { suite: world.suite, liar: world.liar, truths };
     const keyChangeOf = changeOf.bind(undefined, world);
-    this.#workload = createWorkload({ scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519, sealing, keyChangeOf });
+    this.#workload = createWorkload({
+      scenario,
+      chainId,
+      stream: createStream(scenario.seed, "workload"),
+      ed25519,
+      modules,
+      sealing,
+      keyChangeOf,
+    });
     this.#searchers = createSearchers({ scenario, chainId, ed25519 });
     const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
-      ...createAuditor({ cluster: checked, scenario, genesis, chainId, truths, keygen }),
+      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen }),
     ];
     const dispatch = createDispatcher(this.#checkers, {
       validators: count,
@@ -288,7 +299,7 @@ class Run {
         const heights = running.map((validator) => this.#heights[validator] as number);
         const isLevel = heights.every((height) => height >= target && height === heights[0]);
         const isFollowed = this.#heights.slice(this.#scenario.weights.length).every((height) => height >= target);
-        const isServed = this.#workload.isSettled && this.#workload.owedChanges.length === 0;
+        const isServed = this.#workload.isSettled && this.#workload.outstanding.length === 0;
         return isLevel && isFollowed && isServed && running.every((validator) => this.#hasKey(validator));
       },
       {
@@ -315,7 +326,7 @@ class Run {
     const isDoneInTime = scheduler.run(endUs, () => isReached || this.#isOver);
     if (isDoneInTime) return;
     const heights = this.#heights.map((height, validator) => `${validator}: ${height} (${this.#cluster.nodes[validator]?.state})`);
-    const owed = this.#workload.owedChanges.map(({ type, validator }) => ` Still due: ${type} of member ${validator}.`);
+    const owed = this.#workload.outstanding.map((what) => ` Still due: ${what}.`);
     const detail = `${failure.what} within ${forMs} ms. Final heights by validator: ${heights.join(", ")}.${owed.join("")}`;
     this.#violations.push({ invariant: "progress", kind: "liveness", atUs: scheduler.nowUs, validators: failure.validators, detail });
     this.#isOver = true;

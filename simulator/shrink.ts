@@ -5,6 +5,7 @@
 
 import type { Invariant } from "./checks/checker.ts";
 import type { SignatureTier } from "./cluster/world.ts";
+import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
 import { type RunResult, runScenario } from "./run.ts";
 import type { Fault, Scenario } from "./scenario/manifest.ts";
@@ -21,6 +22,7 @@ export interface Shrunk {
 
 export interface ShrinkOptions {
   readonly invariant: Invariant;
+  readonly modules: readonly SimulatedModule[];
   readonly signatures: SignatureTier;
   /** Asked before each run. */
   readonly isTimeOver: () => boolean;
@@ -36,7 +38,7 @@ type Action =
 export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
   const search = createSearch(options);
   const plain = search.minimize(scenario);
-  const data = search.keepIfFailing(plain, realise(plain, options.signatures));
+  const data = search.keepIfFailing(plain, realise(plain, options));
   // Written down, one bad link can be hundreds of messages: that form is better only where few of them matter.
   const realised = data === plain ? plain : search.minimize(data);
   let smallest = countActions(realised) <= countActions(plain) ? realised : plain;
@@ -62,7 +64,7 @@ interface Search {
 }
 
 function createSearch(options: ShrinkOptions): Search {
-  const run = options.run ?? ((scenario) => runScenario(scenario, { signatures: options.signatures }));
+  const run = options.run ?? ((scenario) => runScenario(scenario, options));
   let runs = 0;
 
   function isFailing(scenario: Scenario): boolean {

@@ -5,9 +5,8 @@ import { sha256 } from "../crypto/hashes.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
 import type { Violation } from "./checks/checker.ts";
-import type { SignatureTier } from "./cluster/world.ts";
 import type { JunitCase } from "./report/junit.ts";
-import { type RunResult, runScenario, ScenarioError } from "./run.ts";
+import { type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { COVERAGE_POINTS, type CoveragePoint, mergeCoverage } from "./trace/coverage.ts";
 
@@ -55,7 +54,7 @@ export interface SweepSummary {
   readonly unreached: readonly string[];
 }
 
-export function createSweep(options: { readonly signatures: SignatureTier }): Sweep {
+export function createSweep(options: RunOptions): Sweep {
   const failures: SweepFailure[] = [];
   const cases: JunitCase[] = [];
   let runs = 0;
@@ -80,7 +79,7 @@ export function createSweep(options: { readonly signatures: SignatureTier }): Sw
       return exitCodeOf(failures);
     },
     run(next) {
-      const result = runOrCrash(next.scenario, options.signatures);
+      const result = runOrCrash(next.scenario, options);
       runs++;
       simulatedMs += result.simulatedMs;
       events += result.events;
@@ -115,9 +114,9 @@ export function createSweep(options: { readonly signatures: SignatureTier }): Sw
 }
 
 /** What the run itself throws is a finding too: it has a seed, and the sweep goes on. */
-function runOrCrash(scenario: Scenario, signatures: SignatureTier): RunResult {
+function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
   try {
-    return runScenario(scenario, { signatures });
+    return runScenario(scenario, options);
   } catch (error) {
     if (error instanceof ScenarioError) throw error;
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -4,6 +4,8 @@
  *  Run: node scripts/bench/simulator_bench.ts */
 
 import process from "node:process";
+import { MODULES } from "../../modules/index.ts";
+import { loadModules } from "../../simulator/module_sim.ts";
 import { runScenario } from "../../simulator/run.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import { readCorpusScenario } from "../../simulator/scenario/corpus.ts";
@@ -36,16 +38,17 @@ export interface SimulatorBenchReport {
 
 const MINUTES = 10;
 const MINUTES_LOADED = 2;
+const modules = await loadModules(MODULES);
 const SEEDS = 60;
 const TWINS = 3_000;
 
 export function benchSimulator(): SimulatorBenchReport {
   // Warm up: the first runs compile.
-  for (let seed = 1; seed <= 10; seed++) runScenario(expandSeed(seed));
+  for (let seed = 1; seed <= 10; seed++) runScenario(expandSeed(seed), { modules });
   const idle = measure([lightFaults({ clients: 0, perSecond: 0 }, MINUTES)]);
   const light = measure([lightFaults({ clients: 2, perSecond: 1, mix: { transfer: 1 } }, MINUTES)]);
   const loaded = measure([lightFaults(DEFAULT_WORKLOAD, MINUTES_LOADED)]);
-  const corpus = measure([readCorpusScenario("light_faults").scenario]);
+  const corpus = measure([readCorpusScenario("light_faults", modules).scenario]);
   const seeds = measure(Array.from({ length: SEEDS }, (_, index) => expandSeed(1_000 + index)));
   return {
     idleSimulatedPerSecond: idle.simulatedSeconds / idle.wallSeconds,
@@ -99,7 +102,7 @@ function measure(scenarios: readonly Scenario[]): Cost {
   let simulatedMs = 0;
   let events = 0;
   for (const each of scenarios) {
-    const result = runScenario(each);
+    const result = runScenario(each, { modules });
     if (result.violation !== undefined) throw new Error(`${each.name}: ${result.violation.detail}`);
     simulatedMs += result.simulatedMs;
     events += result.events;

@@ -24,6 +24,7 @@ import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Validator, ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
 import { builderKeysOf, chainParametersOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
@@ -45,6 +46,7 @@ export type SignatureTier = "fast" | "bls";
 
 export interface World {
   readonly scenario: Scenario;
+  readonly modules: readonly SimulatedModule[];
   readonly tier: SignatureTier;
   readonly bls: BlsSuite;
   readonly ed25519: Ed25519Suite;
@@ -76,12 +78,14 @@ export interface World {
 /** Its WebAssembly is compiled while this module loads, about 10 ms, since a run never waits. */
 const REAL_SEALING = await loadSealingSuite();
 
-/** `change`: for tests that give accounts to users of their own. */
-export function createWorld(
-  scenario: Scenario,
-  tier: SignatureTier,
-  change: (genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis = (same) => same,
-): World {
+export interface WorldOptions {
+  readonly modules: readonly SimulatedModule[];
+  readonly tier: SignatureTier;
+  /** Edits genesis, for tests that fund accounts of their own. */
+  readonly change?: ((genesis: Genesis, validatorAccounts: readonly AccountId[]) => Genesis) | undefined;
+}
+
+export function createWorld(scenario: Scenario, { modules, tier, change = (same) => same }: WorldOptions): World {
   // Y1: as a node does at its start.
   useNativeBytes();
   const bls: BlsSuite = tier === "fast" ? createFastBls() : createBlstSuite();
@@ -93,20 +97,20 @@ export function createWorld(
   const sealingSecretKeys = scenario.weights.map((_, index) =>
     suite.deriveSecretKey(sha256(asciiBytes(`sealstone/simulator/sealing/${index}`))),
   );
-  const members: Validator[] = scenario.weights.map((weight, index) => ({
+  const nodes: Validator[] = scenario.weights.map((weight, index) => ({
     blsPublicKey: bls.publicKeyOf(blsSecretKeys[index] as Uint8Array),
     blsPossession: bls.provePossession(blsSecretKeys[index] as Uint8Array),
     ed25519PublicKey: toHex(ed25519.publicKeyOf(ed25519SecretKeys[index] as Uint8Array)),
     sealingPublicKey: suite.publicKeyOf(sealingSecretKeys[index] as Uint8Array),
     weight,
   }));
-  const seated = members.slice(0, scenario.members?.seats ?? members.length);
+  const active = nodes.slice(0, scenario.members?.seats ?? nodes.length);
   const genesis = change(
-    { ...genesisOf(scenario, seated), ...workloadGenesis({ scenario, ed25519 }) },
-    members.map(({ ed25519PublicKey }) => ed25519PublicKey as string as AccountId),
+    { ...genesisOf(scenario, active), ...workloadGenesis({ scenario, ed25519, modules }) },
+    nodes.map(({ ed25519PublicKey }) => ed25519PublicKey as string as AccountId),
   );
   const chainId = chainIdOf(genesis);
-  const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: seated });
+  const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: active });
   const domain: SigningDomain = { chainId, epoch: Epoch.ZERO, validatorSetHash: validators.hash };
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
   const suspects = new Set(
@@ -117,6 +121,7 @@ export function createWorld(
   );
   return {
     scenario,
+    modules,
     tier,
     bls,
     ed25519,
@@ -124,7 +129,7 @@ export function createWorld(
     ed25519SecretKeys,
     builderSecretKeys,
     storeKeys: [
-      ...members.map(({ ed25519PublicKey }) => ed25519PublicKey),
+      ...nodes.map(({ ed25519PublicKey }) => ed25519PublicKey),
       ...builderSecretKeys.map((key) => toHex(ed25519.publicKeyOf(key))),
     ],
     genesis,
@@ -135,7 +140,7 @@ export function createWorld(
       weights: scenario.weights,
       domain,
       chainId,
-      blsPublicKeys: members.map(({ blsPublicKey }) => blsPublicKey),
+      blsPublicKeys: nodes.map(({ blsPublicKey }) => blsPublicKey),
       ed25519PublicKeys: ed25519SecretKeys.map((secretKey) => ed25519.publicKeyOf(secretKey)),
       bls,
       verifyEd25519: ed25519.verify,
@@ -154,13 +159,13 @@ export function createWorld(
         suite: cheat?.suite ?? suite,
         verify: ed25519.verify,
         domain,
-        validators: seated,
+        validators: active,
         windowMs: genesis.parameters.keygenWindowMs,
         own:
           self === undefined
             ? undefined
             : {
-                ed25519PublicKey: (members[self] as Validator).ed25519PublicKey,
+                ed25519PublicKey: (nodes[self] as Validator).ed25519PublicKey,
                 sealingSecretKey: sealingSecretKeys[self] as Uint8Array,
                 sign: (message) => ed25519.sign(ed25519SecretKeys[self] as Uint8Array, message),
               },
@@ -175,7 +180,7 @@ export function createWorld(
           }),
     createEpochs(node, store, custody) {
       if (scenario.members === undefined) return undefined;
-      const keys = members.map(({ ed25519PublicKey }) => ed25519PublicKey);
+      const keys = nodes.map(({ ed25519PublicKey }) => ed25519PublicKey);
       const { parameters } = scenario.members;
       return {
         machine: createEpochMachine({ genesis: validators.set, timeMs: TimestampMs.of(GENESIS_TIME_MS), parameters, custody }),
@@ -188,7 +193,7 @@ export function createWorld(
             ? undefined
             : {
                 ed25519PublicKey: keys[node] as string,
-                blsPublicKey: (members[node] as Validator).blsPublicKey,
+                blsPublicKey: (nodes[node] as Validator).blsPublicKey,
                 store,
                 sign: (message) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message),
               },

@@ -1,5 +1,6 @@
-/** Every story that can be played by its name. */
+/** All epoch scenarios that can be run by name. */
 
+import type { SimulatedModule } from "../module_sim.ts";
 import { PRUNE_AND_CRASH } from "./prune_and_crash.ts";
 import { RETIRED_KEY_SCENARIOS } from "./retired_key_scenarios.ts";
 import { type EpochScenarioResult, playEpochScenario } from "./run_scenario.ts";
@@ -8,14 +9,14 @@ import { EPOCH_SCENARIOS } from "./scenarios.ts";
 export interface PlayableScenario {
   readonly name: string;
   readonly about: string;
-  run(): Promise<EpochScenarioResult>;
+  run(modules: readonly SimulatedModule[]): Promise<EpochScenarioResult>;
 }
 
-export const PLAYBILL: readonly PlayableScenario[] = [
+export const EPOCH_CATALOG: readonly PlayableScenario[] = [
   ...[...EPOCH_SCENARIOS, ...RETIRED_KEY_SCENARIOS].map((scenario) => ({
     name: scenario.name,
     about: scenario.about,
-    run: async () => playEpochScenario(scenario),
+    run: async (modules: readonly SimulatedModule[]) => playEpochScenario(scenario, modules),
   })),
   PRUNE_AND_CRASH,
 ];

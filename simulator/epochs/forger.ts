@@ -15,6 +15,7 @@ import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
 import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";
 import type { World } from "../cluster/world.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { beginEpochScenario } from "./run_scenario.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
@@ -36,8 +37,12 @@ export interface FalseChain {
 }
 
 /** The same genesis, certified by the retired keys alone. `hasSuccessors`: they hand over to keys of the forger, in as many epochs as the true chain has. */
-export function forgeChain(scenario: EpochScenario, { hasSuccessors }: { readonly hasSuccessors: boolean }): FalseChain {
-  const run = beginEpochScenario({ ...scenario, transferMs: 25, epochs: Number.MAX_SAFE_INTEGER, play: () => undefined }, []);
+export function forgeChain(
+  scenario: EpochScenario,
+  modules: readonly SimulatedModule[],
+  { hasSuccessors }: { readonly hasSuccessors: boolean },
+): FalseChain {
+  const run = beginEpochScenario({ ...scenario, transferMs: 25, epochs: Number.MAX_SAFE_INTEGER, play: () => undefined }, modules, []);
   const { stage } = run;
   const until = (isReached: () => boolean): void => assert(run.runUntil(isReached), "the forger's chain goes on");
   run.start();

@@ -9,6 +9,7 @@ import { Height } from "../../types/ids.ts";
 import type { CrashMode } from "../cluster/faulty_files.ts";
 import { createFileDisk, type FileDisk } from "../cluster/file_disk.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import { beginEpochScenario, type EpochScenarioResult, type EpochScenarioRun } from "./run_scenario.ts";
 import type { EpochScenario } from "./scenario.ts";
 
@@ -52,9 +53,9 @@ interface Play {
   turn: number;
 }
 
-async function run(): Promise<EpochScenarioResult> {
+async function run(modules: readonly SimulatedModule[]): Promise<EpochScenarioResult> {
   const disks: FileDisk[] = [];
-  const story = beginEpochScenario(STORY, []);
+  const story = beginEpochScenario(STORY, modules, []);
   const { world, nodes } = story.stage.cluster;
   for (const node of nodes.slice(0, SEATS)) {
     const identity = { chainId: world.chainId, validatorKey: world.storeKeys[node.index] as string };

@@ -83,7 +83,7 @@ const servingGraft =
 /** A false state above a true checkpoint of the last epoch. `hidesEnds`: the liar shows the ends of its own chain in place of the true ones. */
 const graftAbove = (how: { hasSuccessors: boolean; hidesEnds: boolean; namesSet: boolean }): Script =>
   function* (stage) {
-    const chain = forgeChain(BASE, how);
+    const chain = forgeChain(BASE, stage.cluster.world.modules, how);
     yield* retireKeys(stage, 1);
     yield () => heightOf(stage, HONEST) > chain.node.status.finalHeight;
     const named = checkpointNow(stage) as Checkpoint;
@@ -98,7 +98,7 @@ const graftAbove = (how: { hasSuccessors: boolean; hidesEnds: boolean; namesSet:
 /** A false state of the first epoch, at a height that the first epoch really had. */
 const graftBelow = ({ hasCheckpoint }: { readonly hasCheckpoint: boolean }): Script =>
   function* (stage) {
-    const chain = forgeChain(BASE, { hasSuccessors: false });
+    const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
     const offer = chain.offerAbove(APART);
     yield* retireKeys(stage, chain.node.status.finalHeight + 1);
     const answer = servingGraft(chain, graft(stage, { offer, chain, onto: nodeOf(stage, LIAR) }), { hidesEnds: false });
@@ -122,7 +122,7 @@ export const RETIRED_KEY_SCENARIOS: readonly EpochScenario[] = [
     "running",
     "A validator that is in step is offered a longer chain, certified by the set with which its process began.",
     function* (stage) {
-      const chain = forgeChain(BASE, { hasSuccessors: false });
+      const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
       yield* retireKeys(stage, 1);
       // The joiner learns of the last boundary with its next tick.
       yield 600;
@@ -164,7 +164,7 @@ export const RETIRED_KEY_SCENARIOS: readonly EpochScenario[] = [
     "first-to-answer",
     "A newcomer without a checkpoint has loaded a whole false chain before the true ends of epochs arrive.",
     function* (stage) {
-      const chain = forgeChain(BASE, { hasSuccessors: false });
+      const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
       chain.offerAbove(APART);
       yield* retireKeys(stage, 3 * APART);
       yield* meetNewcomer(stage, undefined, { epoch: 0, answer: chain.answer, aloneMs: 0, othersLateMs: 200 });

@@ -8,6 +8,7 @@ import { buildTransaction, OPERATION_KINDS } from "../../types/transactions/tran
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
 import { createWorld, type World } from "../cluster/world.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
@@ -42,15 +43,23 @@ export interface EpochScenarioRun {
   result(): EpochScenarioResult;
 }
 
-export function playEpochScenario(story: EpochScenario, observers: readonly ((fact: Fact) => void)[] = []): EpochScenarioResult {
-  const run = beginEpochScenario(story, observers);
+export function playEpochScenario(
+  story: EpochScenario,
+  modules: readonly SimulatedModule[],
+  observers: readonly ((fact: Fact) => void)[] = [],
+): EpochScenarioResult {
+  const run = beginEpochScenario(story, modules, observers);
   run.start();
   run.runUntil(() => false);
   return run.result();
 }
 
-export function beginEpochScenario(story: EpochScenario, observers: readonly ((fact: Fact) => void)[]): EpochScenarioRun {
-  const world = worldOf(story);
+export function beginEpochScenario(
+  story: EpochScenario,
+  modules: readonly SimulatedModule[],
+  observers: readonly ((fact: Fact) => void)[],
+): EpochScenarioRun {
+  const world = worldOf(story, modules);
   let violation: Violation | undefined;
   const check = createEpochChecks((found) => {
     violation ??= { ...found, atUs: cluster.scheduler.nowUs };
@@ -111,9 +120,13 @@ export function beginEpochScenario(story: EpochScenario, observers: readonly ((f
   };
 }
 
-function worldOf(story: EpochScenario): World {
+function worldOf(story: EpochScenario, modules: readonly SimulatedModule[]): World {
   const scenario = { ...scenarioOf(story), ...sealedPlanOf(story) };
-  const world = createWorld(scenario, "fast", (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]));
+  const world = createWorld(scenario, {
+    modules,
+    tier: "fast",
+    change: (genesis, accounts) => withOwners(genesis, [...accounts, ...sealedAccountsOf(story)]),
+  });
   return withCheats(world, story);
 }
 

@@ -1,74 +1,59 @@
-/** What is run against a planted bug, in order. Clusters: the scenario corpus, what finds most for its time first, then seeds 1, 2, 3 and so on. Markets: random operations
- *  through the ledger and its model, seed after seed. Loads the product, so it is imported only once the bug is planted. */
+/** The cases that search for a planted bug, in order: the scenario corpus, then seeds 1, 2, 3 and so on. A module may supply its own.
+ *  This file loads the product, so it is imported only after the bug is planted. */
 
-import { compareMarkets } from "../../modules/markets/sim/comparison.ts";
+import { relative } from "node:path";
+import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
-import { PLAYBILL } from "../epochs/catalog.ts";
+import { EPOCH_CATALOG } from "../epochs/catalog.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { CaseName, CaseSource, Finding } from "./protocol.ts";
+import type { CaseName, Finding, MutationCase } from "./protocol.ts";
 
-export interface MutationCase {
-  readonly name: CaseName;
-  /** What gave a bug away; undefined: nothing did. */
-  run(): Finding | undefined | Promise<Finding | undefined>;
-}
+const EPOCHS_PREFIX = "epochs/";
 
-/** Known failures and Byzantine validators find most; sealing and builders make a run several times as long, and few bugs need them. */
+/** Known failures and Byzantine strategies find most bugs, so they come first. Sealing and builders are slow and rarely needed. */
 function rankOf(name: string): number {
   if (/^(failure|strategy)/.test(name)) return 0;
   return /^(sealed|builders)/.test(name) ? 2 : 1;
 }
 
-const corpus = listCorpus().toSorted((left, right) => rankOf(left) - rankOf(right));
+const rankedCorpusOf = (modules: readonly SimulatedModule[]): readonly string[] =>
+  listCorpus(modules).toSorted((left, right) => rankOf(left) - rankOf(right));
 
-const STORY = "epochs/";
-
-/** Index of the first scenario whose name begins like this. Stories of changing validator sets stand before all others, below 0. */
-export function caseNamed(beginning: string): number {
-  const story = PLAYBILL.findIndex(({ name }) => `${STORY}${name}`.startsWith(beginning));
-  if (story >= 0) return story - PLAYBILL.length;
-  const index = corpus.findIndex((name) => name.startsWith(beginning));
-  assert(index >= 0, `the corpus has a scenario ${beginning}`);
+/** Index of the first scenario whose name has this prefix. Epoch scenarios come before all others, at negative indices. */
+export function caseNamed(prefix: string, modules: readonly SimulatedModule[]): number {
+  const epochIndex = EPOCH_CATALOG.findIndex(({ name }) => `${EPOCHS_PREFIX}${name}`.startsWith(prefix));
+  if (epochIndex >= 0) return epochIndex - EPOCH_CATALOG.length;
+  const index = rankedCorpusOf(modules).findIndex((name) => name.startsWith(prefix));
+  assert(index >= 0, `the corpus has a scenario ${prefix}`);
   return index;
 }
 
-export function caseAt(index: number, source: CaseSource): MutationCase {
-  if (source === "markets") return marketsCase(index);
-  const story = index < 0 ? PLAYBILL.at(index) : undefined;
-  if (story !== undefined) {
-    const replay = ["scripts/simulate.ts", "--story", story.name];
-    return { name: { index, name: `${STORY}${story.name}`, replay }, run: async () => findingOf((await story.run()).violation) };
+export function caseAt(index: number, source: string | undefined, modules: readonly SimulatedModule[]): MutationCase {
+  const own = modules.find(({ name }) => name === source)?.mutationCase?.(index, modules);
+  if (own !== undefined) return own;
+  const epochs = index < 0 ? EPOCH_CATALOG.at(index) : undefined;
+  if (epochs !== undefined) {
+    const name = { index, name: `${EPOCHS_PREFIX}${epochs.name}`, replay: ["scripts/simulate.ts", "--story", epochs.name] };
+    return { name, run: async () => findingOf((await epochs.run(modules)).violation) };
   }
+  const clusterCase = (name: CaseName, scenario: Scenario): MutationCase => ({
+    name,
+    run: () => findingOf(runScenario(scenario, { modules }).violation),
+  });
+  const corpus = rankedCorpusOf(modules);
   const name = corpus[index];
   if (name !== undefined) {
-    const replay = ["scripts/simulate.ts", "--scenario", `simulator/scenario/corpus/${name}.yaml`];
-    return clusterCase({ index, name, replay }, readCorpusScenario(name).scenario);
+    const { file, scenario } = readCorpusScenario(name, modules);
+    return clusterCase({ index, name, replay: ["scripts/simulate.ts", "--scenario", relative(PROJECT_ROOT, file)] }, scenario);
   }
   const seed = index - corpus.length + 1;
   return clusterCase({ index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] }, expandSeed(seed));
 }
 
-function clusterCase(name: CaseName, scenario: Scenario): MutationCase {
-  return { name, run: () => findingOf(runScenario(scenario).violation) };
-}
-
 const findingOf = (violation: Violation | undefined): Finding | undefined =>
   violation && { invariant: violation.invariant, kind: violation.kind, detail: violation.detail };
-
-const OPERATIONS = 2_000;
-
-function marketsCase(index: number): MutationCase {
-  const seed = index + 1;
-  const replay = ["scripts/markets.ts", "--seed", String(seed), "--operations", String(OPERATIONS)];
-  return {
-    name: { index, name: `markets seed ${seed}`, replay },
-    run() {
-      const { difference } = compareMarkets({ seed, operations: OPERATIONS });
-      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
-    },
-  };
-}

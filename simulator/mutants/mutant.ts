@@ -2,7 +2,7 @@
  *  PB1 A mutant breaks one rule, the way a developer could have. PB4 Where the product guards a rule twice, `also` names the second guard, so
  *  that it is the rule that is missing and not one of its two halves. */
 
-/** Which part of the product a mutant breaks; a test asks that none is left out. */
+/** The parts of the engine and the ledger that a mutant can break. A test checks that each has planted bugs. */
 export const MUTANT_CLASSES = [
   "safetyRules",
   "persistence",
@@ -21,10 +21,8 @@ export const MUTANT_CLASSES = [
   "pool",
   "sealing",
   "builders",
-  "markets",
   "epochs",
 ] as const;
-export type MutantClass = (typeof MUTANT_CLASSES)[number];
 
 /** The ten failures at the end of consensus/SPEC.md. */
 export type FailureNumber = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
@@ -42,7 +40,8 @@ export interface Mutant extends Edit {
   readonly name: string;
   /** Id of the rule in its SPEC.md; ids are unique in the project. */
   readonly rule: string;
-  readonly class: MutantClass;
+  /** One of MUTANT_CLASSES, or the name of a module. A module's class is searched with its `mutationCase`, if it has one. */
+  readonly class: string;
   /** The bug in one sentence. */
   readonly what: string;
   /** What a history needs to show it, where that is not obvious. */

@@ -1,6 +1,5 @@
-/** Hunts one planted bug: a process of its own runs case after case with the bug until an invariant is violated. A violation counts
- *  only if the same case passes without the bug, in a process without it (PB5); else the hunt goes on behind that case.
- *  Touches only processes that it started itself; none of them outlives it. */
+/** Searches for one planted bug: a child process runs case after case with the bug until an invariant is violated. PB5 A violation counts
+ *  only if the same case passes in a process without the bug; otherwise the search continues after that case. No child outlives the run. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
@@ -8,8 +7,9 @@ import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import type { SimulatedModule } from "../module_sim.ts";
 import type { Mutant } from "./mutant.ts";
-import { type CaseName, type CaseSource, type Finding, type MutationEvent, type MutationOrder, parseMutationEvent } from "./protocol.ts";
+import { type CaseName, type Finding, type MutationEvent, type MutationOrder, parseMutationEvent } from "./protocol.ts";
 import { PRELOAD, runMutantByTest } from "./test_run.ts";
 
 export interface MutationResult {
@@ -26,9 +26,9 @@ export interface MutationResult {
   readonly stuckIn: string | undefined;
 }
 
-export interface Hunter {
+export interface MutationRun {
   /** Rejects with CommandFailure "environment" when the bug does not fit the sources or the process cannot run. */
-  hunt(mutant: Mutant, seconds: number): Promise<MutationResult>;
+  search(mutant: Mutant, seconds: number): Promise<MutationResult>;
   /** Ends all processes at once. */
   endAll(): void;
 }
@@ -41,8 +41,8 @@ const BUSY_FACTOR = 8;
 const V8_FLAGS = "--max-semi-space-size=16";
 const STDERR_CHARACTERS_MAX = 4_000;
 
-/** Scenarios that say something of such bugs begin with this; else all do. */
-const BEGINNINGS: Readonly<Partial<Record<Mutant["class"], string>>> = { sealing: "sealed", builders: "builders", epochs: "epochs" };
+/** By class: the name prefix of the scenario at which the search starts. Other classes start with the first one. */
+const BEGINNINGS: Readonly<Record<string, string>> = { sealing: "sealed", builders: "builders", epochs: "epochs" };
 
 interface Outcome {
   readonly event: Exclude<MutationEvent, { readonly type: "case" }> | undefined;
@@ -51,12 +51,12 @@ interface Outcome {
   readonly seconds: number;
 }
 
-export function createHunter(): Hunter {
+export function createMutationRun(modules: readonly SimulatedModule[]): MutationRun {
   const running = new Set<ChildProcess>();
   const controls = new Map<string, Promise<boolean>>();
 
   /** Does the case pass without a bug? Asked once per case. */
-  function isSound(source: CaseSource, index: number): Promise<boolean> {
+  function isSound(source: MutationOrder["source"], index: number): Promise<boolean> {
     const name = `${source} ${index}`;
     const known = controls.get(name);
     if (known !== undefined) return known;
@@ -67,17 +67,17 @@ export function createHunter(): Hunter {
     return asked;
   }
 
-  async function hunt(mutant: Mutant, seconds: number): Promise<MutationResult> {
+  async function search(mutant: Mutant, seconds: number): Promise<MutationResult> {
     if (mutant.test !== undefined) return runMutantByTest(mutant, mutant.test, running);
     const unsound: string[] = [];
     let spent = 0;
     let cases = 0;
-    const source = mutant.class === "markets" ? "markets" : "clusters";
+    const source = modules.find(({ name, mutationCase }) => name === mutant.class && mutationCase !== undefined)?.name;
     const anywhere = BEGINNINGS[mutant.class] ?? 0;
     let isAlone = mutant.scenario !== undefined;
     for (let from: MutationOrder["from"] = mutant.scenario ?? anywhere; ; ) {
       const count = isAlone ? 1 : Number.MAX_SAFE_INTEGER;
-      const order: MutationOrder = { source, mutant: mutant.name, from, count, seconds: seconds - spent };
+      const order: MutationOrder = { source, mutant, from, count, seconds: seconds - spent };
       const { event, last, seconds: taken } = await runMutations(running, order);
       spent += taken;
       cases += event?.cases ?? (last === undefined || typeof from === "string" ? 0 : last.index - from + 1);
@@ -97,20 +97,20 @@ export function createHunter(): Hunter {
   }
 
   return {
-    hunt,
+    search,
     endAll() {
       for (const child of running) child.kill("SIGKILL");
     },
   };
 }
 
-/** Hunts one bug and ends whatever it started. */
-export async function runMutant(mutant: Mutant, seconds: number): Promise<MutationResult> {
-  const hunter = createHunter();
+/** Searches for one bug and ends whatever it started. */
+export async function runMutant(mutant: Mutant, seconds: number, modules: readonly SimulatedModule[]): Promise<MutationResult> {
+  const run = createMutationRun(modules);
   try {
-    return await hunter.hunt(mutant, seconds);
+    return await run.search(mutant, seconds);
   } finally {
-    hunter.endAll();
+    run.endAll();
   }
 }
 
@@ -122,7 +122,7 @@ export function replayCommand(mutant: Mutant, found: CaseName): string {
 }
 
 function runMutations(running: Set<ChildProcess>, order: MutationOrder): Promise<Outcome> {
-  const script = join(PROJECT_ROOT, "simulator", "mutants", "mutant_process.ts");
+  const script = join(PROJECT_ROOT, "scripts", "mutant_process.ts");
   const flags = OWN_RUNTIME === "deno" ? ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`] : [V8_FLAGS];
   const args = [...flags, script, JSON.stringify(order)];
   // Standard input stays open: its end tells the process that we are gone.
@@ -154,7 +154,10 @@ function runMutations(running: Set<ChildProcess>, order: MutationOrder): Promise
       clearTimeout(deadline);
       running.delete(child);
       if (event !== undefined || isOverdue) resolve({ event, last, seconds: event?.seconds ?? order.seconds });
-      else reject(new CommandFailure("environment", `the hunt for ${order.mutant ?? "nothing"} ended ${why ?? "early"}: ${errors.trim()}`));
+      else
+        reject(
+          new CommandFailure("environment", `the search for ${order.mutant?.name ?? "nothing"} ended ${why ?? "early"}: ${errors.trim()}`),
+        );
     };
     child.once("error", (error) => finish(`before it began (${error.message})`));
     child.once("close", (code, signal) => finish(signal === null ? `with exit code ${code}` : `by ${signal}`));

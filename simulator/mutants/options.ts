@@ -1,9 +1,8 @@
-/** Command line of the hunt for planted bugs. Every mistake is named with what is allowed. */
+/** Command line of the mutation run. Every mistake is named with what is allowed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
 import type { Mutant } from "./mutant.ts";
-import { findMutant, MUTANTS } from "./table.ts";
 
 export interface MutantOptions {
   readonly mutants: readonly Mutant[];
@@ -21,31 +20,33 @@ const SECONDS_DEFAULT = 120;
 const SECONDS_MAX = 86_400;
 const JOBS_MAX = 64;
 
-const OPTIONS = {
-  only: { type: "string", multiple: true, value: "NAME", about: `this bug only; may be given several times (all ${MUTANTS.length})` },
-  seconds: { type: "string", value: "S", about: `of processor time for each bug, 1 to ${SECONDS_MAX} (${SECONDS_DEFAULT})` },
-  jobs: { type: "string", value: "N", about: `bugs at a time, 1 to ${JOBS_MAX} (1)` },
-  list: { type: "boolean", about: "what is planted, with rule, file and sentence" },
-  json: { type: "boolean", about: "one JSON line per bug on stdout, the summary last; text for people on stderr" },
-  help: { type: "boolean", short: "h", about: "this text" },
-} as const;
+const optionsOf = (count: number) =>
+  ({
+    only: { type: "string", multiple: true, value: "NAME", about: `this bug only; may be given several times (all ${count})` },
+    seconds: { type: "string", value: "S", about: `of processor time for each bug, 1 to ${SECONDS_MAX} (${SECONDS_DEFAULT})` },
+    jobs: { type: "string", value: "N", about: `bugs at a time, 1 to ${JOBS_MAX} (1)` },
+    list: { type: "boolean", about: "what is planted, with rule, file and sentence" },
+    json: { type: "boolean", about: "one JSON line per bug on stdout, the summary last; text for people on stderr" },
+    help: { type: "boolean", short: "h", about: "this text" },
+  }) as const;
 
-export const MUTANTS_USAGE = helpOf(OPTIONS, {
-  usage: "npm run mutants -- [options]        (with Deno: deno task mutants [options])",
-  about:
-    "Plants one bug after the other into the consensus, the replica, the ledger and the pool as they are loaded, and runs the simulator until an invariant is violated: first the scenario corpus, then seeds 1, 2, 3 … A bug that survives is a hole in checkers, workload or faults. The same case must pass without the bug; if it does not, it proves nothing and the hunt goes on.",
-  examples: ["npm run mutants -- --list", "npm run mutants -- --only fee-returned-to-payer"],
-  notes:
-    "Exit codes: 0 all were found, 1 usage, 2 environment (a bug does not fit the sources, or a process cannot run), 129 one survived.",
-});
+export const mutantsUsage = (all: readonly Mutant[]): string =>
+  helpOf(optionsOf(all.length), {
+    usage: "npm run mutants -- [options]        (with Deno: deno task mutants [options])",
+    about:
+      "Plants one bug after the other into the consensus, the replica, the ledger and the pool as they are loaded, and runs the simulator until an invariant is violated: first the scenario corpus, then seeds 1, 2, 3 … A bug that survives is a hole in checkers, workload or faults. The same case must pass without the bug; if it does not, it proves nothing and the search goes on.",
+    examples: ["npm run mutants -- --list", "npm run mutants -- --only fee-returned-to-payer"],
+    notes:
+      "Exit codes: 0 all were found, 1 usage, 2 environment (a bug does not fit the sources, or a process cannot run), 129 one survived.",
+  });
 
 /** Throws CommandFailure "usage". */
-export function parseMutantOptions(args: readonly string[]): ParsedMutantOptions {
-  const values = readOptions(args, OPTIONS);
+export function parseMutantOptions(args: readonly string[], all: readonly Mutant[]): ParsedMutantOptions {
+  const values = readOptions(args, optionsOf(all.length));
   if (values.help === true) return { type: "help" };
-  const mutants = values.only === undefined ? MUTANTS : values.only.map(mutantOf);
+  const mutants = values.only === undefined ? all : values.only.map((name) => mutantOf(name, all));
   const options = {
-    mutants: MUTANTS.filter((mutant) => mutants.includes(mutant)),
+    mutants: all.filter((mutant) => mutants.includes(mutant)),
     seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS_DEFAULT }),
     jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 1 }),
     json: values.json === true,
@@ -53,10 +54,10 @@ export function parseMutantOptions(args: readonly string[]): ParsedMutantOptions
   return values.list === true ? { type: "list" } : { type: "run", options };
 }
 
-function mutantOf(name: string): Mutant {
-  const mutant = findMutant(name);
+function mutantOf(name: string, all: readonly Mutant[]): Mutant {
+  const mutant = all.find((each) => each.name === name);
   if (mutant !== undefined) return mutant;
-  const near = MUTANTS.filter((each) => each.name.includes(name) || each.rule === name).map((each) => each.name);
+  const near = all.filter((each) => each.name.includes(name) || each.rule === name).map((each) => each.name);
   const advice = near.length === 0 ? "--list shows all" : `near it: ${near.join(", ")}`;
   throw new CommandFailure("usage", `--only ${JSON.stringify(name)} names no planted bug; ${advice}`);
 }

@@ -1,17 +1,29 @@
-/** What the supervisor and a hunting process say to each other: one order as the argument, one JSON line per event on standard output. */
+/** The messages between a mutation run and its child process: one order as the argument, and one JSON line per event on standard output. */
 
-/** What looks for the bug: simulated clusters, or the ledger's markets beside their model. */
-export type CaseSource = "clusters" | "markets";
+import type { Mutant } from "./mutant.ts";
+
+export interface MutationHooks<Module> {
+  readonly mutants?: readonly Mutant[];
+  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. Without this hook, simulated clusters search for them. */
+  mutationCase?(index: number, modules: readonly Module[]): MutationCase;
+}
+
+export interface MutationCase {
+  readonly name: CaseName;
+  /** Returns what exposed a bug, or undefined if the case passes. */
+  run(): Finding | undefined | Promise<Finding | undefined>;
+}
 
 export interface MutationOrder {
-  readonly source: CaseSource;
-  /** Undefined: nothing is planted. So a case is judged without the bug. */
-  readonly mutant: string | undefined;
+  /** The module whose cases are run. If undefined, simulated clusters are run. */
+  readonly source: string | undefined;
+  /** Undefined for a control run without a bug. The bug comes as data, because looking it up would load code before it is planted. */
+  readonly mutant: Mutant | undefined;
   /** Index of the first case, or how the name of its scenario begins. */
   readonly from: number | string;
   /** Cases to run at most. */
   readonly count: number;
-  /** No further case is begun after so much processor time of its own, so that a busy machine does not end a hunt early. */
+  /** No further case is begun after so much processor time of its own, so that a busy machine does not end a search early. */
   readonly seconds: number;
 }
 

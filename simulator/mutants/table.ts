@@ -1,7 +1,6 @@
 /** All planted bugs. The harness is measured by how many of them it finds, and how fast: one that survives is a hole in checkers,
  *  workload or faults, never a reason to weaken the bug. */
 
-import { MARKET_MUTANTS } from "../../modules/markets/sim/mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
@@ -23,7 +22,7 @@ import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
 import { PROPOSAL_MUTANTS, VIEW_MUTANTS, VOTE_MUTANTS } from "./table_views.ts";
 
-export const MUTANTS: readonly Mutant[] = [
+const OWN_MUTANTS: readonly Mutant[] = [
   ...SIGNING_MUTANTS,
   ...PERSISTENCE_MUTANTS,
   ...DOUBLE_SIGN_CHECK_MUTANTS,
@@ -39,7 +38,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...SEALED_LANE_MUTANTS,
   ...OPENING_MUTANTS,
   ...BUILDER_MUTANTS,
-  ...MARKET_MUTANTS,
   ...CLIENT_MUTANTS,
   ...SLASHING_MUTANTS,
   ...EPOCH_MUTANTS,
@@ -48,6 +46,13 @@ export const MUTANTS: readonly Mutant[] = [
   ...RESHARING_MUTANTS,
 ];
 
-export function findMutant(name: string): Mutant | undefined {
-  return MUTANTS.find((mutant) => mutant.name === name);
+type WithMutants = readonly { readonly mutants?: readonly Mutant[] }[];
+
+/** The planted bugs of engine, ledger and client, followed by those of the modules. */
+export function mutantsOf(modules: WithMutants): readonly Mutant[] {
+  return [...OWN_MUTANTS, ...modules.flatMap(({ mutants = [] }) => mutants)];
+}
+
+export function findMutant(name: string, modules: WithMutants): Mutant | undefined {
+  return mutantsOf(modules).find((mutant) => mutant.name === name);
 }

@@ -6,7 +6,6 @@ const BIDS = "engine/replica/builders/bid_flow.ts";
 const RULES = "engine/builder/bid_rules.ts";
 const BUNDLE = "engine/replica/builders/bundle.ts";
 const APPLY = "engine/replica/blocks/apply_block.ts";
-const SETTLING = "modules/builders/state/builder_executor.ts";
 const GROUPS = "ledger/transactions/group_executor.ts";
 
 export const BUILDER_MUTANTS: readonly Mutant[] = [
@@ -107,27 +106,6 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     scenario: "builders_colluding_proposer",
   },
   {
-    name: "bond-not-taken",
-    rule: "L19",
-    class: "builders",
-    file: SETTLING,
-    find: "    builders.takeBond(slot, this.#amount, 0);\n",
-    replace: "",
-    what: "A builder's record keeps what the proposer was paid.",
-    scenario: "builders_broken_bundles",
-  },
-  {
-    name: "paid-only-for-good-bundles",
-    rule: "B7",
-    class: "builders",
-    file: SETTLING,
-    find: "paid: this.#pay(built, built.value) };",
-    replace: "paid: built.failed ? 0n : this.#pay(built, built.value) };",
-    what: "A builder whose bundle cannot be read owes nothing.",
-    needs: "A bundle that does not open.",
-    scenario: "builders_byzantine",
-  },
-  {
     name: "failures-not-counted",
     rule: "B8",
     class: "builders",
@@ -136,17 +114,6 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     replace: "failed: bundle?.hasFailed === true && bundle.groups.length > 0 };",
     what: "A bundle that cannot be read does not count against its builder.",
     needs: "A bundle that does not open.",
-    scenario: "builders_byzantine",
-  },
-  {
-    name: "boxed-builder-builds",
-    rule: "B8",
-    class: "builders",
-    file: "modules/builders/state/builder_store.ts",
-    find: "bond >= bondMin && height > boxedUntil && ",
-    replace: "bond >= bondMin && boxedUntil >= 0 && ",
-    what: "The penalty box keeps nobody from building.",
-    needs: "Three bundles of one builder that do not open.",
     scenario: "builders_byzantine",
   },
   {
@@ -172,16 +139,6 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     scenario: "builders_colluding_proposer",
   },
   {
-    name: "bundle-fees-to-fee-account",
-    rule: "L19",
-    class: "builders",
-    file: SETTLING,
-    find: "    return recipient;\n",
-    replace: "    return recipient.slice().fill(0);\n",
-    what: "The builder's recipient gets no fees of bundle and tail.",
-    scenario: "builders_broken_bundles",
-  },
-  {
     name: "bundle-after-tail",
     rule: "L21",
     class: "builders",
@@ -203,17 +160,6 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     what: "A transaction that was signed for a group runs alone.",
     needs: "A builder that takes groups apart.",
     scenario: "builders_split_groups",
-  },
-  {
-    name: "share-whatever-comes-in",
-    rule: "L26",
-    class: "builders",
-    file: SETTLING,
-    find: "brought >= gain ? amount : (amount * brought) / gain",
-    replace: "brought >= 0n ? amount : (amount * brought) / gain",
-    what: "A builder pays for tips that never came.",
-    needs: "A promise out of what does not come in.",
-    scenario: "builders_empty_promises",
   },
   {
     name: "all-of-a-fee-comes-back",

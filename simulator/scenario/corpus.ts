@@ -1,6 +1,6 @@
 /** The scenarios that are checked in, as `corpus/<name>.yaml`: what must hold, must stall or must break, and what once went wrong elsewhere. */
 
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { assert } from "../../types/assert.ts";
 import type { Scenario } from "./manifest.ts";
@@ -13,26 +13,45 @@ export interface CorpusScenario {
   readonly scenario: Scenario;
 }
 
-export const CORPUS_DIRECTORY = path.join(import.meta.dirname, "corpus");
+export interface ScenarioHooks {
+  /** The directory that holds the module's `corpus/` and `drills/` folders. Either may be absent. */
+  readonly directory?: string;
+}
+
+export interface ScenarioFile {
+  readonly name: string;
+  readonly file: string;
+}
 
 const ENDING = ".yaml";
 
-export const listCorpus = (): readonly string[] => listScenariosIn(CORPUS_DIRECTORY);
-
-/** Names in code unit order, whatever the directory's. */
-export function listScenariosIn(directory: string): readonly string[] {
-  const files = readdirSync(directory).filter((file) => file.endsWith(ENDING));
-  return files.map((file) => file.slice(0, -ENDING.length)).sort((left, right) => (left < right ? -1 : 1));
+/** The simulator's and the modules' scenario files in this folder, in code unit order of their names. */
+export function listScenarioFiles(folder: "corpus" | "drills", modules: readonly ScenarioHooks[]): readonly ScenarioFile[] {
+  const roots = [import.meta.dirname, ...modules.flatMap(({ directory }) => directory ?? [])];
+  const files = roots
+    .map((root) => path.join(root, folder))
+    .filter((directory) => existsSync(directory))
+    .flatMap((directory) => readdirSync(directory).map((file) => path.join(directory, file)))
+    .filter((file) => file.endsWith(ENDING));
+  return files.map((file) => ({ name: path.basename(file, ENDING), file })).sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-/** One scenario of the corpus. A file with mistakes is our own, so it is an assertion. */
-export function readCorpusScenario(name: string): CorpusScenario {
-  const file = path.join(CORPUS_DIRECTORY, `${name}${ENDING}`);
+export const listCorpus = (modules: readonly ScenarioHooks[]): readonly string[] =>
+  listScenarioFiles("corpus", modules).map(({ name }) => name);
+
+export function readCorpusScenario(name: string, modules: readonly ScenarioHooks[]): CorpusScenario {
+  const found = listScenarioFiles("corpus", modules).find((each) => each.name === name);
+  assert(found !== undefined, `the corpus has a scenario ${name}`);
+  return readCheckedIn(found);
+}
+
+export function readCorpus(modules: readonly ScenarioHooks[]): readonly CorpusScenario[] {
+  return listScenarioFiles("corpus", modules).map(readCheckedIn);
+}
+
+/** A mistake in a checked-in file is our own bug, so it fails an assertion. */
+function readCheckedIn({ name, file }: ScenarioFile): CorpusScenario {
   const read = readScenarioFile(file);
   assert(read.ok, `corpus scenario ${name}: ${read.ok ? "" : read.mistakes.join("; ")}`);
   return { name, file, scenario: read.scenario };
-}
-
-export function readCorpus(): readonly CorpusScenario[] {
-  return listCorpus().map(readCorpusScenario);
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { meantHint } from "../../types/near.ts";
-import { CORPUS_DIRECTORY, listScenariosIn } from "./corpus.ts";
+import { listScenarioFiles, type ScenarioHooks } from "./corpus.ts";
 import { readScenarioFile, type ScenarioFileResult } from "./read_file.ts";
 
 export interface LibraryEntry {
@@ -13,21 +13,15 @@ export interface LibraryEntry {
   readonly purpose: string;
 }
 
-export const CHAOS_DIRECTORY = path.join(import.meta.dirname, "drills");
-
-/** Drills first; each part in code unit order. */
-export function listLibrary(): readonly LibraryEntry[] {
-  return [CHAOS_DIRECTORY, CORPUS_DIRECTORY].flatMap((directory) =>
-    listScenariosIn(directory).map((name) => {
-      const file = path.join(directory, `${name}.yaml`);
-      return { name, file, purpose: purposeOf(readFileSync(file, "utf8")) };
-    }),
-  );
+/** Chaos scenarios first, then the corpus; each in code unit order. */
+export function listLibrary(modules: readonly ScenarioHooks[]): readonly LibraryEntry[] {
+  const files = [...listScenarioFiles("drills", modules), ...listScenarioFiles("corpus", modules)];
+  return files.map(({ name, file }) => ({ name, file, purpose: purposeOf(readFileSync(file, "utf8")) }));
 }
 
 /** A scenario by its name here, or by its file. */
-export function findScenario(nameOrFile: string): ScenarioFileResult {
-  const library = listLibrary();
+export function findScenario(nameOrFile: string, modules: readonly ScenarioHooks[]): ScenarioFileResult {
+  const library = listLibrary(modules);
   const known = library.find(({ name }) => name === nameOrFile);
   if (known !== undefined) return readScenarioFile(known.file);
   if (path.extname(nameOrFile) !== "" || nameOrFile.includes("/")) return readScenarioFile(nameOrFile);
@@ -42,8 +36,8 @@ export function findScenario(nameOrFile: string): ScenarioFileResult {
 }
 
 /** What the scenario is for, by its name or file; empty where its file does not say. */
-export function purposeIn(nameOrFile: string): string {
-  return listLibrary().find(({ name }) => name === nameOrFile)?.purpose ?? purposeOf(readFileSync(nameOrFile, "utf8"));
+export function purposeIn(nameOrFile: string, modules: readonly ScenarioHooks[]): string {
+  return listLibrary(modules).find(({ name }) => name === nameOrFile)?.purpose ?? purposeOf(readFileSync(nameOrFile, "utf8"));
 }
 
 function purposeOf(text: string): string {

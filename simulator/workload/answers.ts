@@ -2,7 +2,6 @@
  *  audited chain alone. Reads every submission itself: what is malformed or badly signed is a lie, whoever calls it otherwise. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { readMemberRequest } from "../../modules/members/sim/requests.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
@@ -11,6 +10,7 @@ import type { TransactionPayload } from "../../types/transactions/transaction.ts
 import { sinceStart } from "../checks/violations.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";
+import type { ModuleTransaction } from "./module_model.ts";
 import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
 import { messageOf, readTransaction } from "./transaction_bytes.ts";
 
@@ -63,7 +63,7 @@ export const ANSWER_WITHIN_US = 5_000_000;
 
 export function createAnswers(options: {
   readonly isLedger: boolean;
-  readonly hasMembers?: boolean;
+  readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
   /** The key may have changed between an answer and its report. */
   readonly answersAreLate?: boolean;
   readonly isHonest: (validator: number) => boolean;
@@ -86,7 +86,7 @@ export function createAnswers(options: {
     const { bytes, client, atUs, validator } = fact;
     if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
     const envelope = isLedger && truths !== undefined && isEnvelope(bytes) ? readEnvelope(bytes) : undefined;
-    const request = options.hasMembers === true ? readMemberRequest(bytes) : undefined;
+    const request = options.readModuleTransaction(bytes);
     const transaction = isLedger && envelope === undefined ? (request ?? readTransaction(bytes)) : undefined;
     if (isLedger && transaction === undefined && envelope === undefined) return undefined;
     const isSigned =

@@ -15,7 +15,6 @@
  *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
 
 import { describeCode } from "../../ledger/transactions/result_codes.ts";
-import { createMembersSide } from "../../modules/members/sim/module_model.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
@@ -37,6 +36,7 @@ import { type BondRules, createBondRules } from "./bond_rules.ts";
 import { createExecutedOnce } from "./executed_once.ts";
 import { type ChainBlock, createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createLaneTurns, type LaneTurns } from "./lane_turns.ts";
+import { firstDefined } from "./module_model.ts";
 import { type AuditedBlock, createPredictor, type Predictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
@@ -72,7 +72,7 @@ type Audited = (typeof AUDITED)[number];
 class Audit {
   readonly #cluster: CheckedCluster;
   readonly #isLedger: boolean;
-  readonly #hasMembers: boolean;
+  readonly #hasChangingSets: boolean;
   readonly #sets: Sets;
   readonly #answersAreLate: boolean;
   readonly #predictor: Predictor;
@@ -97,18 +97,17 @@ class Audit {
   #isFinished = false;
   #last: Fact | undefined;
 
-  constructor({ cluster, scenario, genesis, chainId, truths, keygen, answersAreLate = false }: AuditorOptions) {
+  constructor({ cluster, scenario, genesis, chainId, modules, truths, keygen, answersAreLate = false }: AuditorOptions) {
     this.#answersAreLate = answersAreLate;
     this.#cluster = cluster;
     this.#isLedger = scenario.application === "ledger";
-    this.#hasMembers = scenario.members !== undefined;
+    this.#hasChangingSets = scenario.members !== undefined;
     this.#sets = createSets(cluster, scenario);
-    const plan = scenario.members;
-    this.#predictor = createPredictor(genesis, chainId, plan && createMembersSide({ plan, genesis, cluster, keygen }));
+    this.#predictor = createPredictor(genesis, modules, { scenario, cluster: { ...cluster, chainId }, keygen });
     const isHonest = (validator: number): boolean => this.#isHonest(validator);
     this.#answers = createAnswers({
       isLedger: this.#isLedger,
-      hasMembers: this.#hasMembers,
+      readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
       isHonest,
       verify: cluster.verifyEd25519,
@@ -116,7 +115,7 @@ class Audit {
     });
     this.#turns = createLaneTurns(this.#sets, this.#answers);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
-    this.#receipts = createReceiptLedger(genesis);
+    this.#receipts = createReceiptLedger(genesis, modules);
     this.#bonds = createBondRules({ bondMin: genesis.parameters.builderBondMin });
     this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
   }
@@ -244,7 +243,7 @@ class Audit {
     const transactions: AuditedBlock["transactions"][number][] = [];
     for (const { hash, bytes } of block.transactions) {
       const known = this.#answers.submitted.get(hash);
-      if (known === undefined && (this.#hasMembers ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
+      if (known === undefined && (this.#hasChangingSets ? isOfChangingSets(bytes) : isKeygenMessage(this.#cluster, bytes))) {
         transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }
@@ -342,7 +341,7 @@ class Audit {
     const judged = entry === undefined ? undefined : checkedOf(entry);
     if (judged === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
-    const verdict = describeCode(this.#predictor.judge(judged));
+    const verdict = describeCode(this.#predictor.validate(judged));
     // Acceptance is a verdict only when the validator cannot have had the transaction already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
     if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;
@@ -372,7 +371,7 @@ class Audit {
     const headHeight = this.#predictor.height;
     for (const entry of this.#answers.submitted.values()) {
       if (entry.isFinal || !entry.isSigned) continue;
-      const verdict = describeCode(this.#predictor.judge(checkedOf(entry)));
+      const verdict = describeCode(this.#predictor.validate(checkedOf(entry)));
       const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
       if (loss === undefined) continue;
       const detail = describeLoss(entry, loss, { headHeight, verdict });

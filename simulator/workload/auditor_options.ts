@@ -5,6 +5,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import type { ModelHooks } from "./module_model.ts";
 import type { SealedTruths } from "./sealed_truths.ts";
 
 export interface AuditorOptions {
@@ -12,6 +13,7 @@ export interface AuditorOptions {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
   readonly chainId: ChainId;
+  readonly modules: readonly ModelHooks[];
   /** What clients sealed; left out where nothing is sealed. */
   readonly truths?: SealedTruths;
   /** An observer's, at genesis. Needed on a chain that has members and seals. */

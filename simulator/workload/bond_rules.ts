@@ -68,9 +68,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
     noteExecuted(model) {
       height = model.height;
       const state = new Map<string, Standing>();
-      for (const builder of model.builders.slots) {
-        if (builder === undefined) continue;
-        const { id, bond, unbondingAt, boxedUntil } = builder;
+      for (const { id, bond, unbondingAt, boxedUntil } of model.modules.flatMap((each) => each.bonds?.() ?? [])) {
         state.set(id, { bond, unbondingAt, boxedUntil });
       }
       states.set(height, state);

@@ -2,11 +2,9 @@
  *  Fixture accounts are rich or poor in just the way that brings the rarer result codes within reach (CW4). Never used for real value. */
 
 import { sha256 } from "../../crypto/hashes.ts";
-import { marketFiguresOf } from "../../modules/markets/sim/compared_chain.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
-import { type ChainParameters, FIRST_RULES_PARAMETERS, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
+import { type ChainParameters, FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
-import type { MarketParameters } from "../../types/markets/markets.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -56,10 +54,19 @@ export interface Searcher {
   readonly wild: Actor;
 }
 
-/** Who takes part in the markets. */
-export interface Trade {
-  readonly venue: Actor;
-  readonly traders: readonly Actor[];
+export interface GenesisHooks {
+  /** Returns undefined if the scenario does not use the module. The result depends on the arguments alone. */
+  genesis?(context: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }): ModuleGenesis | undefined;
+}
+
+/** What a module's traffic needs at genesis. */
+export interface ModuleGenesis {
+  /** Accounts that get FUNDS of FEE_ASSET and of SECOND_ASSET. */
+  readonly spenders?: readonly Actor[];
+  /** Accounts that get FUNDS of FEE_ASSET only. */
+  readonly feePayers?: readonly Actor[];
+  /** The module's own fields of genesis. */
+  readonly sections?: Partial<Genesis>;
 }
 
 export interface Cast {
@@ -70,10 +77,6 @@ export interface Cast {
   readonly builders: readonly Actor[];
   /** One for each builder. */
   readonly searchers: readonly Searcher[];
-  /** Undefined: the chain has no markets. */
-  readonly trade: Trade | undefined;
-  /** Owners of members, by validator: the accounts of their keys. None where the scenario asks for no change of the set. */
-  readonly owners: readonly Actor[];
   /** Issuer of the fee asset, whose own debits almost fill their range. */
   readonly mint: Actor;
   /** Issuer of the other assets. */
@@ -83,8 +86,6 @@ export interface Cast {
   /** Owns nearly all of the fee asset and never signs. */
   readonly vault: AccountId;
 }
-
-const TRADERS = 4;
 
 export const FEE_ASSET = 1;
 export const SECOND_ASSET = 2;
@@ -126,11 +127,11 @@ const MINT_ROOM = BigInt(2 * feeOf(1) - 1);
 export const WHALE_AMOUNT = RANGE / 2n;
 
 /** What genesis must hold for the workload of this scenario; the same whenever it is asked. Its fees must be WORKLOAD_FEES. */
-export function workloadGenesis(options: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }): {
-  readonly assets: readonly GenesisAsset[];
-  readonly balances: readonly GenesisBalance[];
-  readonly markets?: MarketParameters;
-} {
+export function workloadGenesis(options: {
+  readonly scenario: Scenario;
+  readonly ed25519: Ed25519Keys;
+  readonly modules: readonly GenesisHooks[];
+}): Pick<Genesis, "assets" | "balances"> & Partial<Genesis> {
   if (options.scenario.application === "null") return { assets: [], balances: [] };
   const cast = createCast(options);
   const assets = [
@@ -138,9 +139,12 @@ export function workloadGenesis(options: { readonly scenario: Scenario; readonly
     { asset: SECOND_ASSET, decimals: 0, issuer: cast.issuer.account },
     { asset: RARE_ASSET, decimals: 18, issuer: cast.issuer.account },
   ];
-  const inTrade = cast.trade === undefined ? [] : [cast.trade.venue, ...cast.trade.traders];
-  const spenders = [...[...cast.clients, ...cast.sealers, ...cast.searchers].flatMap(({ main, wild }) => [main, wild]), ...inTrade];
-  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...cast.owners];
+  const parts = options.modules.flatMap((each) => each.genesis?.(options) ?? []);
+  const spenders = [
+    ...[...cast.clients, ...cast.sealers, ...cast.searchers].flatMap(({ main, wild }) => [main, wild]),
+    ...parts.flatMap((part) => part.spenders ?? []),
+  ];
+  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...parts.flatMap((part) => part.feePayers ?? [])];
   const balances = [
     ...rich.map(({ account }) => ({ account, asset: FEE_ASSET, amount: FUNDS })),
     ...cast.clients.map(({ poor }) => ({ account: poor.account, asset: FEE_ASSET, amount: BigInt(feeOf(1)) })),
@@ -152,7 +156,8 @@ export function workloadGenesis(options: { readonly scenario: Scenario; readonly
   let issued = 0n;
   for (const { asset, amount } of balances) if (asset === FEE_ASSET) issued += amount;
   balances.push({ account: cast.vault, asset: FEE_ASSET, amount: RANGE - 1n - MINT_ROOM - issued });
-  return { assets, balances, ...(cast.trade === undefined ? {} : { markets: marketFiguresOf(cast.trade.venue.account) }) };
+  const sections = parts.reduce<Partial<Genesis>>((all, part) => Object.assign(all, part.sections), {});
+  return { assets, balances, ...sections };
 }
 
 /** The Ed25519 secret keys of the scenario's validators. */
@@ -170,11 +175,7 @@ export function createCast(options: { readonly scenario: Scenario; readonly ed25
   const { scenario, ed25519 } = options;
   const openStream = createStream(scenario.seed, "workload keys");
   const sealedStream = createStream(scenario.seed, "sealed workload keys");
-  const actor = (stream = openStream): Actor => actorOf(stream.bytes(32));
-  const actorOf = (secretKey: Uint8Array): Actor => {
-    const account = toHex<AccountId>(ed25519.publicKeyOf(secretKey));
-    return { account, sign: (message) => ed25519.sign(secretKey, message), nonce: 0 };
-  };
+  const actor = (stream = openStream): Actor => actorOf(ed25519, stream.bytes(32));
   const shared = { mint: actor(), issuer: actor(), whales: [actor(), actor()] as const, vault: actor().account };
   const clients = Array.from({ length: scenario.workload.clients }, (_, index) => ({
     index,
@@ -189,14 +190,13 @@ export function createCast(options: { readonly scenario: Scenario; readonly ed25
     thin: actor(sealedStream),
     stranger: actor(sealedStream),
   }));
-  const builders = builderKeysOf(scenario).map(actorOf);
+  const builders = builderKeysOf(scenario).map((key) => actorOf(ed25519, key));
   const searcherStream = createStream(scenario.seed, "searchers' keys");
   const searchers = builders.map(() => ({ main: actor(searcherStream), wild: actor(searcherStream) }));
-  const tradeStream = createStream(scenario.seed, "traders' keys");
-  const trade = scenario.markets && {
-    venue: actor(tradeStream),
-    traders: Array.from({ length: TRADERS }, () => actor(tradeStream)),
-  };
-  const owners = scenario.members?.changes[0] === undefined ? [] : validatorKeysOf(scenario).map(actorOf);
-  return { ...shared, clients, sealers, builders, searchers, trade, owners };
+  return { ...shared, clients, sealers, builders, searchers };
+}
+
+export function actorOf(ed25519: Ed25519Keys, secretKey: Uint8Array): Actor {
+  const account = toHex<AccountId>(ed25519.publicKeyOf(secretKey));
+  return { account, sign: (message) => ed25519.sign(secretKey, message), nonce: 0 };
 }

@@ -3,19 +3,17 @@
  *  all that fail and takes the lowest number. Its root is computed by @chainsafe/ssz (`ledger_model_root.ts`). */
 
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
-import { ModelBuilders } from "../../modules/builders/sim/model.ts";
-import { type BlockHashes, MarketsSide } from "../../modules/markets/sim/module_model.ts";
-import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { type BlockHashes, ModelHistory } from "./ledger_model_history.ts";
+import { ModelPendings } from "./ledger_model_pendings.ts";
 import {
   type Actions,
   imbalancesOf,
   isFunded,
   type ModelAccount,
   type ModelLimits,
-  type ModelPending,
   type ModelReceipt,
   type ModelSealed,
   type ModelState,
@@ -26,65 +24,79 @@ import {
   termsOf,
   usesReserved,
 } from "./ledger_model_records.ts";
-import { type Field, rootOfModel } from "./ledger_model_root.ts";
+import { rootOfModel } from "./ledger_model_root.ts";
 import { ModelSenders } from "./ledger_model_senders.ts";
 import { ModelStorage } from "./ledger_model_storage.ts";
+import { type AuditedRun, firstDefined, type ModelBlock, type ModelHooks, type ModuleModel } from "./module_model.ts";
 
 const RANGE = 2n ** 128n;
-const PENDING = 1;
-const POSTED = 2;
-const VOIDED = 3;
-const EXPIRED = 4;
+
+export interface LedgerModelOptions {
+  readonly genesis: Genesis;
+  readonly chainId: string;
+  readonly limits: ModelLimits;
+  readonly modules: readonly ModelHooks[];
+  readonly run?: AuditedRun | undefined;
+}
+
+export interface ModelBlockContent extends ModelBlock {
+  /** Defaults to the rules of genesis. */
+  readonly rules?: ProtocolRules;
+  readonly payloads: readonly TransactionPayload[];
+  readonly sealed?: readonly ModelSealed[];
+  /** A group that cannot run is undefined. */
+  readonly bundle?: readonly (readonly TransactionPayload[] | undefined)[];
+  /** Needed for the root of a chain with a receipt history. */
+  readonly hashes?: BlockHashes;
+  /** Maps the receipts of `payloads` to the open lane's receipts in the history, to which modules may add. */
+  readonly complete?: (open: readonly ModelReceipt[]) => readonly ModelReceipt[];
+}
 
 export class LedgerModel {
   readonly state: ModelState = { accounts: [], assets: [], pendings: [], resolved: [] };
   readonly #senders = new ModelSenders();
-  readonly builders: ModelBuilders;
-  /** Undefined: the chain has none. */
-  readonly markets: MarketsSide | undefined;
+  /** The models of the modules that the chain uses, in list order. */
+  readonly modules: readonly ModuleModel[];
   height = 0;
   timeMs: number;
   readonly #genesis: Genesis;
   readonly #chainId: string;
   readonly #limits: ModelLimits;
   readonly #storage: ModelStorage;
-  /** Position of a pending transfer by payer, nonce and operation. */
-  readonly #pendingAt = new Map<string, number>();
-  /** Positions of those that have an expiry and wait for it. */
-  readonly #expiring = new Set<number>();
-  /** Takes the fees of the open lane of the block at hand, while its account is open; undefined: the fee account does. */
+  readonly #pendings: ModelPendings;
+  readonly #history: ModelHistory | undefined;
+  /** Takes the fees of the current block's open lane while its account is open. If undefined, the fee account takes them. */
   #recipient: string | undefined;
   #rules: ProtocolRules = 1;
-  /** What the last built block paid its proposer. */
-  paid = 0n;
-  /** Of the last block's bundle, what its groups did; undefined: the group left no trace. */
+  /** Receipts of each group in the last block's bundle. A group that was rolled back is undefined. */
   groups: readonly (readonly ModelReceipt[] | undefined)[] = [];
-  /** What takes back the open linked chain, newest last. */
+  /** Undo log of the current linked chain, newest last. */
   #undo: (() => void)[] = [];
-  /** What takes back the whole group that is running; undefined: none is. */
+  /** Undo log of the current group. Undefined outside a group. */
   #groupUndo: (() => void)[] | undefined;
 
-  constructor(genesis: Genesis, chainId: string, limits: ModelLimits) {
+  constructor({ genesis, chainId, limits, modules, run }: LedgerModelOptions) {
     this.#genesis = genesis;
     this.#chainId = chainId;
     this.#limits = limits;
     this.timeMs = genesis.timeMs;
     const { parameters } = genesis;
-    const onUndo = (takeBack: () => void): void => void this.#undo.push(takeBack);
+    const onUndo = (undo: () => void): void => void this.#undo.push(undo);
     const move = (parties: Parties, amount: bigint): void => this.#move(parties, amount, "posted");
     this.#storage = new ModelStorage({ state: this.state, senders: this.#senders, parameters, limits, move, onUndo });
     for (const { asset, decimals, issuer } of genesis.assets) this.#storage.register({ asset, decimals, issuer, leaf: undefined });
-    const { feeAsset, builderBondMin: bondMin } = parameters;
+    const { feeAsset } = parameters;
     for (const id of standingAccounts(genesis)) if (this.account(id, feeAsset) === undefined) this.#storage.open({ id, asset: feeAsset });
-    this.builders = new ModelBuilders({
-      bondMin,
-      buildersMax: limits.buildersMax,
-      account: (id) => this.account(id, feeAsset),
-      move,
+    this.#pendings = new ModelPendings({
+      state: this.state,
+      limits,
+      timeMs: () => this.timeMs,
+      account: (id, asset) => this.account(id, asset),
+      move: (parties, amount, column) => this.#move(parties, amount, column),
       onUndo,
     });
-    this.markets =
-      genesis.markets && new MarketsSide(genesis.markets, { parameters, limits: limits.markets, storage: this.#storage, move, onUndo });
+    this.modules = modules.flatMap((each) => each.createModel?.({ genesis, limits, run, storage: this.#storage, move, onUndo }) ?? []);
+    this.#history = this.modules.some((each) => each.events !== undefined) ? new ModelHistory() : undefined;
     const issuers = new Map(genesis.assets.map(({ asset, issuer }) => [asset, issuer]));
     for (const { account, asset, amount } of genesis.balances) {
       const payee = this.account(account, asset) ?? this.#storage.open({ id: account, asset });
@@ -97,47 +109,34 @@ export class LedgerModel {
     return this.#storage.account(id, asset);
   }
 
-  execute(block: {
-    readonly height: number;
-    readonly timeMs: number;
-    /** Left out: those of genesis. */
-    readonly rules?: ProtocolRules;
-    readonly payloads: readonly TransactionPayload[];
-    readonly sealed?: readonly ModelSealed[];
-    readonly built?: BuiltBlock | undefined;
-    /** Undefined: a group that cannot run. */
-    readonly bundle?: readonly (readonly TransactionPayload[] | undefined)[];
-    /** Needed for the root of a chain with markets. */
-    readonly hashes?: BlockHashes;
-    /** The open lane's receipts as the history of markets has them, where members add to them. */
-    readonly complete?: (open: readonly ModelReceipt[]) => readonly ModelReceipt[];
-  }): ModelReceipt[] {
+  /** What the last block paid its proposer. */
+  get paid(): bigint {
+    return this.modules.reduce((sum, each) => sum + (each.proposerPayment?.() ?? 0n), 0n);
+  }
+
+  execute(block: ModelBlockContent): ModelReceipt[] {
     this.height = block.height;
     this.timeMs = block.timeMs;
     this.#rules = block.rules ?? this.#genesis.parameters.rules;
     this.#undo = [];
-    const { pendings } = this.state;
-    const due = [...this.#expiring]
-      .filter((at) => this.#isDue(pendings[at] as ModelPending))
-      .sort((left, right) => (pendings[left]?.expiresAt ?? 0) - (pendings[right]?.expiresAt ?? 0) || left - right);
-    for (const at of due.slice(0, this.#limits.expiriesPerBlockMax)) this.#resolve(at, EXPIRED, 0n);
-    this.markets?.begin(block);
-    this.#recipient = block.built === undefined ? undefined : this.builders.settle(block.built, block.height);
-    const { built } = block;
+    this.#pendings.expire();
+    for (const each of this.modules) each.beginBlock?.(block);
+    this.#recipient = firstDefined(this.modules, (each) => each.feeRecipient?.());
     const { parameters } = this.#genesis;
     const charged = (block.sealed ?? []).map((each) => ({ each, code: this.#charge(termsOf(each, parameters), undefined) }));
     const lane = charged.map(({ each, code }) => (code === TX.ok ? this.#content(each) : { code, operationCodes: [] }));
-    if (built !== undefined) this.builders.beginOpen();
+    for (const each of this.modules) each.beginOpenLane?.();
     this.groups = (block.bundle ?? []).map((group) => group && this.#group(group));
     const open = block.payloads.map((payload) => this.#transaction(payload));
-    if (built !== undefined) this.paid = this.builders.settleShare(built);
     const completed = block.complete?.(open) ?? open;
-    this.markets?.finish({ lane, groups: this.groups, open: completed }, block.hashes ?? { lane: [], groups: [], open: [] });
+    for (const each of this.modules) each.endBlock?.(block);
+    const events = this.modules.flatMap((each) => each.events?.() ?? []);
+    this.#history?.add(events, { lane, groups: this.groups, open: completed }, block.hashes);
     return [...lane, ...open];
   }
 
-  /** What admission for the next block has to say: 0, or the code of the transaction as a whole. Changes nothing. */
-  judge(given: TransactionPayload | Pick<ModelSealed, "envelope">): number {
+  /** The code with which the next block would reject the whole transaction, or 0. Changes nothing. */
+  validate(given: TransactionPayload | Pick<ModelSealed, "envelope">): number {
     const terms = termsOf(given, this.#genesis.parameters);
     const envelope = this.#envelope(terms, this.height + 1);
     const failing = envelope.length > 0 ? envelope : this.#unpayable(terms, this.#feeAccount());
@@ -150,13 +149,12 @@ export class LedgerModel {
   }
 
   /** The state root by @chainsafe/ssz. */
-  root(ofMembers: readonly Field[] = []): string {
+  root(): string {
     const { state, height, timeMs } = this;
     const senders = this.#senders.list;
     const slotOf = (id: string, asset: number): number => this.account(id, asset)?.slot ?? 0;
-    const markets = this.markets?.roots();
-    const builders = this.builders.slots;
-    return rootOfModel({ ...state, senders, builders, markets, chainId: this.#chainId, height, timeMs, slotOf }, ofMembers);
+    const parts = this.modules.flatMap((each) => each.rootParts?.() ?? []);
+    return rootOfModel({ ...state, senders, history: this.#history?.root(), chainId: this.#chainId, height, timeMs, slotOf }, parts);
   }
 
   #move({ payer, payee }: Parties, amount: bigint, column: "posted" | "pending"): void {
@@ -175,10 +173,6 @@ export class LedgerModel {
     this.#undo.push(() => apply(-amount));
   }
 
-  #isDue({ state, expiresAt }: ModelPending): boolean {
-    return state === PENDING && expiresAt !== 0 && expiresAt <= this.timeMs;
-  }
-
   /** All conditions on the envelope that fail in a block of this height. */
   #envelope(terms: Terms, height: number): number[] {
     const failing: number[] = [];
@@ -191,7 +185,7 @@ export class LedgerModel {
     return [...failing, ...this.#senders.flawsOf(terms)];
   }
 
-  /** Why the fee cannot be paid, given a sender with an account. */
+  /** All reasons why the fee cannot be paid. The sender must have an account. */
   #unpayable({ sender, fee }: Terms, payee: ModelAccount): number[] {
     const payer = this.account(sender, this.#genesis.parameters.feeAsset) as ModelAccount;
     const failing: number[] = [];
@@ -205,7 +199,7 @@ export class LedgerModel {
     return this.account(FEE_ACCOUNT, this.#genesis.parameters.feeAsset) as ModelAccount;
   }
 
-  /** All or none, fees and nonces included. */
+  /** Executes a group atomically: a failure also rolls back its fees and nonces. */
   #group(payloads: readonly TransactionPayload[]): readonly ModelReceipt[] | undefined {
     this.#undo = [];
     this.#groupUndo = [];
@@ -213,26 +207,26 @@ export class LedgerModel {
     while (receipts.length < payloads.length && (receipts.at(-1)?.code ?? TX.ok) === TX.ok) {
       receipts.push(this.#transaction(payloads[receipts.length] as TransactionPayload));
     }
-    this.#keepDone();
+    this.#commitChain();
     const done = this.#groupUndo;
     this.#groupUndo = undefined;
     if (receipts.at(-1)?.code === TX.ok) return receipts;
-    for (const takeBack of done.reverse()) takeBack();
+    for (const undo of done.reverse()) undo();
     return undefined;
   }
 
-  /** What was done stays done, unless the group that it belongs to fails. */
-  #keepDone(): void {
+  /** Commits the current linked chain. Only a failure of its group can still roll it back. */
+  #commitChain(): void {
     this.#groupUndo?.push(...this.#undo);
     this.#undo = [];
   }
 
-  /** Uses the nonce and takes the fee, for the recipient if it has room; 0, or why nothing of the transaction runs. */
+  /** Uses the nonce and charges the fee, which the recipient gets unless it would overflow. Returns 0, or why the transaction cannot run. */
   #charge(terms: Terms, recipientId: string | undefined): number {
     const refused = this.#envelope(terms, this.height);
     if (refused.length > 0) return Math.min(...refused);
     const payer = this.account(terms.sender, this.#genesis.parameters.feeAsset) as ModelAccount;
-    this.#senders.use(payer, { nonce: terms.nonce, onUndo: (takeBack) => this.#undo.push(takeBack) });
+    this.#senders.use(payer, { nonce: terms.nonce, onUndo: (undo) => this.#undo.push(undo) });
     const { feeAsset, feeBurnPercent } = this.#genesis.parameters;
     const recipient = recipientId === undefined ? undefined : this.account(recipientId, feeAsset);
     const hasRoom = recipient !== undefined && recipient.creditsPosted + recipient.creditsPending + terms.fee < RANGE;
@@ -273,7 +267,7 @@ export class LedgerModel {
       const start = codes.length;
       let end = start;
       while (end < operations.length - 1 && isLinked(end)) end++;
-      this.#keepDone();
+      this.#commitChain();
       const chain: number[] = [];
       for (let index = start; index <= end; index++) {
         const isOpen = index === operations.length - 1 && isLinked(index);
@@ -282,28 +276,29 @@ export class LedgerModel {
         chain.push(failing.length === 0 ? OP.ok : Math.min(...failing));
       }
       const failed = chain.findIndex((code) => code !== OP.ok);
-      if (failed >= 0) for (const takeBack of this.#undo.splice(0).reverse()) takeBack();
+      if (failed >= 0) for (const undo of this.#undo.splice(0).reverse()) undo();
       codes.push(...chain.map((code, index) => (failed < 0 ? OP.ok : index === failed ? code : OP.linkedOperationFailed)));
     }
     return codes;
   }
 
-  /** All conditions that fail; when none does, the operation has been carried out. */
+  /** Returns all conditions that fail. If there are none, the operation has been executed. */
   #operation(payload: Actions, index: number): readonly number[] {
     const operation = payload.operations[index] as Operation;
     const isLinked = [index - 1, index].some((at) => ((payload.operations[at]?.flags ?? 0) & 1) === 1);
-    const ofMarkets = this.markets?.run(operation, { ...payload, isUndoable: isLinked || this.#groupUndo !== undefined });
-    if (ofMarkets !== undefined) return ofMarkets;
+    const context = { ...payload, index, isUndoable: isLinked || this.#groupUndo !== undefined };
+    const ofModule = firstDefined(this.modules, (each) => each.execute?.(operation, context));
+    if (ofModule !== undefined) return ofModule;
     const failing: number[] = [];
-    if (operation.kind < 1 || operation.kind > (this.#rules === 1 ? 9 : 11)) return [OP.unknownKind];
+    const isClosing = this.#rules !== 1 && (operation.kind === 10 || operation.kind === 11);
+    if (!isClosing && (operation.kind < 1 || operation.kind > 6)) return [OP.unknownKind];
     if (operation.flags > 1) failing.push(OP.reservedFlag);
-    if (operation.kind <= 2 || operation.kind >= 10) {
+    if (operation.kind <= 2 || isClosing) {
       return this.#storage.operation(payload.sender, operation, { isLast: index === payload.operations.length - 1, failing });
     }
-    if (operation.kind > 6) return this.builders.operation(payload.sender, operation, { height: this.height, failing });
     if (usesReserved(operation)) failing.push(OP.reservedField);
     if (operation.kind <= 4) return this.#transfer(payload, index, failing);
-    return this.#resolution(payload.sender, operation, failing);
+    return this.#pendings.postOrVoid(payload.sender, operation, failing);
   }
 
   #transfer(payload: Actions, index: number, failing: number[]): number[] {
@@ -327,70 +322,7 @@ export class LedgerModel {
     const expiresAt = reference === 0 ? 0 : this.timeMs + reference;
     const parties = { payer: payload.sender, payee: account, payerSlot: payer.slot, payeeSlot: payee.slot, asset };
     const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, queued: 0 };
-    this.#keep({ ...fresh, state: PENDING, leaf: undefined });
+    this.#pendings.add(fresh);
     return failing;
   }
-
-  #keep(pending: ModelPending): void {
-    const { pendings, resolved } = this.state;
-    const isReusing = resolved.length > this.#limits.resolvedPendingsMin || pendings.length >= this.#limits.pendingsMax;
-    const at = isReusing ? (resolved.shift() as number) - 1 : pendings.length;
-    const former = pendings[at];
-    if (former !== undefined) this.#pendingAt.delete(nameOf(former));
-    pendings[at] = pending;
-    this.#pendingAt.set(nameOf(pending), at);
-    if (pending.expiresAt !== 0) this.#expiring.add(at);
-    this.#undo.push(() => {
-      this.#pendingAt.delete(nameOf(pending));
-      this.#expiring.delete(at);
-      if (former === undefined) {
-        pendings.pop();
-        return;
-      }
-      pendings[at] = former;
-      this.#pendingAt.set(nameOf(former), at);
-      resolved.unshift(at + 1);
-    });
-  }
-
-  #resolution(sender: string, { kind, account, reference, index, amount }: Operation, failing: number[]): number[] {
-    if (kind === 5 && amount === 0n) failing.push(OP.amountZero);
-    const at = this.#pendingAt.get(nameOf({ payer: account, nonce: reference, index }));
-    const pending = at === undefined ? undefined : this.state.pendings[at];
-    if (at === undefined || pending === undefined) return [...failing, OP.pendingNotFound];
-    // Once it is resolved, its payee may have closed its account: then whoever has the slot is taken for it.
-    const isPayee = this.state.accounts[pending.payeeSlot - 1]?.id === sender;
-    if (sender !== pending.payer && !isPayee) failing.push(OP.notPayerOrPayee);
-    if (kind === 6 && sender === pending.payer && !isPayee) failing.push(OP.onlyPayeeVoids);
-    if (pending.state === POSTED) failing.push(OP.pendingPosted);
-    if (pending.state === VOIDED) failing.push(OP.pendingVoided);
-    if (pending.state === EXPIRED || this.#isDue(pending)) failing.push(OP.pendingExpired);
-    if (kind === 5 && amount > pending.amount) failing.push(OP.exceedsPending);
-    if (failing.length === 0) this.#resolve(at, kind === 5 ? POSTED : VOIDED, amount);
-    return failing;
-  }
-
-  #resolve(at: number, state: number, posted: bigint): void {
-    const { pendings, resolved } = this.state;
-    const pending = pendings[at] as ModelPending;
-    const payer = this.account(pending.payer, pending.asset) as ModelAccount;
-    const payee = this.account(pending.payee, pending.asset) as ModelAccount;
-    this.#move({ payer, payee }, -pending.amount, "pending");
-    if (posted > 0n) this.#move({ payer, payee }, posted, "posted");
-    const last = resolved.at(-1) === undefined ? undefined : pendings[(resolved.at(-1) as number) - 1];
-    Object.assign(pending, { state, posted, leaf: undefined });
-    if (last !== undefined) Object.assign(last, { queued: at + 1, leaf: undefined });
-    resolved.push(at + 1);
-    this.#expiring.delete(at);
-    this.#undo.push(() => {
-      resolved.pop();
-      Object.assign(pending, { state: PENDING, posted: 0n, leaf: undefined });
-      if (last !== undefined) Object.assign(last, { queued: 0, leaf: undefined });
-      if (pending.expiresAt !== 0) this.#expiring.add(at);
-    });
-  }
-}
-
-function nameOf({ payer, nonce, index }: { readonly payer: string; readonly nonce: number; readonly index: number }): string {
-  return `${payer}/${nonce}/${index}`;
 }

@@ -1,8 +1,8 @@
-/** The list with one entry for each height (X59), and the roots of a block's events and receipts that an entry is made of. Shares no code with `ledger/`. */
+/** The receipt history in the ledger model (X59): one entry for each height, made of the roots of its events and receipts.
+ *  Shares no code with `ledger/`. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
-import { encodeMarketEvent, type MarketEvent } from "../../types/markets/market_event.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
 
 const EVENTS_DEPTH = 24;
@@ -10,25 +10,34 @@ const RECEIPTS_DEPTH = 15;
 const DEPTH = 40;
 const ZERO = new Uint8Array(32);
 
-export interface NamedReceipt extends ModelReceipt {
-  /** Of its transaction. */
-  readonly hash: string;
+/** Hashes of a block's transactions, in execution order. */
+export interface BlockHashes {
+  readonly lane: readonly string[];
+  readonly groups: readonly (readonly string[])[];
+  readonly open: readonly string[];
+}
+
+export interface BlockReceipts {
+  readonly lane: readonly ModelReceipt[];
+  /** A group that was rolled back is undefined. */
+  readonly groups: readonly (readonly ModelReceipt[] | undefined)[];
+  readonly open: readonly ModelReceipt[];
 }
 
 export class ModelHistory {
   /** Nodes by level, from the entries up. */
   readonly #levels: Uint8Array[][] = [[ZERO]];
 
-  /** The next height. */
-  add(events: readonly MarketEvent[], receipts: readonly NamedReceipt[]): void {
+  /** Appends the entry of the next height. */
+  add(events: readonly Uint8Array[], { lane, groups, open }: BlockReceipts, hashes: BlockHashes | undefined): void {
+    const leavesOf = (receipts: readonly ModelReceipt[] = [], names: readonly string[] = []): Uint8Array[] =>
+      receipts.map((receipt, at) => pair(fromHex(names[at] ?? ""), outcomeOf(receipt)));
+    const groupLeaves = groups.flatMap((group, at) => leavesOf(group, hashes?.groups[at]));
     const eventsRoot = rootOfList(
-      events.map((event) => sha256(encodeMarketEvent(event))),
+      events.map((event) => sha256(event)),
       EVENTS_DEPTH,
     );
-    const receiptsRoot = rootOfList(
-      receipts.map((receipt) => pair(fromHex(receipt.hash), outcomeOf(receipt))),
-      RECEIPTS_DEPTH,
-    );
+    const receiptsRoot = rootOfList([...leavesOf(lane, hashes?.lane), ...groupLeaves, ...leavesOf(open, hashes?.open)], RECEIPTS_DEPTH);
     const [entries = []] = this.#levels;
     let at = entries.push(pair(eventsRoot, receiptsRoot)) - 1;
     for (let level = 0; (this.#levels[level]?.length ?? 0) > 1; level++) {
@@ -46,7 +55,7 @@ export class ModelHistory {
   }
 }
 
-/** Of nodes at the bottom of a tree of this depth. */
+/** The SSZ root of a list of leaves in a tree of this depth. */
 function rootOfList(leaves: readonly Uint8Array[], depth: number): Uint8Array {
   let [level, from] = [leaves, 0];
   for (; level.length > 1; from++) {

@@ -1,6 +1,6 @@
 /** What the ledger's model keeps, record by record. Shares nothing with `ledger/`. */
 
-import type { ModelMarketLimits } from "../../modules/markets/sim/model_records.ts";
+import type { LedgerLimits } from "../../ledger/limits.ts";
 import type { ChainParameters, Genesis } from "../../types/genesis.ts";
 import {
   BUILDER_BOND_ACCOUNT,
@@ -10,16 +10,8 @@ import {
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
 
-export interface ModelLimits {
-  readonly markets: ModelMarketLimits;
-  readonly accountsMax: number;
-  readonly sendersMax: number;
-  readonly assetsMax: number;
-  readonly pendingsMax: number;
-  readonly resolvedPendingsMin: number;
-  readonly expiriesPerBlockMax: number;
-  readonly buildersMax: number;
-}
+/** The limits are inputs, so the model takes the same object as the ledger. */
+export type ModelLimits = LedgerLimits;
 
 export interface ModelReceipt {
   readonly code: number;
@@ -76,19 +68,6 @@ export interface ModelAsset {
   readonly decimals: number;
   readonly issuer: string;
   leaf: Leaf | undefined;
-}
-
-export interface ModelBuilder {
-  readonly id: string;
-  readonly recipient: string;
-  bond: bigint;
-  readonly ipv4: number;
-  readonly port: number;
-  /** Height at which it unbonded; 0: it has not. */
-  readonly unbondingAt: number;
-  /** Heights of its failures since it was boxed last. */
-  failures: readonly number[];
-  boxedUntil: number;
 }
 
 export interface ModelState {

@@ -4,7 +4,7 @@
 
 import { ByteVectorType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { fromHex, toHex } from "../../types/bytes.ts";
-import type { ModelAccount, ModelAsset, ModelBuilder, ModelPending, ModelSender } from "./ledger_model_records.ts";
+import type { ModelAccount, ModelAsset, ModelPending, ModelSender } from "./ledger_model_records.ts";
 
 /** What the root is of. Lists are in order of slots; slot 0 of each table is reserved. */
 export interface RootedState {
@@ -16,10 +16,19 @@ export interface RootedState {
   readonly pendings: readonly ModelPending[];
   readonly assets: readonly (ModelAsset | undefined)[];
   readonly resolved: readonly number[];
-  readonly builders: readonly (ModelBuilder | undefined)[];
-  /** Undefined: the chain has none. */
-  readonly markets: { readonly state: Uint8Array; readonly history: Uint8Array } | undefined;
+  /** Undefined if the chain has no receipt history. */
+  readonly history: Uint8Array | undefined;
   slotOf(id: string, asset: number): number;
+}
+
+/** A module's contribution to the fixed fields of the state root. */
+export interface RootParts {
+  /** Fields of the meta record. */
+  readonly meta?: readonly Field[];
+  /** Roots of the records in field 5, by slot. A free slot is undefined. */
+  readonly builders?: readonly (Uint8Array | undefined)[];
+  /** Field 6. */
+  readonly markets?: Uint8Array;
 }
 
 export const record: ByteVectorType = new ByteVectorType(128);
@@ -37,9 +46,8 @@ const stateType = new ContainerType({
 const NOTHING = new Uint8Array(32);
 const EMPTY_LEAF = record.hashTreeRoot(new Uint8Array(128));
 
-/** `ofMembers`: what they add to the meta record. */
-export function rootOfModel(state: RootedState, ofMembers: readonly Field[]): string {
-  const { accounts, senders, pendings, assets, resolved, builders } = state;
+export function rootOfModel(state: RootedState, parts: readonly RootParts[]): string {
+  const { accounts, senders, pendings, assets, resolved } = state;
   const { first, next } = keyOrder(accounts);
   return toHex(
     stateType.hashTreeRoot({
@@ -54,11 +62,11 @@ export function rootOfModel(state: RootedState, ofMembers: readonly Field[]): st
         [48, 4, resolved[0] ?? 0],
         [52, 4, resolved.at(-1) ?? 0],
         [56, 4, resolved.length],
-        ...ofMembers,
+        ...parts.flatMap(({ meta = [] }) => meta),
       ]),
-      builders: [EMPTY_LEAF, ...builders.map((each) => (each === undefined ? EMPTY_LEAF : builderLeaf(each)))],
-      markets: state.markets?.state ?? NOTHING,
-      history: state.markets?.history ?? NOTHING,
+      builders: [EMPTY_LEAF, ...parts.flatMap(({ builders = [] }) => builders.map((each) => each ?? EMPTY_LEAF))],
+      markets: parts.find(({ markets }) => markets !== undefined)?.markets ?? NOTHING,
+      history: state.history ?? NOTHING,
     }),
   );
 }
@@ -165,21 +173,4 @@ function assetLeaf(asset: ModelAsset, state: RootedState): Uint8Array {
   );
   asset.leaf = { context: 0, root };
   return root;
-}
-
-function builderLeaf({ id, recipient, bond, ipv4, port, unbondingAt, failures, boxedUntil }: ModelBuilder): Uint8Array {
-  const [newest, older] = failures.toReversed();
-  return record.hashTreeRoot(
-    layOut([
-      [0, 32, id],
-      [32, 32, recipient],
-      [64, 16, bond],
-      [80, 4, ipv4],
-      [84, 4, port],
-      [88, 8, unbondingAt],
-      [96, 8, older ?? 0],
-      [104, 8, newest ?? 0],
-      [112, 8, boxedUntil],
-    ]),
-  );
 }

@@ -3,8 +3,6 @@
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
-import { findMarketsError } from "../../modules/markets/sim/checks.ts";
-import type { MembersSide } from "../../modules/members/sim/module_model.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
@@ -14,6 +12,7 @@ import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
+import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.ts";
 
 /** One transaction of a final block. `payload` is undefined for the null application, whose bytes mean nothing. */
 export interface AuditedTransaction {
@@ -62,17 +61,18 @@ export interface Predictor {
   /** Root after the last block. Costs the more the longer it was not asked. */
   root(): string;
   /** Code with which the next block would refuse the transaction as a whole; 0: none. */
-  judge(given: TransactionPayload | Pick<ModelSealed, "envelope"> | undefined): number;
+  validate(given: TransactionPayload | Pick<ModelSealed, "envelope"> | undefined): number;
   /** The model behind it, where there is one. */
   readonly model: LedgerModel | undefined;
 }
 
-export function createPredictor(genesis: Genesis, chainId: ChainId, members: MembersSide | undefined): Predictor {
+export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
+  const { chainId } = run.cluster;
   if (genesis.application === "null") return nullPredictor(chainId);
-  return ledgerPredictor(new LedgerModel(genesis, chainId, LEDGER_LIMITS), members);
+  return ledgerPredictor(new LedgerModel({ genesis, chainId, limits: LEDGER_LIMITS, modules, run }));
 }
 
-function ledgerPredictor(model: LedgerModel, members: MembersSide | undefined): Predictor {
+function ledgerPredictor(model: LedgerModel): Predictor {
   return {
     model,
     get height() {
@@ -91,8 +91,10 @@ function ledgerPredictor(model: LedgerModel, members: MembersSide | undefined): 
       const receiptsOf = (some: readonly AuditedTransaction[]) => some.map(({ hash }) => receipts.get(hash) as ModelReceipt);
       function complete(ran: readonly ModelReceipt[]): readonly ModelReceipt[] {
         const run = ran.values();
-        const paid = open.map(({ isKeygen }) => (isKeygen === true ? KEYGEN_RECEIPT : (run.next().value as ModelReceipt)));
-        const all = members?.execute({ header, transactions: open }, paid) ?? paid;
+        let all: readonly ModelReceipt[] = open.map(({ isKeygen }) =>
+          isKeygen === true ? KEYGEN_RECEIPT : (run.next().value as ModelReceipt),
+        );
+        for (const each of model.modules) all = each.completeReceipts?.({ header, transactions: open }, all) ?? all;
         for (const [at, { hash }] of open.entries()) receipts.set(hash, all[at] as ModelReceipt);
         return receiptsOf(inLedger);
       }
@@ -100,16 +102,16 @@ function ledgerPredictor(model: LedgerModel, members: MembersSide | undefined): 
       const hashes = { lane: hashesOf(inLane), groups: bundle.map((group) => group.hashes), open: hashesOf(inLedger) };
       const ran = model.execute({ ...header, payloads, sealed, built, bundle: groups, hashes, complete });
       for (const [at, { hash }] of inLane.entries()) receipts.set(hash, ran[at] as ModelReceipt);
-      const flaw = findMarketsError(model);
+      const flaw = firstDefined(model.modules, (each) => each.findError?.());
       return {
         receipts: receiptsOf(inBlock),
         groups: model.groups,
-        paid: built === undefined ? 0n : model.paid,
+        paid: model.paid,
         flaw: flaw && `At height ${header.height}, ${flaw}.`,
       };
     },
-    root: () => model.root(members?.fields()),
-    judge: (given) => (given === undefined ? 0 : model.judge(given)),
+    root: () => model.root(),
+    validate: (given) => (given === undefined ? 0 : model.validate(given)),
   };
 }
 
@@ -134,6 +136,6 @@ function nullPredictor(chainId: ChainId): Predictor {
       return { receipts: transactions.map(() => NULL_RECEIPT), groups: [], paid: 0n, flaw: undefined };
     },
     root: () => toHex(root),
-    judge: () => 0,
+    validate: () => 0,
   };
 }

@@ -2,11 +2,8 @@
  *  If receipts are true, nobody but an issuer is ever overdrawn, nothing is posted that is not pending, and the supply of an asset
  *  changes by its issuer alone. Knows nothing of result codes but success, and nothing of the model. */
 
-import { createMarketMoney, type MarketMoney } from "../../modules/markets/sim/receipt_rules.ts";
-import { isMemberRequest } from "../../modules/members/sim/requests.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import {
   BUILDER_BOND_ACCOUNT,
@@ -18,6 +15,7 @@ import {
 } from "../../types/transactions/transaction.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
+import { firstDefined, type ModelHooks, type ReceiptBank, type ReceiptRules, type Transfer } from "./module_model.ts";
 import type { AuditedBlock } from "./predictors.ts";
 
 /** The fee was charged and operations ran. */
@@ -26,11 +24,6 @@ const CODES_WITH_FEE: readonly number[] = [0, 110];
 const FAILED_CODES: readonly number[] = [111, 112, 113, 114, 115, 116];
 /** Refused before the nonce was used. */
 const CODES_WITHOUT_NONCE: readonly number[] = [101, 102, 103, 104, 105, 106, 107];
-
-interface Bond {
-  amount: bigint;
-  recipient: string;
-}
 
 interface Balance {
   posted: bigint;
@@ -55,8 +48,8 @@ export interface ReceiptLedger {
   supply(asset: number): bigint;
 }
 
-export function createReceiptLedger(genesis: Genesis): ReceiptLedger {
-  return new Receipts(genesis);
+export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHooks[]): ReceiptLedger {
+  return new Receipts(genesis, modules);
 }
 
 /** Where the model is out of balance, in itself or against the balances that receipts lead to. Both stand at the same height. */
@@ -86,7 +79,6 @@ class Receipts implements ReceiptLedger {
   readonly #issuers = new Map<number, string>();
   readonly #supplies = new Map<number, bigint>();
   readonly #open = new Map<string, Open>();
-  readonly #bonds = new Map<string, Bond>();
   /** Who laid down the deposit of an account, by asset and account; and who has used a nonce, open or not. */
   readonly #depositors = new Map<string, string>();
   readonly #senders = new Set<string>();
@@ -94,17 +86,20 @@ class Receipts implements ReceiptLedger {
   readonly #credits = new Map<string, bigint>();
   /** Who has an account in the fee asset, as far as that decides who takes a fee. */
   readonly #holders = new Set<string>([FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT]);
-  readonly #markets: MarketMoney | undefined;
-  /** Of the block at hand. */
+  readonly #rules: readonly ReceiptRules[];
+  /** Takes the fees of the current block's open lane. */
   #collector: string = FEE_ACCOUNT;
-  /** Of its builder. */
-  #recipient = "";
   height = 0;
 
-  constructor(genesis: Genesis) {
+  constructor(genesis: Genesis, modules: readonly ModelHooks[]) {
     const { assets, balances, parameters, validators } = genesis;
     this.#parameters = parameters;
-    this.#markets = createMarketMoney(genesis);
+    const bank: ReceiptBank = {
+      move: (transfer) => this.#move(transfer),
+      hasFeeAccount: (id) => this.#holders.has(id),
+      creditsOf: (id) => this.#credits.get(id) ?? 0n,
+    };
+    this.#rules = modules.flatMap((each) => each.createReceiptRules?.(genesis, bank) ?? []);
     for (const { asset, issuer } of assets) this.#issuers.set(asset, issuer);
     for (const { ed25519PublicKey } of validators) this.#holders.add(ed25519PublicKey);
     for (const { account, asset } of balances) this.#hold(account, asset);
@@ -135,9 +130,9 @@ class Receipts implements ReceiptLedger {
     const { header, transactions } = block;
     assert(header.height === this.height + 1, "receipts are taken in order of height");
     this.height = header.height;
-    this.#collector = FEE_ACCOUNT;
     for (const [name, open] of this.#open) if (open.expiresAtMs !== 0 && open.expiresAtMs <= header.timeMs) this.#close(name, open, 0n);
-    const unpaid = block.built === undefined ? undefined : this.#settle(block.built);
+    const unpaid = firstDefined(this.#rules, (rules) => rules.beginBlock?.(block.built));
+    this.#collector = firstDefined(this.#rules, (rules) => rules.feeRecipient?.()) ?? FEE_ACCOUNT;
     if (unpaid !== undefined) return `At height ${header.height}: ${unpaid}`;
     for (const [index, { sealed, hash }] of transactions.entries()) {
       if (sealed === undefined) continue;
@@ -151,7 +146,7 @@ class Receipts implements ReceiptLedger {
       const wrong = this.#content(sealed, receipt, header.timeMs);
       if (wrong !== undefined) return `Transaction ${hash} at height ${header.height}: ${wrong}`;
     }
-    const creditsBefore = this.#credits.get(this.#recipient) ?? 0n;
+    for (const rules of this.#rules) rules.beginOpenLane?.();
     const opened = this.#bundle(block, bundleReceipts);
     if (opened !== undefined) return opened;
     for (const [index, { payload, hash }] of transactions.entries()) {
@@ -161,14 +156,7 @@ class Receipts implements ReceiptLedger {
       const error = this.#transaction(payload, receipt, header.timeMs);
       if (error !== undefined) return `Transaction ${hash} at height ${header.height}: ${error}`;
     }
-    return block.built && this.#share(block.built, (this.#credits.get(this.#recipient) ?? 0n) - creditsBefore);
-  }
-
-  /** The part of what has come in for the recipient that the builder promised. */
-  #share({ builder, proposer, share }: BuiltBlock, brought: bigint): string | undefined {
-    if (share === undefined || brought <= 0n) return undefined;
-    const amount = brought < share.gain ? (share.amount * brought) / share.gain : share.amount;
-    return this.#pay({ builder, proposer, value: amount });
+    return firstDefined(this.#rules, (rules) => rules.endBlock?.(block.built));
   }
 
   /** Receipts of bundles claim success of what stands in a group; that a group is there as a whole is outcomes' business. */
@@ -185,21 +173,6 @@ class Receipts implements ReceiptLedger {
       if (error !== undefined) return `${where}: ${error}`;
     }
     return undefined;
-  }
-
-  /** What a built block owes, and who takes its fees. That accounts have room for what they are due is taken for granted here. */
-  #settle(built: BuiltBlock): string | undefined {
-    this.#recipient = this.#bonds.get(built.builder)?.recipient ?? "";
-    if (this.#holders.has(this.#recipient)) this.#collector = this.#recipient;
-    return this.#pay(built);
-  }
-
-  #pay({ builder, value, proposer }: Pick<BuiltBlock, "builder" | "value" | "proposer">): string | undefined {
-    const bond = this.#bonds.get(builder);
-    if (bond === undefined || bond.amount < value) return `builder ${builder} owes ${value}, which its bond does not cover`;
-    if (!this.#holders.has(proposer)) return undefined;
-    bond.amount -= value;
-    return this.#move({ payer: BUILDER_BOND_ACCOUNT, payee: proposer, asset: this.#parameters.feeAsset, amount: value });
   }
 
   #hold(account: string, asset: number): void {
@@ -227,7 +200,7 @@ class Receipts implements ReceiptLedger {
     const unpaid =
       this.#move({ payer: sender, payee: FEE_ACCOUNT, asset: feeAsset, amount: kept }) ??
       this.#move({ payer: sender, payee, asset: feeAsset, amount: fee - kept });
-    return unpaid ?? (isMemberRequest(payload) ? undefined : this.#operations(payload, receipt, timeMs));
+    return unpaid ?? this.#operations(payload, receipt, timeMs);
   }
 
   #operations({ sender, nonce, operations }: Actions, receipt: TransactionReceipt, timeMs: number): string | undefined {
@@ -267,16 +240,6 @@ class Receipts implements ReceiptLedger {
         if (amount > open.amount) return `${amount} was posted of ${open.amount} that were pending`;
         return this.#close(pending, open, kind === OPERATION_KINDS.post ? amount : 0n);
       }
-      case OPERATION_KINDS.builderRegister:
-        this.#bonds.set(sender, { amount: (this.#bonds.get(sender)?.amount ?? 0n) + amount, recipient: account });
-        return this.#move({ payer: sender, payee: BUILDER_BOND_ACCOUNT, asset: this.#parameters.feeAsset, amount });
-      case OPERATION_KINDS.builderUnbond:
-        return this.#bonds.has(sender) ? undefined : "its sender is no builder";
-      case OPERATION_KINDS.builderWithdraw: {
-        const bond = this.#bonds.get(sender)?.amount ?? 0n;
-        this.#bonds.delete(sender);
-        return this.#move({ payer: BUILDER_BOND_ACCOUNT, payee: sender, asset: this.#parameters.feeAsset, amount: bond });
-      }
       case OPERATION_KINDS.closeAccount: {
         const { posted, reserved } = this.balance(sender, asset);
         if (reserved !== 0n || sender === this.#issuers.get(asset)) return `the account of ${sender} in asset ${asset} cannot be closed`;
@@ -289,9 +252,8 @@ class Receipts implements ReceiptLedger {
         this.#issuers.delete(asset);
         return this.#giveBack({ account: sender, asset, amount: this.#assetDeposit });
       default: {
-        const moved = this.#markets?.moneyOf(operation, sender);
-        if (moved === undefined) return `kind ${kind} has no meaning`;
-        return moved === "none" ? undefined : this.#move(moved);
+        const rules = this.#rules.find((each) => each.owns(operation));
+        return rules === undefined ? `kind ${kind} has no meaning` : rules.apply(operation, sender);
       }
     }
   }
@@ -337,8 +299,7 @@ class Receipts implements ReceiptLedger {
     return posted === 0n ? undefined : this.#move({ ...open, amount: posted });
   }
 
-  #move(moved: { readonly payer: string; readonly payee: string; readonly asset: number; readonly amount: bigint }): string | undefined {
-    const { payer, payee, asset, amount } = moved;
+  #move({ payer, payee, asset, amount }: Transfer): string | undefined {
     this.balance(payer, asset).posted -= amount;
     this.balance(payee, asset).posted += amount;
     if (asset === this.#parameters.feeAsset) this.#credits.set(payee, (this.#credits.get(payee) ?? 0n) + amount);

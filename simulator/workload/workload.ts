@@ -3,16 +3,15 @@
  *  followed until it is final, refused for good or expired. Never predicts an outcome and never reads a clock. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { startMarketTraffic } from "../../modules/markets/sim/traffic.ts";
-import { type KeyChangeOf, startMemberTraffic } from "../../modules/members/sim/traffic.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
-import { type MemberChange, type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
+import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
+import type { KeyChangeOf, TrafficHooks } from "./module_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";
@@ -27,8 +26,8 @@ export interface Workload {
   readonly nextDueUs: number | undefined;
   /** Nothing new will come, and every transaction has its outcome. */
   readonly isSettled: boolean;
-  /** Changes of the validator set that were asked for and are still due. */
-  readonly owedChanges: readonly MemberChange[];
+  /** What the modules' clients still wait for. */
+  readonly outstanding: readonly string[];
   /** Transactions without an outcome. */
   readonly openCount: number;
   /** What clients hand to validators now, in order. */
@@ -45,6 +44,7 @@ export interface WorkloadOptions {
   readonly chainId: ChainId;
   readonly stream: Stream;
   readonly ed25519: Ed25519Keys;
+  readonly modules: readonly TrafficHooks[];
   /** Needed where the scenario seals. */
   readonly sealing?: SealingParts;
   /** Needed where the validator set changes. */
@@ -103,11 +103,11 @@ export function createWorkload(options: WorkloadOptions): Workload {
   if (isBusy) schedule(stream.between(1, meanUsOf(perSecond)));
   const sealed = startSealedTraffic(options, traffic, () => endsAtUs);
   registerBuilders(options, traffic);
-  const hearTrade = startMarketTraffic(scenario, { traffic, sealed, endsAtUs: () => endsAtUs });
-  const members = scenario.members && options.keyChangeOf && startMemberTraffic(scenario, traffic, options.keyChangeOf, options.addressOf);
+  const context = { ...options, traffic, sealed, endsAtUs: () => endsAtUs };
+  const moduleTraffic = options.modules.flatMap((each) => each.startTraffic?.(context) ?? []);
   return {
-    get owedChanges() {
-      return members?.owed ?? [];
+    get outstanding() {
+      return moduleTraffic.flatMap((each) => each.outstanding?.() ?? []);
     },
     get nextDueUs() {
       return simulatedClient.nextDueUs;
@@ -126,8 +126,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
     observe(fact) {
       if (sealed !== undefined && fact.type === "keyLive" && !byzantineValidators.has(fact.validator)) sealed.key = fact.key;
       simulatedClient.observe(fact);
-      hearTrade?.(fact);
-      members?.observe(fact);
+      for (const each of moduleTraffic) each.observe?.(fact);
     },
   };
 }

@@ -13,13 +13,13 @@ import { createRecordedFirstChecker } from "../../simulator/checks/recorded_firs
 import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
 import { createSignedOnceChecker } from "../../simulator/checks/signed_once.ts";
 import type { World } from "../../simulator/cluster/world.ts";
-import { runScenario } from "../../simulator/run.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Observer } from "../../simulator/trace/facts.ts";
 import { View } from "../../types/ids.ts";
 import { type Cluster, type ClusterNode, createCluster, keepBusy } from "../support/cluster.ts";
 import { createPrng, type Prng } from "../support/prng.ts";
+import { runScenario } from "../support/simulator.ts";
 
 const SHAPES: readonly (readonly number[])[] = [[1, 1, 1, 1], [1, 1, 1, 1, 1, 1, 1], [3, 1, 2, 1, 1], [1]];
 /** The most Byzantine weight that each shape bears. */

@@ -11,7 +11,6 @@ import { describeIssues } from "../../node/config/json_file.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { decodeText } from "../../node/config/text_file.ts";
 import { transactionFromJson } from "../../node/rpc/routes/transaction_json.ts";
-import { listLibrary } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { readScenario, type ScenarioFormat } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
@@ -20,6 +19,7 @@ import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { toJson } from "../conformance/golden.ts";
 import * as samples from "../conformance/samples.ts";
+import { listLibrary } from "../support/simulator.ts";
 import { type Check, roundTrip, type Target, textTarget } from "./target.ts";
 
 export const GENESIS_FILES = [

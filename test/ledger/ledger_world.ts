@@ -30,6 +30,7 @@ import {
 } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { LedgerModel, type ModelSealed } from "../support/ledger_model.ts";
+import { modules } from "../support/simulator.ts";
 
 export const ZERO_ACCOUNT = "0".repeat(64) as AccountId;
 export const FEE_ASSET = 7;
@@ -184,7 +185,7 @@ export class LedgerWorld {
     this.limits = options.limits ?? TEST_LIMITS;
     this.chainId = chainIdOf(this.genesis);
     this.ledger = createLedgerWithLimits({ genesis: this.genesis, chainId: this.chainId, hasher: options.hasher }, this.limits);
-    this.model = new LedgerModel(this.genesis, this.chainId, this.limits);
+    this.model = new LedgerModel({ genesis: this.genesis, chainId: this.chainId, limits: this.limits, modules });
   }
 
   payload(sender: AccountId, operations: readonly Operation[], overrides: Partial<TransactionPayload> = {}): TransactionPayload {

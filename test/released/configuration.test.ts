@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { listLibrary } from "../../simulator/scenario/library.ts";
+import { listLibrary } from "../support/simulator.ts";
 import { unpack } from "./archive.ts";
 import { differences, missingNames } from "./comparison.ts";
 import { KINDS, type Kind, readExamples } from "./configuration_surface.ts";

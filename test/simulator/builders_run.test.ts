@@ -1,10 +1,10 @@
 /** Whole runs with builders: what they build, that they cost nobody a view, and that blocks keep coming at the pace of a chain that has none. */
 
 import t from "tap";
-import { runScenario } from "../../simulator/run.ts";
 import { type ScenarioBuilder, scenario } from "../../simulator/scenario/build.ts";
 import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
+import { runScenario } from "../support/simulator.ts";
 
 const VALIDATORS = 4;
 /** Validators are 0 to 3; the first builder is node 4. */

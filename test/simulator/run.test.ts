@@ -4,12 +4,12 @@ import t from "tap";
 import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
-import { runScenario, ScenarioError } from "../../simulator/run.ts";
+import { ScenarioError } from "../../simulator/run.ts";
 import { on, scenario } from "../../simulator/scenario/build.ts";
-import { readCorpusScenario } from "../../simulator/scenario/corpus.ts";
 import { expandSeed } from "../../simulator/scenario/expand.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
+import { readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 /** Seeds whose hashes are compared between processes: clusters of several sizes, with Byzantine validators and without. */
 const SEEDS = [3, 8, 11];

@@ -3,11 +3,11 @@
 
 import t from "tap";
 import { realise } from "../../simulator/realise.ts";
-import { runScenario } from "../../simulator/run.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import type { Fault, Scenario } from "../../simulator/scenario/manifest.ts";
 import { countActions, shrink } from "../../simulator/shrink.ts";
 import { withoutValidator } from "../../simulator/shrink_validators.ts";
+import { modules, runScenario } from "../support/simulator.ts";
 
 const ALL = [0, 1, 2, 3];
 const TROUBLE = { from: ALL, to: ALL, kinds: [], loss: 0.2, duplicate: 0.1, reorder: 0.1, reorderMs: 20, extraDelayMs: [0, 10] } as const;
@@ -33,7 +33,7 @@ t.test("shrink: one crash and one partition of twenty are to blame, those two ar
     holds(({ action }) => action.type === "crash"),
     holds(({ action, when }) => action.type === "partition" && when.on === "time" && when.atMs === 350),
   );
-  const shrunk = shrink(busy(), { invariant: "agreement", signatures: "fast", isTimeOver: never, run });
+  const shrunk = shrink(busy(), { modules, invariant: "agreement", signatures: "fast", isTimeOver: never, run });
   t.equal(countActions(shrunk.scenario), 2);
   t.same(shrunk.scenario.faults.map(({ action }) => action.type).sort(), ["crash", "partition"]);
   t.same(shrunk.scenario.byzantine, []);
@@ -41,10 +41,10 @@ t.test("shrink: one crash and one partition of twenty are to blame, those two ar
 });
 
 t.test("shrink: a act of a Byzantine validator in one view is to blame, only that view is left", async (t) => {
-  const acted = realise(busy(), "fast").byzantine[0]?.views ?? [];
+  const acted = realise(busy(), { modules }).byzantine[0]?.views ?? [];
   const view = acted[Math.floor(acted.length / 2)] as number;
   const run = failing(({ byzantine }) => byzantine.some(({ views }) => views === undefined || views.includes(view)));
-  const shrunk = shrink(busy(), { invariant: "agreement", signatures: "fast", isTimeOver: never, run });
+  const shrunk = shrink(busy(), { modules, invariant: "agreement", signatures: "fast", isTimeOver: never, run });
   t.same(
     shrunk.scenario.byzantine.map(({ views }) => views),
     [[view]],
@@ -53,7 +53,7 @@ t.test("shrink: a act of a Byzantine validator in one view is to blame, only tha
 });
 
 t.test("shrink: the time is over, the scenario stays as it was", async (t) => {
-  const shrunk = shrink(busy(), { invariant: "agreement", signatures: "fast", isTimeOver: () => true, run: failing() });
+  const shrunk = shrink(busy(), { modules, invariant: "agreement", signatures: "fast", isTimeOver: () => true, run: failing() });
   t.equal(shrunk.isMinimal, false);
   t.equal(shrunk.runs, 0);
 });
@@ -63,12 +63,12 @@ t.test("shrink: a candidate that cannot be run, counts as one that does not fail
     if (candidate.faults.length < 22) throw new Error("no quorum");
     return { violation };
   };
-  t.ok(countActions(shrink(busy(), { invariant: "agreement", signatures: "fast", isTimeOver: never, run }).scenario) >= 22);
+  t.ok(countActions(shrink(busy(), { modules, invariant: "agreement", signatures: "fast", isTimeOver: never, run }).scenario) >= 22);
 });
 
 t.test("realise: a run with its chances written down, ends in the same chain", async (t) => {
   const original = busy();
-  const realised = realise(original, "fast");
+  const realised = realise(original, { modules });
   t.ok(realised.faults.some(({ action }) => action.type === "message"));
   t.notOk(realised.faults.some(({ action }) => action.type === "link"));
   t.ok((realised.byzantine[0]?.views?.length ?? 0) > 0);

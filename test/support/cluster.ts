@@ -8,7 +8,7 @@ import { createSimulatedCluster, type SimulatedCluster } from "../../simulator/c
 import type { SimulatedDisk } from "../../simulator/cluster/disk.ts";
 import type { Passing } from "../../simulator/cluster/hooks.ts";
 import { signProposal, signVote } from "../../simulator/cluster/signing.ts";
-import { createWorld, type World } from "../../simulator/cluster/world.ts";
+import type { World } from "../../simulator/cluster/world.ts";
 import { type ScenarioOptions, scenario } from "../../simulator/scenario/build.ts";
 import type { Observer } from "../../simulator/trace/facts.ts";
 import type { Application } from "../../types/application.ts";
@@ -20,6 +20,7 @@ import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import { payloadOf } from "./chain.ts";
+import { createWorld } from "./simulator.ts";
 
 export const TEST_CONFIG: ReplicaConfig = {
   consensus: { deltaMsMin: 50, deltaMsMax: 2_000, heartbeatMs: 1_000, proposeDelayMs: 0, resendMs: 300, commonHeightsApart: 4_096 },

@@ -5,9 +5,10 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { ChaosOptions } from "./options.ts";
+import type { ChaosRunOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
 import type { ProcessScenario } from "./process_scenarios/scenario.ts";
@@ -32,7 +33,7 @@ const MINUTE_MS = 60_000;
 const SEEDS = 2 ** 32;
 
 /** Throws CommandFailure "usage" where one cannot be read, or not be run by the driver. */
-export function readCases(options: ChaosOptions): readonly Case[] {
+export function readCases(options: ChaosRunOptions): readonly Case[] {
   if (options.soak !== undefined) return [soakCase(options, options.soak)];
   const cases = options.scenarios.map((name) => scriptedCase(name, options) ?? readCase(name, options));
   if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.story.takesCheckout)) {
@@ -47,14 +48,14 @@ export function readCases(options: ChaosOptions): readonly Case[] {
   return cases;
 }
 
-export function readScenario(name: string): Scenario {
-  const read = findScenario(name);
+export function readScenario(name: string, modules: readonly SimulatedModule[]): Scenario {
+  const read = findScenario(name, modules);
   if (!read.ok) throw new CommandFailure("usage", [`${name} is no scenario:`, ...read.mistakes].join("\n  "));
   return read.scenario;
 }
 
 /** Undefined: no drill of processes has this name. */
-function scriptedCase(name: string, options: ChaosOptions): ProcessScenarioCase | undefined {
+function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCase | undefined {
   const story = PROCESS_SCENARIOS.find((each) => each.name === name);
   if (story === undefined) return undefined;
   const { driver, checkout } = options;
@@ -70,16 +71,23 @@ function scriptedCase(name: string, options: ChaosOptions): ProcessScenarioCase 
   return { type: "story", ...own, story, checkout: checkout === undefined ? undefined : resolve(checkout) };
 }
 
-function readCase(name: string, options: ChaosOptions): ScenarioCase {
-  const read = readScenario(name);
+function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
+  const read = readScenario(name, options.modules);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
   const replayCommand = commandOf([`--scenario ${quoted(name)}`], options.seed, options);
-  return { type: "scenario", name, purpose: purposeIn(name), scenario, plan: planProcesses(scenario), replayCommand };
+  return {
+    type: "scenario",
+    name,
+    purpose: purposeIn(name, options.modules),
+    scenario,
+    plan: planProcesses(scenario, options.modules),
+    replayCommand,
+  };
 }
 
-function soakCase(options: ChaosOptions, { minutes, validators }: NonNullable<ChaosOptions["soak"]>): ScenarioCase {
+function soakCase(options: ChaosRunOptions, { minutes, validators }: NonNullable<ChaosRunOptions["soak"]>): ScenarioCase {
   const seed = options.seed ?? randomInt(SEEDS);
-  const scenarios = options.scenarios.map(readScenario);
+  const scenarios = options.scenarios.map((name) => readScenario(name, options.modules));
   const mismatch = clusterMismatch(scenarios);
   if (mismatch !== undefined) throw new CommandFailure("usage", mismatch);
   if (options.driver === "process") requirePlans(options.scenarios.map((name) => readCase(name, options)));
@@ -91,7 +99,7 @@ function soakCase(options: ChaosOptions, { minutes, validators }: NonNullable<Ch
     name: scenario.name,
     purpose: `${scenario.faults.length} faults in ${minutes} minutes on one cluster, and after each of them the chain goes on.`,
     scenario,
-    plan: planProcesses(scenario),
+    plan: planProcesses(scenario, options.modules),
     replayCommand: commandOf(words, seed, options),
   };
 }
@@ -105,7 +113,7 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
 }
 
 /** Simulated runs are the same each time; real ones have the same faults at the same times. */
-function commandOf(words: readonly string[], seed: number | undefined, { driver, runtime }: ChaosOptions): string {
+function commandOf(words: readonly string[], seed: number | undefined, { driver, runtime }: ChaosRunOptions): string {
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
   return ["npm run chaos --", ...words, ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
 }

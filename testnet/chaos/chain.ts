@@ -2,14 +2,14 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import { builderKeysOf, chainParametersOf, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
+import { builderKeysOf, chainParametersOf, type GenesisHooks, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
 import type { GivenBuilder, GivenChain } from "../network_files.ts";
 import { firstWeightsOf } from "./present_set.ts";
 
 export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 
-export function chainOf(scenario: Scenario): GivenChain {
-  const owned = workloadGenesis({ scenario, ed25519: ED25519 });
+export function chainOf(scenario: Scenario, modules: readonly GenesisHooks[]): GivenChain {
+  const owned = workloadGenesis({ scenario, ed25519: ED25519, modules });
   const seeds = builderKeysOf(scenario);
   const builders = (scenario.builders ?? []).map(({ strategy }, index): GivenBuilder => {
     const bidsUnheld = strategy === "unheldTails";

@@ -3,9 +3,9 @@
 
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
-import { readMemberRequest } from "../../modules/members/sim/requests.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import type { MemberChange, Scenario } from "../../simulator/scenario/manifest.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
@@ -34,14 +34,15 @@ export interface Clients {
   readonly isSettled: boolean;
   /** Transactions without an outcome. */
   readonly openCount: number;
-  /** Changes of the validator set that were asked for and are still due. */
-  readonly owedChanges: readonly MemberChange[];
+  /** What the modules' clients still wait for. */
+  readonly outstanding: readonly string[];
   stop(): void;
 }
 
 export interface ClientsOptions {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
+  readonly modules: readonly SimulatedModule[];
   /** Where clients tell what they have sealed. */
   readonly truths: SealedTruths;
   /** Validators that serve now. */
@@ -72,6 +73,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     chainId: chainIdOf(genesis),
     stream: createStream(scenario.seed, "workload"),
     ed25519: ED25519,
+    modules: options.modules,
     sealing: { suite: await loadSealingSuite(), liar: createLyingSealer(nobleGroup), truths },
     ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
@@ -83,7 +85,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   const hear = (fact: Fact): void => workload.observe({ ...fact, atUs: fact.atUs - startUs });
 
   async function submit({ client, validator, bytes }: Submission): Promise<void> {
-    const hash = hashOf(bytes, scenario.application);
+    const hash = hashOf(bytes, options);
     tell({ type: "submitted", atUs: nowUs(), validator, client, bytes, hash });
     const target = options.serving().find((each) => each.validator === validator);
     const refusal = target === undefined ? UNREACHABLE : await post(target.rpc, bytes);
@@ -129,8 +131,8 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get openCount() {
       return workload.openCount;
     },
-    get owedChanges() {
-      return workload.owedChanges;
+    get outstanding() {
+      return workload.outstanding;
     },
     stop() {
       clearInterval(timer);
@@ -140,10 +142,11 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
 }
 
 /** Undefined: no validator can read it. */
-function hashOf(bytes: Uint8Array, application: Scenario["application"]): TransactionHash | undefined {
+function hashOf(bytes: Uint8Array, { scenario, modules }: ClientsOptions): TransactionHash | undefined {
   if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
   const isRead =
-    application === "null" ||
-    (isEnvelope(bytes) ? readEnvelope(bytes) : (readTransaction(bytes) ?? readMemberRequest(bytes))) !== undefined;
+    scenario.application === "null" ||
+    (isEnvelope(bytes) ? readEnvelope(bytes) : readTransaction(bytes)) !== undefined ||
+    modules.some((each) => each.readTransaction?.(bytes, scenario) !== undefined);
   return isRead ? hashTransaction(bytes) : undefined;
 }

@@ -4,10 +4,11 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
 import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readCases, readScenario } from "./cases.ts";
-import { type ChaosOptions, DRIVERS, type DriverName } from "./options.ts";
+import { type ChaosRunOptions, DRIVERS, type DriverName } from "./options.ts";
 import { planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
 import { renderChaosPage } from "./report/page.ts";
@@ -18,7 +19,7 @@ import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
 const SOAK_LINE_EVERY_MS = 10_000;
 
 /** Resolves to the exit code. Throws CommandFailure "usage" before anything starts when a scenario cannot be read, or not be run by the driver. */
-export async function runChaos(options: ChaosOptions, endings: Endings): Promise<number> {
+export async function runChaos(options: ChaosRunOptions, endings: Endings): Promise<number> {
   const { driver, junitFile, reportFile } = options;
   const output = createOutput({
     ...{ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() },
@@ -51,10 +52,10 @@ export async function runChaos(options: ChaosOptions, endings: Endings): Promise
 }
 
 /** All scenarios with what each proves. */
-export function listScenarios(json: boolean): void {
+export function listScenarios(json: boolean, modules: readonly SimulatedModule[]): void {
   const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const scenarios = listLibrary().map(({ name, purpose }) => {
-    const isForBoth = planProcesses(readScenario(name)).ok;
+  const scenarios = listLibrary(modules).map(({ name, purpose }) => {
+    const isForBoth = planProcesses(readScenario(name, modules), modules).ok;
     return { name, drivers: isForBoth ? DRIVERS : (["simulated"] as const), purpose };
   });
   const stories = PROCESS_SCENARIOS.map(({ name, purpose }) => ({ name, drivers: ["process"] as const, purpose }));

@@ -3,12 +3,12 @@
 import { join } from "node:path";
 import * as z from "zod";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import type { KeyChangeOf } from "../../modules/members/sim/traffic.ts";
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import type { KeyChangeOf } from "../../simulator/workload/module_traffic.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { ChainId, StoreId } from "../../types/ids.ts";

@@ -3,6 +3,7 @@
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
@@ -21,6 +22,11 @@ export interface ChaosOptions {
   readonly junitFile: string | undefined;
   readonly reportFile: string | undefined;
   readonly json: boolean;
+}
+
+/** What the command line asks for, with the loaded module list. */
+export interface ChaosRunOptions extends ChaosOptions {
+  readonly modules: readonly SimulatedModule[];
 }
 
 export type ParsedChaosOptions =

@@ -6,6 +6,7 @@
 import { stallGraceMs } from "../../simulator/checks/stall.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
+import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
 import type { ChaosRun } from "../control/live_testnet.ts";
 import { chainOf } from "./chain.ts";
 import { kindOf } from "./kinds/all.ts";
@@ -47,7 +48,7 @@ export type PlanResult =
   /** One line for each thing that cannot be done, as `path: why`. */
   | { readonly ok: false; readonly obstacles: readonly string[] };
 
-export function planProcesses(scenario: Scenario): PlanResult {
+export function planProcesses(scenario: Scenario, modules: readonly GenesisHooks[]): PlanResult {
   const { weights, protocol, phases, application, seed } = scenario;
   const faults = scenario.faults.map(plannedFault);
   const obstacles = [
@@ -59,7 +60,7 @@ export function planProcesses(scenario: Scenario): PlanResult {
   const planned = faults.filter((fault) => typeof fault !== "string");
   const watches = planned.flatMap(({ index, when }) => (when.on === "time" ? [] : [{ fault: index, when }]));
   const begin = PARTS.flatMap((part) => part.setup?.(scenario) ?? []);
-  const drill: ChaosRun = { timing: protocol, chain: chainOf(scenario), late: [], begin, watches, seed };
+  const drill: ChaosRun = { timing: protocol, chain: chainOf(scenario, modules), late: [], begin, watches, seed };
   const plan: ProcessPlan = {
     scenario,
     validators: weights.length,

@@ -7,6 +7,7 @@ import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
@@ -34,6 +35,7 @@ export interface ProcessRunOptions {
   /** Other terminals find the testnet under this name. */
   readonly name: string;
   readonly plan: ProcessPlan;
+  readonly modules: readonly SimulatedModule[];
   /** What happens in place of the plan's faults. */
   readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
   readonly runtime: RuntimeChoice;
@@ -91,7 +93,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
         output.event({ type: "epoch", ...change });
       },
     });
-    const about = { genesis, scenario, members, truths: createSealedTruths() };
+    const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
     const conduct = await createConduct({ ...about, directories });
     const reader = createFactReader(directories.slice(0, validators), { types: CLIENT_FACTS, removesFiles: false });
     clients = await createClients({
@@ -214,7 +216,7 @@ function findOwed({ clients, present, plan }: ChaosRunContext): readonly Finding
   const late = `${plan.settleMsMax} ms after the heal`;
   const finding = (invariant: Finding["invariant"], detail: string): Finding => ({ invariant, kind: "liveness", validators: [], detail });
   return [
-    ...clients.owedChanges.map(({ type, validator }) => finding("progress", `The ${type} of member ${validator} is still due ${late}.`)),
+    ...clients.outstanding.map((what) => finding("progress", `The ${what} is still due ${late}.`)),
     ...(present.hasFinalized ? [] : [finding("progress", `The newest validator set has made no block final ${late}.`)]),
     ...(clients.openCount === 0 ? [] : [finding("everyTransactionAnswered", `${clients.openCount} transactions have no outcome ${late}.`)]),
   ];

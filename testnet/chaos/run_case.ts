@@ -4,6 +4,7 @@ import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { INVARIANTS } from "../../simulator/checks/checker.ts";
+import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { ScenarioError } from "../../simulator/run.ts";
 import { assert } from "../../types/assert.ts";
@@ -11,7 +12,7 @@ import type { Finding } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
-import type { ChaosOptions } from "./options.ts";
+import type { ChaosRunOptions } from "./options.ts";
 import { type ProcessRunOptions, type ProcessRunResult, runProcesses } from "./process_run.ts";
 import { runMixedReleases } from "./process_scenarios/mixed_releases.ts";
 import { planProcessScenario } from "./process_scenarios/plan.ts";
@@ -48,8 +49,12 @@ export interface CaseRun {
   readonly record: RunRecord;
 }
 
-export async function runCase(each: Case, { driver, runtime }: ChaosOptions, { output, signal, healNow }: CaseContext): Promise<CaseRun> {
-  if (each.type === "scenario" && (driver === "simulated" || !each.plan.ok)) return simulate(each);
+export async function runCase(
+  each: Case,
+  { driver, runtime, modules }: ChaosRunOptions,
+  { output, signal, healNow }: CaseContext,
+): Promise<CaseRun> {
+  if (each.type === "scenario" && (driver === "simulated" || !each.plan.ok)) return simulate(each, modules);
   const { name, purpose, replayCommand } = each;
   const about =
     each.type === "story"
@@ -72,7 +77,7 @@ export async function runCase(each: Case, { driver, runtime }: ChaosOptions, { o
     const { elapsedMs, faultsInForce } = recorder;
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
-  const run = { name: `chaos-${process.pid}`, runtime, signal, healNow, output: { ...output, event }, onLook };
+  const run = { name: `chaos-${process.pid}`, runtime, modules, signal, healNow, output: { ...output, event }, onLook };
   const { findings, recoveryMs } = await runReal(each, run);
   const recorded = recorder.finish();
   const result = {
@@ -105,18 +110,18 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan">): Promis
     if (checkout !== undefined) {
       return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, drill, tell }), recoveryMs: undefined };
     }
-    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, drill), tell });
+    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, run.modules, drill), tell });
     return { findings, recoveryMs: undefined };
   }
   assert(each.plan.ok, "what has no plan was refused before");
   return runProcesses({ ...run, plan: each.plan.plan });
 }
 
-function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase): CaseRun {
+function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modules: readonly SimulatedModule[]): CaseRun {
   const about = { name: scenario.name, purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
   const recorder = createSimulatedRecorder(about.validators);
   try {
-    const { violation, violatingFact, recoveryMs } = runSimulated(scenario, recorder.observe);
+    const { violation, violatingFact, recoveryMs } = runSimulated(scenario, modules, recorder.observe);
     const violations = violation === undefined ? [] : [violation];
     const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
     return {

@@ -1,8 +1,12 @@
-/** Builders in the ledger's model: what they register and owe, from rules L17 to L20 alone. Like the rest of the model it collects all
- *  conditions that fail. Shares nothing with `ledger/` but the numbers of the result codes. */
+/** Builders in the ledger model: registration, bonds and payments, written from rules L17 to L20 and L26. Like the rest of the model it
+ *  collects all conditions that fail. Shares only result codes with the implementation. */
 
 import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
-import { isFunded, type ModelAccount, type ModelBuilder, type Parties } from "../../../simulator/workload/ledger_model_records.ts";
+import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import { isFunded, type ModelAccount } from "../../../simulator/workload/ledger_model_records.ts";
+import { layOut, type RootParts, record } from "../../../simulator/workload/ledger_model_root.ts";
+import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
+import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { BUILDER_BOND_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
 
@@ -11,30 +15,37 @@ const ZERO = "0".repeat(64);
 const UNBONDING_HEIGHTS = 1_024;
 const WINDOW_HEIGHTS = 256;
 const FAILURES = 3;
-const BOX_HEIGHTS = 256;
+const SUSPENSION_HEIGHTS = 256;
 
-/** What of the model builders touch. */
-export interface BuilderSurroundings {
-  /** 0: the chain takes none. */
-  readonly bondMin: bigint;
-  readonly buildersMax: number;
-  /** In the fee asset. */
-  account(id: string): ModelAccount | undefined;
-  move(parties: Parties, amount: bigint): void;
-  onUndo(takeBack: () => void): void;
+export interface ModelBuilder {
+  readonly id: string;
+  readonly recipient: string;
+  bond: bigint;
+  readonly ipv4: number;
+  readonly port: number;
+  /** Height at which the builder began to unbond, or 0. */
+  readonly unbondingAt: number;
+  /** Heights of its failures since its last suspension. */
+  failures: readonly number[];
+  /** Last height of its suspension, or 0. */
+  boxedUntil: number;
 }
 
-export class ModelBuilders {
-  /** By slot, counted from 0; undefined: free. */
+export class BuildersModel implements ModuleModel {
+  /** Builders by slot, counted from 0. A free slot is undefined. */
   readonly slots: (ModelBuilder | undefined)[] = [];
-  readonly #model: BuilderSurroundings;
-  /** Of the built block at hand. */
-  #recipient = "";
+  readonly #model: ModelContext;
+  /** Zero if the chain takes no builders. */
+  readonly #bondMin: bigint;
+  #height = 0;
+  /** The fee recipient of the current block's builder. Undefined if the proposer built the block. */
+  #recipient: string | undefined;
   #creditsBefore = 0n;
   #paid = 0n;
 
-  constructor(model: BuilderSurroundings) {
+  constructor(model: ModelContext) {
     this.#model = model;
+    this.#bondMin = model.genesis.parameters.builderBondMin;
   }
 
   get(id: string): ModelBuilder | undefined {
@@ -43,12 +54,16 @@ export class ModelBuilders {
 
   isActiveAt(id: string, height: number): boolean {
     const builder = this.get(id);
-    if (builder === undefined || builder.bond < this.#model.bondMin || height <= builder.boxedUntil) return false;
+    if (builder === undefined || builder.bond < this.#bondMin || height <= builder.boxedUntil) return false;
     return builder.unbondingAt === 0 || height <= builder.unbondingAt + 1;
   }
 
-  /** Settles a built block; who takes the fees of its open lane, if anybody but the fee account. */
-  settle(built: BuiltBlock, height: number): string | undefined {
+  /** Pays the bid of a built block, and suspends a builder that fails too often. */
+  beginBlock({ built, height }: ModelBlock): void {
+    this.#height = height;
+    this.#recipient = undefined;
+    this.#paid = 0n;
+    if (built === undefined) return;
     const builder = this.get(built.builder) as ModelBuilder;
     this.#recipient = builder.recipient;
     this.#paid = this.#pay(built, built.value);
@@ -57,48 +72,66 @@ export class ModelBuilders {
       builder.failures = [...builder.failures, height];
       if (builder.failures.filter((each) => each > height - WINDOW_HEIGHTS).length >= FAILURES) {
         builder.failures = [];
-        builder.boxedUntil = height + BOX_HEIGHTS;
+        builder.boxedUntil = height + SUSPENSION_HEIGHTS;
       }
     }
-    return this.#model.account(builder.recipient) === undefined ? undefined : builder.recipient;
   }
 
-  /** The sealed lane is over: what the recipient is credited from here on counts. */
-  beginOpen(): void {
-    this.#creditsBefore = this.#model.account(this.#recipient)?.creditsPosted ?? 0n;
+  feeRecipient(): string | undefined {
+    return this.#recipientAccount()?.id;
   }
 
-  /** All has run. What the proposer was paid. */
-  settleShare(built: BuiltBlock): bigint {
-    const { amount, gain } = built.share ?? { amount: 0n, gain: 0n };
-    const brought = (this.#model.account(this.#recipient)?.creditsPosted ?? 0n) - this.#creditsBefore;
-    if (amount === 0n || brought <= 0n) return this.#paid;
-    const counted = brought < gain ? brought : gain;
-    return this.#paid + this.#pay(built, (amount * counted) / gain);
+  /** The recipient's credits from here on count for the proposer's share. */
+  beginOpenLane(): void {
+    this.#creditsBefore = this.#recipientAccount()?.creditsPosted ?? 0n;
+  }
+
+  /** Pays the proposer its share of what the recipient gained. */
+  endBlock({ built }: ModelBlock): void {
+    if (built?.share === undefined) return;
+    const { amount, gain } = built.share;
+    const gained = (this.#recipientAccount()?.creditsPosted ?? 0n) - this.#creditsBefore;
+    if (amount === 0n || gained <= 0n) return;
+    const counted = gained < gain ? gained : gain;
+    this.#paid += this.#pay(built, (amount * counted) / gain);
+  }
+
+  proposerPayment(): bigint {
+    return this.#paid;
+  }
+
+  bonds(): readonly ModelBuilder[] {
+    return this.slots.filter((each) => each !== undefined);
+  }
+
+  rootParts(): RootParts {
+    return { builders: this.slots.map((each) => each && builderLeaf(each)) };
   }
 
   #pay({ builder: id, proposer }: BuiltBlock, value: bigint): bigint {
-    const payee = this.#model.account(proposer);
+    const payee = this.#account(proposer);
     if (payee === undefined || payee.creditsPosted + payee.creditsPending + value >= RANGE) return 0n;
     (this.get(id) as ModelBuilder).bond -= value;
     this.#model.move({ payer: this.#bondAccount(), payee }, value);
     return value;
   }
 
-  /** Kinds 7 to 9. All conditions that fail; when none does, the operation has been carried out. */
-  operation(sender: string, operation: Operation, { height, failing }: { readonly height: number; readonly failing: number[] }): number[] {
-    const { kind, index, asset, account, amount, reference } = operation;
-    if (this.#model.bondMin === 0n) return [...failing, OP.buildersOff];
+  /** Executes kinds 7 (register), 8 (unbond) and 9 (withdraw). */
+  execute(operation: Operation, { sender }: OperationContext): number[] | undefined {
+    const { kind, flags, index, asset, account, amount, reference } = operation;
+    if (kind < 7 || kind > 9) return undefined;
+    const failing: number[] = flags > 1 ? [OP.reservedFlag] : [];
+    if (this.#bondMin === 0n) return [...failing, OP.buildersOff];
     if (reference !== 0) failing.push(OP.reservedField);
     if (kind === 7) return this.#register(sender, operation, failing);
     if (index !== 0 || asset !== 0 || account !== ZERO || amount !== 0n) failing.push(OP.reservedField);
     const builder = this.get(sender);
     if (builder === undefined) return [...failing, OP.builderNotFound];
-    return kind === 8 ? this.#unbond(builder, height, failing) : this.#withdraw(builder, height, failing);
+    return kind === 8 ? this.#unbond(builder, this.#height, failing) : this.#withdraw(builder, this.#height, failing);
   }
 
   #register(sender: string, { account, amount, asset, index }: Operation, failing: number[]): number[] {
-    const payer = this.#model.account(sender) as ModelAccount;
+    const payer = this.#account(sender) as ModelAccount;
     const payee = this.#bondAccount();
     const known = this.get(sender);
     if (account === ZERO) failing.push(OP.accountZero);
@@ -106,9 +139,9 @@ export class ModelBuilders {
     if (payer.debitsPosted + payer.debitsPending + amount >= RANGE) failing.push(OP.debitsOverflow);
     if (payee.creditsPosted + payee.creditsPending + amount >= RANGE) failing.push(OP.creditsOverflow);
     if ((asset === 0 && index !== 0) || (asset !== 0 && index === 0)) failing.push(OP.endpointIncomplete);
-    if ((known?.bond ?? 0n) + amount < this.#model.bondMin) failing.push(OP.bondTooLow);
+    if ((known?.bond ?? 0n) + amount < this.#bondMin) failing.push(OP.bondTooLow);
     const registered = this.slots.filter((each) => each !== undefined).length;
-    if (known === undefined && registered >= this.#model.buildersMax) failing.push(OP.builderTableFull);
+    if (known === undefined && registered >= this.#model.limits.buildersMax) failing.push(OP.builderTableFull);
     if (failing.length > 0) return failing;
     const free = this.slots.indexOf(undefined);
     const slot = known !== undefined ? this.slots.indexOf(known) : free >= 0 ? free : this.slots.length;
@@ -127,7 +160,7 @@ export class ModelBuilders {
   }
 
   #withdraw(builder: ModelBuilder, height: number, failing: number[]): number[] {
-    const payee = this.#model.account(builder.id) as ModelAccount;
+    const payee = this.#account(builder.id) as ModelAccount;
     if (payee.creditsPosted + payee.creditsPending + builder.bond >= RANGE) failing.push(OP.creditsOverflow);
     if (builder.unbondingAt === 0) failing.push(OP.builderNotUnbonding);
     else if (height - builder.unbondingAt < UNBONDING_HEIGHTS) failing.push(OP.bondLocked);
@@ -147,7 +180,39 @@ export class ModelBuilders {
     });
   }
 
-  #bondAccount(): ModelAccount {
-    return this.#model.account(BUILDER_BOND_ACCOUNT) as ModelAccount;
+  /** An account in the fee asset. */
+  #account(id: string): ModelAccount | undefined {
+    return this.#model.storage.account(id, this.#model.genesis.parameters.feeAsset);
   }
+
+  #recipientAccount(): ModelAccount | undefined {
+    return this.#recipient === undefined ? undefined : this.#account(this.#recipient);
+  }
+
+  #bondAccount(): ModelAccount {
+    return this.#account(BUILDER_BOND_ACCOUNT) as ModelAccount;
+  }
+}
+
+export function buildersModelOf(ledger: LedgerModel): BuildersModel {
+  const found = ledger.modules.find((each) => each instanceof BuildersModel);
+  assert(found !== undefined, "the ledger model has the builders module");
+  return found;
+}
+
+function builderLeaf({ id, recipient, bond, ipv4, port, unbondingAt, failures, boxedUntil }: ModelBuilder): Uint8Array {
+  const [newest, older] = failures.toReversed();
+  return record.hashTreeRoot(
+    layOut([
+      [0, 32, id],
+      [32, 32, recipient],
+      [64, 16, bond],
+      [80, 4, ipv4],
+      [84, 4, port],
+      [88, 8, unbondingAt],
+      [96, 8, older ?? 0],
+      [104, 8, newest ?? 0],
+      [112, 8, boxedUntil],
+    ]),
+  );
 }

@@ -26,6 +26,7 @@ import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
 import { FIRST_RULES } from "../../../types/protocol_rules.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
+import { buildersModelOf } from "../sim/model.ts";
 
 const BOND_MIN = 1_000n;
 const LIMITS = { ...TEST_LIMITS, accountsMax: 20 };
@@ -150,7 +151,7 @@ t.test("L6 L12 L17: the lowest free record is taken first, and bonds come back w
   t.ok(world.ledger.restore(world.ledger.snapshot()), "and so does a restart");
   world.run([world.payload(ISSUER, [register({ amount: 3_000n })], { expiryHeight })]);
   t.strictSame(
-    world.model.builders.slots.map((each) => each?.id),
+    buildersModelOf(world.model).slots.map((each) => each?.id),
     [ISSUER, ALICE],
   );
   t.equal(world.ledger.root, world.model.root());
@@ -326,7 +327,7 @@ type Plan = typeof plan extends fc.Arbitrary<infer T> ? T : never;
 /** Runs the block on ledger and model; `built` by any builder that is registered, for a share of its bond. */
 function runPlan(world: LedgerWorld, { transactions, builder, share, failed, idle }: Plan): BuiltBlock | undefined {
   for (let block = 0; block < idle; block++) world.run([]);
-  const registered = world.model.builders.slots.flatMap((each) => each ?? []);
+  const registered = buildersModelOf(world.model).slots.flatMap((each) => each ?? []);
   const chosen = registered[builder % Math.max(1, registered.length)];
   const built =
     chosen === undefined || share === undefined
@@ -347,14 +348,15 @@ function runPlan(world: LedgerWorld, { transactions, builder, share, failed, idl
 function disagreement(world: LedgerWorld): string | undefined {
   if (world.ledger.root !== world.model.root()) return "root";
   if (world.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
-  const bonds = world.model.builders.slots.reduce((sum, each) => sum + (each?.bond ?? 0n), 0n);
+  const bonds = buildersModelOf(world.model).slots.reduce((sum, each) => sum + (each?.bond ?? 0n), 0n);
   if (available(world, BUILDER_BOND_ACCOUNT) < bonds) return "bonds without cover";
   for (const id of people) {
-    const [got, wanted] = [world.ledger.builderOf?.(id), world.model.builders.get(id)];
+    const [got, wanted] = [world.ledger.builderOf?.(id), buildersModelOf(world.model).get(id)];
     if (got?.bond !== wanted?.bond || got?.feeRecipient !== wanted?.recipient) return `builder ${id}`;
     for (const ahead of [1, 2, 200, 257, 2_000]) {
       const height = Height.of(world.ledger.height + ahead);
-      if ((got?.isActiveAt(height) ?? false) !== world.model.builders.isActiveAt(id, height)) return `activity of ${id} ${ahead} ahead`;
+      if ((got?.isActiveAt(height) ?? false) !== buildersModelOf(world.model).isActiveAt(id, height))
+        return `activity of ${id} ${ahead} ahead`;
     }
   }
   return undefined;

@@ -1,18 +1,18 @@
-/** What holds in the markets after every block, in the model: MC1 what subaccounts hold of an asset is what was deposited and not withdrawn, and the ledger has
- *  it; MC2 what is reserved is what open orders need; MC3 the book is not crossed, and nobody holds less than nothing. */
+/** Invariants of the markets, checked in the model after every block.
+ *  MC1 Subaccounts hold exactly what was deposited and not withdrawn, and the vault covers it. MC2 Reserves equal what open orders need.
+ *  MC3 No book is crossed, and no balance is negative. */
 
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_money.ts";
 
-/** The first flaw; undefined: there is none. */
-export function findMarketsError(ledger: Pick<LedgerModel, "markets" | "account">): string | undefined {
-  const markets = ledger.markets?.model;
-  return markets && (findSumsError(ledger, markets) ?? findReservesError(markets) ?? findBooksError(markets));
+/** Describes the first violated invariant. */
+export function findMarketsError(ledger: Pick<LedgerModel, "account">, markets: MarketsModel): string | undefined {
+  return findSumsError(ledger, markets) ?? findReservesError(markets) ?? findBooksError(markets);
 }
 
-/** MC1. Who sends money to the vault without a deposit has lost it. */
+/** MC1. The vault may hold more, because anybody can transfer to it without a deposit. */
 function findSumsError(ledger: Pick<LedgerModel, "account">, { assets, holdings }: MarketsModel): string | undefined {
   for (const { asset, digits, held } of assets.all()) {
     const own = holdings.all().filter((holding) => holding.asset === asset);

@@ -5,12 +5,12 @@ import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "../../../ledger/limits.ts";
 import { describeCode } from "../../../ledger/transactions/result_codes.ts";
+import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "../../../simulator/workload/ledger_model_records.ts";
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
-import { assert } from "../../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, type ChainId, Height, TimestampMs, type TransactionHash } from "../../../types/ids.ts";
@@ -24,6 +24,7 @@ import { findMarketsError } from "./checks.ts";
 import { ASSETS, beginningOfTrade, comparedGenesis, ISSUER, NARROW_LIMITS, PROPOSER, TRADERS, VENUE } from "./compared_chain.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelOrder } from "./model_records.ts";
+import { marketsModelOf } from "./module_model.ts";
 import { type RandomTraders, randomOperations } from "./random_operations.ts";
 import { recordDifference } from "./record_difference.ts";
 
@@ -43,9 +44,10 @@ export interface Comparison {
 export function compareMarkets(given: {
   readonly seed: number;
   readonly operations: number;
+  readonly modules: readonly SimulatedModule[];
   readonly onProgress?: ((run: Comparison) => void) | undefined;
 }): Comparison {
-  const run = new ComparedRun(given.seed);
+  const run = new ComparedRun(given.seed, given.modules);
   while (run.operations < given.operations && run.difference === undefined) {
     run.step();
     given.onProgress?.(run);
@@ -90,13 +92,12 @@ class ComparedRun {
   readonly ends = new Set<string>();
   difference: string | undefined;
 
-  constructor(seed: number) {
+  constructor(seed: number, modules: readonly SimulatedModule[]) {
     this.#genesis = comparedGenesis({ hasDeposits: seed % 2 === 1 });
     this.#chainId = chainIdOf(this.#genesis);
     this.#limits = seed % 3 === 0 ? NARROW_LIMITS : LEDGER_LIMITS;
-    this.#model = new LedgerModel(this.#genesis, this.#chainId, this.#limits);
-    assert(this.#model.markets !== undefined, "the compared chain has markets");
-    this.#markets = this.#model.markets.model;
+    this.#model = new LedgerModel({ genesis: this.#genesis, chainId: this.#chainId, limits: this.#limits, modules });
+    this.#markets = marketsModelOf(this.#model);
     this.#stream = createStream(seed, "markets");
     this.#traders = { model: this.#markets, stream: this.#stream, people: TRADERS, assets: ASSETS };
     this.#ledger = this.#createLedger();
@@ -108,7 +109,7 @@ class ComparedRun {
     const plan = beginning === undefined ? this.#randomPlan() : { afterMs: 5, payloads: beginning.map((each) => this.#payload(each)) };
     const block = this.#blockOf(plan);
     if (stream.chance(0.1)) this.#simulate(block);
-    this.#judge(plan, this.#ledger.execute(block), block);
+    this.#compare(plan, this.#ledger.execute(block), block);
     if (this.difference !== undefined) this.difference = `block ${block.height}: ${this.difference}`;
     else if (stream.chance(0.05)) this.#restore();
   }
@@ -188,7 +189,7 @@ class ComparedRun {
     return createLedgerWithLimits({ genesis: this.#genesis, chainId: this.#chainId, indexSeed }, this.#limits);
   }
 
-  #judge({ lane = [], groups = [], payloads }: Plan, result: ExecutionResult, block: ExecutableBlock): void {
+  #compare({ lane = [], groups = [], payloads }: Plan, result: ExecutionResult, block: ExecutableBlock): void {
     const { height, timeMs, built } = block;
     const sealed = lane.map(({ model }) => model);
     const hashed = (transactions: readonly ParsedTransaction[]): string[] => transactions.map(({ hash }) => hash);
@@ -211,7 +212,7 @@ class ComparedRun {
       (areEventsEqual
         ? undefined
         : firstDifference("event", (decodeMarketEvents(reported) ?? []).map(shown), this.#markets.events.map(shown))) ??
-      findMarketsError(this.#model) ??
+      findMarketsError(this.#model, this.#markets) ??
       this.#bookDifference() ??
       (this.#stream.chance(ROOT_CHANCE) ? this.#rootDifference(result.stateRoot) : undefined);
   }

@@ -1,77 +1,65 @@
-/** The markets as a part of the ledger's model: its accounts, what moves between them, and what a block does there. */
+/** Connects the markets' model to the ledger model: block hooks, operations, events, the root, and access to accounts. */
 
-import { ModelHistory } from "../../../simulator/workload/ledger_model_history.ts";
-import { isFunded, type ModelAccount, type ModelReceipt, type Parties } from "../../../simulator/workload/ledger_model_records.ts";
-import type { ChainParameters } from "../../../types/genesis.ts";
+import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import { isFunded, type Parties } from "../../../simulator/workload/ledger_model_records.ts";
+import type { RootParts } from "../../../simulator/workload/ledger_model_root.ts";
+import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "../../../simulator/workload/module_model.ts";
+import { assert } from "../../../types/assert.ts";
+import { encodeMarketEvent } from "../../../types/markets/market_event.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { findMarketsError } from "./checks.ts";
 import { MarketsModel } from "./model.ts";
 import { ModelMarketOperations } from "./model_operations.ts";
-import type { ModelMarketLimits } from "./model_records.ts";
 import { rootOfMarkets } from "./model_root.ts";
-import type { Acting, MarketsLedger, Way } from "./model_validation.ts";
+import type { MarketsLedger, Way } from "./model_validation.ts";
 
 const RANGE = 2n ** 128n;
 
-export interface LedgerSideOptions {
-  readonly parameters: ChainParameters;
-  readonly limits: ModelMarketLimits;
-  readonly storage: {
-    account(id: string, asset: number): ModelAccount | undefined;
-    hasAsset(asset: number): boolean;
-    open(account: { readonly id: string; readonly asset: number }): ModelAccount;
-  };
-  move(parties: Parties, amount: bigint): void;
-  onUndo(takeBack: () => void): void;
-}
-
-/** Hashes of the transactions of a block, in the order in which they run. */
-export interface BlockHashes {
-  readonly lane: readonly string[];
-  readonly groups: readonly (readonly string[])[];
-  readonly open: readonly string[];
-}
-
-export interface BlockReceipts {
-  readonly lane: readonly ModelReceipt[];
-  /** Undefined: it left no trace. */
-  readonly groups: readonly (readonly ModelReceipt[] | undefined)[];
-  readonly open: readonly ModelReceipt[];
-}
-
-export class MarketsSide {
+export class MarketsModuleModel implements ModuleModel {
   readonly model: MarketsModel;
   readonly #operations: ModelMarketOperations;
-  readonly #history = new ModelHistory();
+  readonly #storage: ModelContext["storage"];
 
-  constructor(markets: MarketParameters, options: LedgerSideOptions) {
-    this.model = new MarketsModel({ parameters: markets, limits: options.limits }, options.onUndo);
-    this.#operations = new ModelMarketOperations(this.model, ledgerFor(options));
+  constructor(parameters: MarketParameters, context: ModelContext) {
+    this.model = new MarketsModel({ parameters, limits: context.limits.markets }, context.onUndo);
+    this.#operations = new ModelMarketOperations(this.model, ledgerFor(context));
+    this.#storage = context.storage;
   }
 
-  begin(block: { readonly height: number; readonly timeMs: number }): void {
+  beginBlock(block: ModelBlock): void {
     this.model.begin(block);
   }
 
-  /** Undefined: no operation on markets. */
-  run(operation: Operation, acting: Acting): readonly number[] | undefined {
-    return this.#operations.run(operation, acting);
+  execute(operation: Operation, context: OperationContext): readonly number[] | undefined {
+    return this.#operations.run(operation, context);
   }
 
-  finish(receipts: BlockReceipts, hashes: BlockHashes): void {
+  endBlock(): void {
     this.model.finish();
-    const named = (list: readonly ModelReceipt[], names: readonly string[] = []) =>
-      list.map((each, at) => ({ ...each, hash: names[at] ?? "" }));
-    const groups = receipts.groups.flatMap((group, at) => named(group ?? [], hashes.groups[at]));
-    this.#history.add(this.model.events, [...named(receipts.lane, hashes.lane), ...groups, ...named(receipts.open, hashes.open)]);
   }
 
-  roots(): { readonly state: Uint8Array; readonly history: Uint8Array } {
-    return { state: rootOfMarkets(this.model), history: this.#history.root() };
+  events(): readonly Uint8Array[] {
+    return this.model.events.map(encodeMarketEvent);
+  }
+
+  rootParts(): RootParts {
+    return { markets: rootOfMarkets(this.model) };
+  }
+
+  findError(): string | undefined {
+    return findMarketsError(this.#storage, this.model);
   }
 }
 
-function ledgerFor({ parameters, storage, move }: LedgerSideOptions): MarketsLedger {
+/** The markets in the model of a chain that has them. */
+export function marketsModelOf(ledger: LedgerModel): MarketsModel {
+  const found = ledger.modules.find((each) => each instanceof MarketsModuleModel);
+  assert(found !== undefined, "the chain has markets");
+  return found.model;
+}
+
+function ledgerFor({ genesis: { parameters }, storage, move }: ModelContext): MarketsLedger {
   const { feeAsset, accountDeposit } = parameters;
   const partiesOf = ({ payer, payee, asset }: Way): Parties | undefined => {
     const [from, to] = [storage.account(payer, asset), storage.account(payee, asset)];

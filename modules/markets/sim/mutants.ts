@@ -1,4 +1,4 @@
-/** Planted bugs in the markets (X1 to X27). The ledger's markets and their model find them: class "markets" is hunted with random operations, not with clusters. */
+/** Planted bugs in the markets (X1 to X27). They are found by comparing ledger and model on random operations, without a cluster. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
@@ -206,4 +206,4 @@ const BUGS: readonly MarketsMutant[] = [
   },
 ];
 
-export const MARKET_MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "markets" }));
+export const MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "markets" }));

@@ -1,29 +1,39 @@
-/** Trade on the markets of a simulated chain. The venue opens them, traders bring money, and then all of them send random operations, sealed or open. They act
- *  on what they remember of their own doings, and predict nothing. */
+/** Market traffic on a simulated chain. The venue opens the markets, traders deposit, and then all send random operations, sealed or open.
+ *  Traders remember only what they sent, and predict no result. */
 
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { type SealedTraffic, sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
+import {
+  type Actor,
+  actorOf,
+  type Ed25519Keys,
+  FEE_ASSET,
+  feeOf,
+  type ModuleGenesis,
+  SECOND_ASSET,
+} from "../../../simulator/workload/genesis.ts";
+import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
+import { compose } from "../../../simulator/workload/traffic.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { decodeMarketOperation, encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { marketFiguresOf } from "./compared_chain.ts";
 import { type MarketsView, randomOperations, type ViewedAgent, type ViewedOrder } from "./random_operations.ts";
 
+const TRADERS = 4;
 const ASSETS = [FEE_ASSET, SECOND_ASSET] as const;
 const BEGINS_AT_US = 2_000;
-/** Transactions without an outcome, beyond which traders wait. */
+/** Traders wait while this many transactions have no outcome. */
 const OPEN_MAX = 256;
-/** No run gets there. */
+/** An expiry height that no run reaches. */
 const LATE = Height.of(10_000_000);
 const VENUE_CHANCE = 0.015;
 const SEALED_CHANCE = 0.5;
 const GRAINS = 40_000_000;
 const ORDERS_REMEMBERED = 64;
-/** From the last final block to the one that an order gets into. */
+/** Expected time from the last final block to the block that includes a new order. */
 const AHEAD_MS = 300;
 
 const BEGINNING = [
@@ -44,15 +54,24 @@ interface Sending {
   readonly onDone?: (outcome: Outcome) => void;
 }
 
-/** What tells traders of the facts of a run; undefined: the chain has no markets. */
-export function startMarketTraffic(
-  { markets: plan, workload, builders = [], seed }: Scenario,
-  given: { readonly traffic: Traffic; readonly sealed: SealedTraffic | undefined; readonly endsAtUs: () => number },
-): ((fact: Fact) => void) | undefined {
-  const { traffic, sealed, endsAtUs } = given;
-  const { simulatedClient, cast } = traffic;
-  if (plan === undefined || cast.trade === undefined) return undefined;
-  const { venue, traders } = cast.trade;
+/** Funds the venue and the traders, and gives the chain its markets. */
+export function tradersGenesis({ scenario, ed25519 }: Pick<TrafficContext, "scenario" | "ed25519">): ModuleGenesis | undefined {
+  if (scenario.markets === undefined) return undefined;
+  const { venue, traders } = participantsOf(scenario, ed25519);
+  return { spenders: [venue, ...traders], sections: { markets: marketFiguresOf(venue.account) } };
+}
+
+function participantsOf({ seed }: Scenario, ed25519: Ed25519Keys): { readonly venue: Actor; readonly traders: readonly Actor[] } {
+  const stream = createStream(seed, "traders' keys");
+  const actor = (): Actor => actorOf(ed25519, stream.bytes(32));
+  return { venue: actor(), traders: Array.from({ length: TRADERS }, actor) };
+}
+
+export function startMarketTraffic({ scenario, ed25519, traffic, sealed, endsAtUs }: TrafficContext): ModuleTraffic | undefined {
+  const { markets: plan, workload, builders = [], seed } = scenario;
+  if (plan === undefined) return undefined;
+  const { simulatedClient } = traffic;
+  const { venue, traders } = participantsOf(scenario, ed25519);
   const stream = createStream(seed, "market workload");
   const memory = new Memory(venue.account, () => simulatedClient.finalHeight);
   const known = { model: memory, stream, people: traders.map(({ account }) => account), assets: ASSETS };
@@ -72,28 +91,31 @@ export function startMarketTraffic(
     sealOperations(sealed, operations, { client: clientOf(actor), actor, ...terms });
   }
 
-  function goOn(atUs: number): void {
+  function scheduleNext(atUs: number): void {
     if (atUs >= endsAtUs() || plan?.perSecond === 0) return;
     simulatedClient.later(atUs, () => {
-      goOn(atUs + stream.between(1, 2 * meanUs));
+      scheduleNext(atUs + stream.between(1, 2 * meanUs));
       if (simulatedClient.openCount < OPEN_MAX) act(atUs);
     });
   }
 
   sendOpen(venue, BEGINNING.map(encodeMarketOperation), {
-    ...{ atUs: BEGINS_AT_US, expiryHeight: LATE },
+    atUs: BEGINS_AT_US,
+    expiryHeight: LATE,
     onDone({ atUs }) {
       if (atUs >= endsAtUs()) return;
       for (const trader of traders) sendOpen(trader, OPENINGS.map(encodeMarketOperation), { atUs, expiryHeight: LATE });
-      goOn(atUs + meanUs);
+      scheduleNext(atUs + meanUs);
     },
   });
-  return (fact) => {
-    if (fact.type === "finalized") memory.timeMs = Math.max(memory.timeMs, AHEAD_MS + (fact.blocks.at(-1)?.header.timeMs ?? 0));
+  return {
+    observe(fact) {
+      if (fact.type === "finalized") memory.timeMs = Math.max(memory.timeMs, AHEAD_MS + (fact.blocks.at(-1)?.header.timeMs ?? 0));
+    },
   };
 }
 
-/** What was sent, whether it came to anything or not. */
+/** What traders have sent, whether it succeeded or not. */
 class Memory implements MarketsView {
   readonly parameters: { readonly venue: AccountId };
   readonly #finalHeight: () => number;

@@ -3,19 +3,21 @@
 import t from "tap";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
+import { modules } from "../../../test/support/simulator.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { findMarketsError } from "../sim/checks.ts";
 import { beginningOfTrade, comparedGenesis, TRADERS } from "../sim/compared_chain.ts";
 import type { MarketsModel } from "../sim/model.ts";
+import { marketsModelOf } from "../sim/module_model.ts";
 
 const CHAIN_ID = "ab".repeat(32) as ChainId;
 const [BUYER, SELLER] = TRADERS as [(typeof TRADERS)[0], (typeof TRADERS)[0]];
 
 /** Two orders rest, 10 ticks apart. */
 function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: MarketsModel } {
-  const ledger = new LedgerModel(comparedGenesis({ hasDeposits: false }), CHAIN_ID, LEDGER_LIMITS);
+  const ledger = new LedgerModel({ genesis: comparedGenesis({ hasDeposits: false }), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules });
   const order = (side: "buy" | "sell", price: number): readonly Operation[] => [
     encodeMarketOperation({ type: "place", subaccount: 0, market: 1, side, mode: "limit", price, size: 20, tillMs: 0, id: 1 }),
   ];
@@ -29,15 +31,13 @@ function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: Marke
     }));
     ledger.execute({ height: index + 1, timeMs: 2_000_000 + index, payloads });
   }
-  const markets = ledger.markets?.model;
-  if (markets === undefined) throw new Error("the chain has markets");
-  return { ledger, markets };
+  return { ledger, markets: marketsModelOf(ledger) };
 }
 
 t.test("findMarketsError: nothing is wrong, nothing is found", async (t) => {
   const { ledger, markets } = tradedLedger();
   t.equal(markets.orders.all().length, 2);
-  t.equal(findMarketsError(ledger), undefined);
+  t.equal(findMarketsError(ledger, markets), undefined);
 });
 
 const BROKEN: readonly (readonly [rule: string, breakIt: (markets: MarketsModel) => void])[] = [
@@ -64,6 +64,6 @@ for (const [rule, breakIt] of BROKEN) {
   t.test(`findMarketsError: ${rule} is broken, it is named`, async (t) => {
     const { ledger, markets } = tradedLedger();
     breakIt(markets);
-    t.match(findMarketsError(ledger), new RegExp(`^${rule}:`));
+    t.match(findMarketsError(ledger, markets), new RegExp(`^${rule}:`));
   });
 }

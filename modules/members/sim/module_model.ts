@@ -1,20 +1,15 @@
-/** What members add to the ledger's model: the codes of requests, answers and reports, and their part of the state root. Seats by votes move no money, so this
- *  runs after the model, on its receipts. */
+/** Members in the ledger model: the codes of requests, readiness proofs and reports, and their fields of the meta record. Admission by
+ *  votes moves no money, so this runs after the open lane and corrects its receipts, which show whether a request has paid its fee. */
 
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { epochStateCodec } from "../../../engine/replica/epochs/epoch_state.ts";
-import type { Keygen } from "../../../engine/sealing/keygen/interface.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
-import type { CheckedCluster } from "../../../simulator/checks/checker.ts";
-import type { MembersPlan } from "../../../simulator/scenario/manifest.ts";
-import type { ChainBlock } from "../../../simulator/workload/final_chain.ts";
-import type { ModelReceipt } from "../../../simulator/workload/ledger_model_records.ts";
 import type { Field } from "../../../simulator/workload/ledger_model_root.ts";
+import type { ModelContext, ModuleModel } from "../../../simulator/workload/module_model.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { Codec } from "../../../types/codec.ts";
-import type { Genesis } from "../../../types/genesis.ts";
 import { reportCodec } from "../../../types/members/member_report.ts";
 import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
 import { memberTableCodec } from "../../../types/members/member_table.ts";
@@ -23,21 +18,10 @@ import { domainOf } from "../../../types/votes/signing.ts";
 import { EpochModel } from "./epoch_model.ts";
 import { MemberModel } from "./member_model.ts";
 
-export interface MembersSide {
-  /** Of the block's open lane. `receipts`: the ledger model's, which know whether a request has paid. */
-  execute(block: Omit<ChainBlock, "blockHash">, receipts: readonly ModelReceipt[]): readonly ModelReceipt[];
-  /** Of the meta record, after the last block. */
-  fields(): readonly Field[];
-}
-
-export function createMembersSide(given: {
-  readonly plan: MembersPlan;
-  readonly genesis: Genesis;
-  readonly cluster: Pick<CheckedCluster, "bls" | "verifyEd25519" | "chainId">;
-  /** An observer's; undefined where nothing is sealed. */
-  readonly keygen: Keygen | undefined;
-}): MembersSide {
-  const { plan, genesis, cluster, keygen } = given;
+export function createMembersModel({ genesis, run }: ModelContext): ModuleModel | undefined {
+  const plan = run?.scenario.members;
+  if (run === undefined || plan === undefined) return undefined;
+  const { cluster, keygen } = run;
   const { parameters, fromHeight } = plan;
   const epochs = new EpochModel(
     { set: { epoch: genesis.epoch, validators: genesis.validators }, timeMs: genesis.timeMs },
@@ -52,7 +36,7 @@ export function createMembersSide(given: {
   let hasBegun = false;
 
   return {
-    execute({ header, transactions }, paid) {
+    completeReceipts({ header, transactions }, paid) {
       const receipts = [...paid];
       const free = (at: number, code: number): void => void receipts.splice(at, 1, { code, operationCodes: [] });
       const read = <Value>(...codecs: readonly Codec<Value>[]): readonly (readonly [at: number, Value])[] =>
@@ -82,15 +66,16 @@ export function createMembersSide(given: {
       members.end(seats);
       return receipts;
     },
-    fields() {
-      if (!hasBegun) return [];
+    rootParts() {
+      if (!hasBegun) return {};
       // E38.
       const switched = sha256(asciiBytes(`${chainIdOf({ ...genesis, members: parameters })}/${fromHeight}`));
-      return [
+      const meta: readonly Field[] = [
         [60, 4, fromHeight === undefined ? 0 : Number.parseInt(toHex(switched).slice(0, 8), 16) || 1],
         [64, 32, toHex(sha256(epochStateCodec.encode({ ...epochs.state, custody: keygen?.encode() ?? new Uint8Array(0) })))],
         [96, 32, toHex(sha256(memberTableCodec.encode(members.table)))],
       ];
+      return { meta };
     },
   };
 }

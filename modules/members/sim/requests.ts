@@ -1,17 +1,18 @@
-/** A member's request as the auditor sees it: a transaction of one operation that moves nothing. Fee and nonce are those of any other. What it does to the
- *  table of members `member_model.ts` says. */
+/** A member's request as the auditor sees it: a transaction with one operation that moves no money, and the usual fee and nonce.
+ *  `member_model.ts` has its effect on the table of members. */
 
+import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { ModuleTransaction, ReceiptRules } from "../../../simulator/workload/module_model.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
-import type { Operation, TransactionPayload } from "../../../types/transactions/transaction.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 
-/** Of no kind that the model knows. */
+/** Stands for the request's operation. Kind 0 has no effect in the ledger model. */
 const REQUEST: Operation = { ...operation("transfer"), kind: 0 };
 
-export function readMemberRequest(
-  bytes: Uint8Array,
-): { readonly payload: TransactionPayload; readonly signature: Uint8Array; readonly message: Uint8Array } | undefined {
+export function readMemberRequest(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined {
+  if (scenario.members === undefined) return undefined;
   const decoded = bytes[0] === TRANSACTION_KINDS.member ? signedMemberRequestCodec.decode(bytes) : undefined;
   if (decoded?.ok !== true) return undefined;
   const { request, signature } = decoded.value;
@@ -19,4 +20,4 @@ export function readMemberRequest(
   return { payload: { ...terms, operations: [REQUEST] }, signature, message: memberRequestSigningBytes(request) };
 }
 
-export const isMemberRequest = (payload: TransactionPayload | undefined): boolean => payload?.operations[0] === REQUEST;
+export const RECEIPT_RULES: ReceiptRules = { owns: (each) => each === REQUEST, apply: () => undefined };

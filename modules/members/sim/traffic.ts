@@ -1,30 +1,15 @@
-/** CW5 The owners of members: they ask for the changes that the scenario names, as clients after the others, and know what they are owed. Owners are
- *  accounts, so they act whatever becomes of their validators. */
+/** CW5 The owners of members are clients that request the changes of the validator set that the scenario names, and track which are still
+ *  due. Owners are accounts, so they act whatever happens to their validators. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import { lastingHonest } from "../../../simulator/scenario/check.ts";
-import type { MemberChange, Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
-import { type Actor, feeOf } from "../../../simulator/workload/genesis.ts";
+import type { MemberChange } from "../../../simulator/scenario/manifest.ts";
+import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../simulator/workload/genesis.ts";
+import type { KeyChangeOf, ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import type { Traffic } from "../../../simulator/workload/traffic.ts";
 import { Height, type StoreId } from "../../../types/ids.ts";
-import {
-  type KeyChange,
-  type MemberOperation,
-  memberRequestSigningBytes,
-  signedMemberRequestCodec,
-} from "../../../types/members/member_request.ts";
+import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
-
-export interface MemberTraffic {
-  observe(fact: Fact): void;
-  /** Changes that have not come about, though nothing stands in their way. */
-  readonly owed: readonly MemberChange[];
-}
-
-/** The keys of a node with its store or another one, proven for an owner. */
-export type KeyChangeOf = (node: number, owner: Actor["account"], otherStore?: StoreId) => KeyChange;
 
 /** No run gets there. */
 const LATE = Height.of(10_000_000);
@@ -34,17 +19,26 @@ const AGAIN_US = 500_000;
 /** E16. */
 const ACTIVE_VALIDATORS_MIN = 4;
 
-/** `addressOf`: where a node listens; simulated nodes have no address. */
-export function startMemberTraffic(
-  scenario: Scenario,
-  { chainId, cast, simulatedClient }: Traffic,
-  keyChangeOf: KeyChangeOf,
-  addressOf?: (node: number) => string,
-): MemberTraffic {
+type Keys = Pick<TrafficContext, "scenario" | "ed25519">;
+
+/** Owners by validator index. An owner's account is its validator's first key. There are none if the scenario requests no change. */
+export function ownersOf({ scenario, ed25519 }: Keys): readonly Actor[] {
+  return scenario.members?.changes[0] === undefined ? [] : validatorKeysOf(scenario).map((key) => actorOf(ed25519, key));
+}
+
+export function startMemberTraffic(context: TrafficContext): ModuleTraffic | undefined {
+  const { scenario, keyChangeOf } = context;
+  return scenario.members && keyChangeOf && startOwners({ ...context, keyChangeOf });
+}
+
+function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChangeOf }): ModuleTraffic {
+  const { scenario, keyChangeOf, addressOf } = context;
+  const { chainId, simulatedClient } = context.traffic;
+  const owners = ownersOf(context);
   const changes = scenario.members?.changes ?? [];
   const lasting = lastingHonest(scenario);
   const client = scenario.workload.clients + (scenario.builders?.length ?? 0);
-  const ownerOf = (validator: number): Actor => cast.owners[validator] as Actor;
+  const ownerOf = (validator: number): Actor => owners[validator] as Actor;
   let epoch = 0;
   let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
   /** Changes that need voices, from when on these can be given. */
@@ -115,14 +109,12 @@ export function startMemberTraffic(
       for (const { nextSet } of fact.type === "saved" ? (fact.durable.boundaries ?? []) : []) {
         if (nextSet.epoch <= epoch) continue;
         epoch = nextSet.epoch;
-        seats = nextSet.validators.map(({ ed25519PublicKey }) => cast.owners.findIndex(({ account }) => account === ed25519PublicKey));
+        seats = nextSet.validators.map(({ ed25519PublicKey }) => owners.findIndex(({ account }) => account === ed25519PublicKey));
         for (const [place, { seat }] of nextSet.validators.entries()) if (seat?.store !== ANY_STORE) named.add(seats[place] as number);
         // Only the voices of the present set count.
         for (const change of polls) if (isOwed(change)) vote(change, fact.atUs);
       }
     },
-    get owed() {
-      return changes.filter(isOwed);
-    },
+    outstanding: () => changes.filter(isOwed).map(({ type, validator }) => `${type} of member ${validator}`),
   };
 }

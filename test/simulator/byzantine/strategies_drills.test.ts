@@ -2,9 +2,8 @@
  *  is violated. What a planted bug makes of them is the hunt's business (simulator/mutants). */
 
 import t from "tap";
-import { runScenario } from "../../../simulator/run.ts";
-import { listCorpus, readCorpusScenario } from "../../../simulator/scenario/corpus.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
+import { listCorpus, readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 /** Beginnings of the notes that must be among the acts, or parts of them. */
 const ACTS: Readonly<Record<string, readonly RegExp[]>> = {

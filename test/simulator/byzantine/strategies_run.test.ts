@@ -1,7 +1,6 @@
 /** Strategies in whole runs, with phases, workload, faults and every checker: each passes alone, and conspiracies break as expected. */
 
 import t from "tap";
-import { runScenario } from "../../../simulator/run.ts";
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
 import {
   type ByzantineRole,
@@ -10,6 +9,7 @@ import {
   SEALED_STRATEGIES,
   type SealingPlan,
 } from "../../../simulator/scenario/manifest.ts";
+import { runScenario } from "../../support/simulator.ts";
 import { byzantineValidator, scenarioOf } from "./strategies_support.ts";
 
 /** One Byzantine validator of four, some loss for a while, and a ledger with traffic. */

@@ -2,10 +2,11 @@
 
 import { createSimulatedCluster, type SimulatedCluster } from "../../../simulator/cluster/cluster.ts";
 import { createFaultController } from "../../../simulator/cluster/faults.ts";
-import { createWorld, type SignatureTier, type World } from "../../../simulator/cluster/world.ts";
+import type { SignatureTier, World } from "../../../simulator/cluster/world.ts";
 import type { ByzantineRole, Fault, Scenario, StrategyName } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactOf, Observer } from "../../../simulator/trace/facts.ts";
 import { payloadOf } from "../../support/chain.ts";
+import { createWorld } from "../../support/simulator.ts";
 
 export interface ShortRun {
   readonly world: World;

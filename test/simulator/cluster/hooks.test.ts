@@ -2,11 +2,11 @@
 
 import t from "tap";
 import { createSimulatedCluster, type SimulatedCluster } from "../../../simulator/cluster/cluster.ts";
-import { createWorld } from "../../../simulator/cluster/world.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createTraceHash } from "../../../simulator/trace/hash.ts";
 import { payloadOf } from "../../support/chain.ts";
+import { createWorld } from "../../support/simulator.ts";
 
 function started(change: (cluster: SimulatedCluster) => void): {
   readonly cluster: SimulatedCluster;

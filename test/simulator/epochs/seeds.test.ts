@@ -7,8 +7,6 @@ import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions
 import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { Violation } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
-import { createWorld } from "../../../simulator/cluster/world.ts";
-import { runScenario } from "../../../simulator/run.ts";
 import { scenarioMistakes } from "../../../simulator/scenario/check.ts";
 import { describeScenario } from "../../../simulator/scenario/describe.ts";
 import { expandEpochSeed } from "../../../simulator/scenario/expand.ts";
@@ -23,6 +21,7 @@ import { KEYGEN_CODE } from "../../../simulator/workload/predictors.ts";
 import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
+import { createWorld, modules, runScenario } from "../../support/simulator.ts";
 
 const SCENARIOS = Array.from({ length: 200 }, (_, index) => expandEpochSeed(index + 1));
 
@@ -117,7 +116,7 @@ t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and cod
   const { checked: cluster, genesis, chainId } = createWorld(scenario, "fast");
 
   function audit(lie: (block: FinalizedBlock) => Partial<FinalizedBlock>): string | undefined {
-    const [outcomes] = createAuditor({ cluster, scenario, genesis, chainId });
+    const [outcomes] = createAuditor({ modules, cluster, scenario, genesis, chainId });
     for (const fact of facts) {
       const reported = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
       const violation = outcomes?.observe(reported);

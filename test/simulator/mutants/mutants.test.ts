@@ -10,27 +10,29 @@ import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 import { type MutationResult, replayCommand, runMutant } from "../../../simulator/mutants/mutation_run.ts";
-import { MUTANTS_USAGE, type MutantOptions, parseMutantOptions } from "../../../simulator/mutants/options.ts";
+import { type MutantOptions, mutantsUsage, parseMutantOptions } from "../../../simulator/mutants/options.ts";
 import { parseMutationEvent } from "../../../simulator/mutants/protocol.ts";
 import { describeResult, describeSummary, eventOf, summaryOf } from "../../../simulator/mutants/report.ts";
-import { findMutant, MUTANTS } from "../../../simulator/mutants/table.ts";
+import { findMutant, mutantsOf } from "../../../simulator/mutants/table.ts";
+import { modules } from "../../support/simulator.ts";
 
+const MUTANTS = mutantsOf(modules);
 const CANARY_SECONDS = 60;
 
 function mutantOf(name: string): Mutant {
-  const mutant = findMutant(name);
+  const mutant = findMutant(name, modules);
   if (mutant === undefined) throw new Error(`${name} is in the table`);
   return mutant;
 }
 
 function optionsOf(...args: readonly string[]): MutantOptions {
-  const parsed = parseMutantOptions(args);
+  const parsed = parseMutantOptions(args, MUTANTS);
   if (parsed.type !== "run") throw new Error("these arguments run something");
   return parsed.options;
 }
 
 t.test("PB5: runMutant: the canary, found by a case that passes without it", async (t) => {
-  const result = await runMutant(mutantOf(CANARY), CANARY_SECONDS);
+  const result = await runMutant(mutantOf(CANARY), CANARY_SECONDS, modules);
   t.match(result, { outcome: "killed", found: { finding: { kind: /./, invariant: /./, detail: /./ } } });
   t.ok(result.cases >= 1 && result.seconds > 0);
 });
@@ -45,7 +47,7 @@ t.test("runMutant: a bug that does not fit the sources, an environment failure t
     replace: "b",
     what: "Nothing.",
   };
-  await t.rejects(runMutant(stranger, 1), { code: "environment", message: /not-in-the-table/ });
+  await t.rejects(runMutant(stranger, 1, modules), { code: "environment", message: /not-in-the-table/ });
 });
 
 /** What a process with this bug planted, or none, answers. */
@@ -68,9 +70,9 @@ t.test("parseMutantOptions: without arguments all bugs, one at a time; each opti
   t.same(optionsOf(), { mutants: MUTANTS, seconds: 120, jobs: 1, json: false });
   const some = optionsOf("--only", "votes-again", "--only", CANARY, "--seconds", "5", "--jobs=2", "--json");
   t.same(some, { mutants: [mutantOf("votes-again"), mutantOf(CANARY)], seconds: 5, jobs: 2, json: true });
-  t.same(parseMutantOptions(["--help", "--seconds", "none"]), { type: "help" });
-  t.same(parseMutantOptions(["--list"]), { type: "list" });
-  t.match(MUTANTS_USAGE, /Exit codes: 0 all were found, 1 usage, 2 environment .*, 129 one survived/);
+  t.same(parseMutantOptions(["--help", "--seconds", "none"], MUTANTS), { type: "help" });
+  t.same(parseMutantOptions(["--list"], MUTANTS), { type: "list" });
+  t.match(mutantsUsage(MUTANTS), /Exit codes: 0 all were found, 1 usage, 2 environment .*, 129 one survived/);
 });
 
 t.test("parseMutantOptions: every mistake is named with what is allowed", async (t) => {
@@ -84,8 +86,8 @@ t.test("parseMutantOptions: every mistake is named with what is allowed", async 
     ["votes-again", /votes-again/],
   ];
   for (const [text, expected] of cases) {
-    t.throws(() => parseMutantOptions(text.split(" ")), expected, text);
-    t.throws(() => parseMutantOptions(text.split(" ")), CommandFailure, text);
+    t.throws(() => parseMutantOptions(text.split(" "), MUTANTS), expected, text);
+    t.throws(() => parseMutantOptions(text.split(" "), MUTANTS), CommandFailure, text);
   }
 });
 

@@ -1,12 +1,12 @@
 /** The table of planted bugs against the sources as they are: every edit fits exactly once, the result is still TypeScript, and
  *  nothing that has to be planted is missing. Whether the bugs are found is what `npm run mutants` measures. */
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { PLAYBILL } from "../../../simulator/epochs/catalog.ts";
+import { EPOCH_CATALOG } from "../../../simulator/epochs/catalog.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {
   type Edit,
@@ -19,9 +19,10 @@ import {
   occurrencesOf,
 } from "../../../simulator/mutants/mutant.ts";
 import { SECOND_GUARDS } from "../../../simulator/mutants/second_guards.ts";
-import { findMutant, MUTANTS } from "../../../simulator/mutants/table.ts";
-import { listCorpus } from "../../../simulator/scenario/corpus.ts";
+import { findMutant, mutantsOf } from "../../../simulator/mutants/table.ts";
+import { listCorpus, modules } from "../../support/simulator.ts";
 
+const MUTANTS = mutantsOf(modules);
 const MUTANTS_MIN = 50;
 
 const texts = new Map<string, string>();
@@ -53,18 +54,11 @@ t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file sti
   }
 });
 
-const SPECIFIED = [
-  "consensus",
-  "ledger",
-  "engine/mempool",
-  "engine/sealing",
-  "engine/builder",
-  "engine/replica",
-  "node",
-  "storage",
-  "modules/markets/state",
-  "client",
-];
+/** Every SPEC.md in the project's source folders. */
+const SPECIFICATIONS = readdirSync(PROJECT_ROOT, { withFileTypes: true })
+  .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$|dist$)/.test(entry.name))
+  .flatMap(({ name }) => readdirSync(join(PROJECT_ROOT, name), { recursive: true, encoding: "utf8" }).map((file) => join(name, file)))
+  .filter((file) => basename(file) === "SPEC.md");
 
 /** Rules open a heading or a list item with their id. */
 const ruleIdsOf = (text: string): string[] => [...text.matchAll(/^(?:#+ |- \*\*)([A-Z]+\d+) /gm)].map((match) => match[1] ?? "");
@@ -75,7 +69,7 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
   t.ok(MUTANTS.length >= MUTANTS_MIN, `${MUTANTS.length} mutants`);
   const changes = new Set(MUTANTS.map((mutant) => JSON.stringify(editsOf(mutant))));
   t.equal(changes.size, MUTANTS.length);
-  const ruleIds = new Set(SPECIFIED.flatMap((folder) => ruleIdsOf(sourceOf(`${folder}/SPEC.md`))));
+  const ruleIds = new Set(SPECIFICATIONS.flatMap((file) => ruleIdsOf(sourceOf(file))));
   for (const { name, rule, what, needs } of MUTANTS) {
     t.match(name, /^[a-z]+(-[a-z]+)*$/, name);
     t.ok(ruleIds.has(rule), `${name}: ${rule} is a rule of a specification`);
@@ -84,20 +78,23 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
 });
 
 t.test("MUTANTS: the scenario that a bug names is in the corpus", async (t) => {
-  const corpus = [...listCorpus(), ...PLAYBILL.map(({ name }) => `epochs/${name}`)];
+  const corpus = [...listCorpus(), ...EPOCH_CATALOG.map(({ name }) => `epochs/${name}`)];
   for (const { name, scenario } of MUTANTS) if (scenario !== undefined) t.ok(corpus.includes(scenario), `${name}: ${scenario}`);
   for (const { name, test, rule } of MUTANTS) if (test !== undefined) t.match(sourceOf(test), rule, `${name}: ${test} cites its rule`);
 });
 
 t.test("MUTANTS: every class and each of the ten failures is planted, and the canary exists", async (t) => {
-  for (const each of MUTANT_CLASSES) t.ok(MUTANTS.filter((mutant) => mutant.class === each).length >= 2, `class ${each}`);
+  for (const each of [...MUTANT_CLASSES, ...modules.filter(({ mutationCase }) => mutationCase !== undefined).map(({ name }) => name)])
+    t.ok(MUTANTS.filter((mutant) => mutant.class === each).length >= 2, `class ${each}`);
+  const classes: readonly string[] = [...MUTANT_CLASSES, ...modules.map(({ name }) => name)];
+  for (const mutant of MUTANTS) t.ok(classes.includes(mutant.class), `${mutant.name} has a known class`);
   for (let failure = 1; failure <= 10; failure++)
     t.ok(
       MUTANTS.some((mutant) => mutant.failure === failure),
       `failure ${failure}`,
     );
-  t.ok(findMutant(CANARY));
-  t.equal(findMutant("nothing-of-the-kind"), undefined);
+  t.ok(findMutant(CANARY, modules));
+  t.equal(findMutant("nothing-of-the-kind", modules), undefined);
 });
 
 interface Condition {

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import t from "tap";
-import { listCorpus, readCorpus } from "../../../simulator/scenario/corpus.ts";
 import { loadMatrix, matrixMistakes, parseMatrix } from "../../../simulator/scenario/latency.ts";
 import { SMALL_MATRIX } from "../../../simulator/scenario/small_matrix.ts";
+import { listCorpus, readCorpus } from "../../support/simulator.ts";
 import { readVectors } from "../../support/vectors.ts";
 
 t.test("corpus: every file is valid, bears its own name, has its own seed and opens with a comment that says why", async (t) => {

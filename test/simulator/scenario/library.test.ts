@@ -1,8 +1,7 @@
 /** Scenarios by name. */
 
 import t from "tap";
-import { runScenario } from "../../../simulator/run.ts";
-import { findScenario, listLibrary } from "../../../simulator/scenario/library.ts";
+import { findScenario, listLibrary, runScenario } from "../../support/simulator.ts";
 
 t.test("listLibrary: every name once, with what it is for; a drill says it on one line and bears its own name", async (t) => {
   const entries = listLibrary();

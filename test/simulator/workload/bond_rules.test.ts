@@ -38,7 +38,7 @@ function stores({ height, executedHeight, value, builder = 7 }: Given): FactOf<"
 
 function modelAt(height: number, standing: Partial<{ bond: bigint; unbondingAt: number; boxedUntil: number }> = {}): LedgerModel {
   const builder = { id: hashOf(7), bond: 100n, unbondingAt: 0, boxedUntil: 0, ...standing };
-  return { height, builders: { slots: [undefined, builder] } } as unknown as LedgerModel;
+  return { height, modules: [{}, { bonds: () => [builder] }] } as unknown as LedgerModel;
 }
 
 function rules(standing: Parameters<typeof modelAt>[1] = {}) {

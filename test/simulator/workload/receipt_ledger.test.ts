@@ -19,6 +19,7 @@ import {
   transfer,
   VALIDATOR_ACCOUNT,
 } from "../../ledger/ledger_world.ts";
+import { modules } from "../../support/simulator.ts";
 
 const register = operation("builderRegister", { account: CAROL, amount: 5_000n });
 const openCarol = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
@@ -26,7 +27,7 @@ const built: BuiltBlock = { builder: BOB, value: 700n, proposer: VALIDATOR_ACCOU
 
 class Counted {
   readonly world = new LedgerWorld({ genesis: testGenesis({ builderBondMin: 1_000n }) });
-  readonly receipts: ReceiptLedger = createReceiptLedger(this.world.genesis);
+  readonly receipts: ReceiptLedger = createReceiptLedger(this.world.genesis, modules);
 
   /** What is wrong after the block by the receipts that were made for it, changed by `lie`. */
   run(
@@ -80,7 +81,7 @@ t.test("receipt ledger: a withdrawal that only the receipt claims, and a value b
     for (const { operationCodes } of receipts) (operationCodes as number[])[0] = 0;
   };
   t.match(counted.run([world.payload(BOB, [operation("builderWithdraw")])], { lie: claim }), /owns .* and by receipts/);
-  const alone = createReceiptLedger(world.genesis);
+  const alone = createReceiptLedger(world.genesis, modules);
   const header = { height: 1, timeMs: 1 } as unknown as BlockHeader;
   t.match(alone.take({ header, blockHash: "", transactions: [], built }, []), /owes 700, which its bond does not cover/);
 });

@@ -30,6 +30,7 @@ import {
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { createFastBls, createFastEd25519 } from "../../support/fast_bls.ts";
+import { modules } from "../../support/simulator.ts";
 
 const STEP_US = 10_000;
 const BLOCK_US = 50_000;
@@ -104,7 +105,7 @@ export class Sequencer {
     const scenario = scenarioOf(options);
     this.scenario = scenario;
     const ed25519 = this.#ed25519;
-    this.genesis = genesisOf(scenario, workloadGenesis({ scenario, ed25519 }));
+    this.genesis = genesisOf(scenario, workloadGenesis({ modules, scenario, ed25519 }));
     const chainId = chainIdOf(this.genesis);
     this.#parent = { blockHash: genesisBlockHash(chainId), header: undefined };
     const { genesis } = this;
@@ -122,8 +123,8 @@ export class Sequencer {
       honest: new Set(scenario.weights.keys()),
       expect: scenario.expect,
     };
-    this.workload = createWorkload({ scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519 });
-    this.checkers = options.isAudited === false ? [] : createAuditor({ cluster: this.cluster, scenario, genesis, chainId });
+    this.workload = createWorkload({ modules, scenario, chainId, stream: createStream(scenario.seed, "workload"), ed25519 });
+    this.checkers = options.isAudited === false ? [] : createAuditor({ modules, cluster: this.cluster, scenario, genesis, chainId });
   }
 
   /** Runs to the end; violations by invariant, first ones only. */

@@ -5,6 +5,7 @@ import { scenario } from "../../../simulator/scenario/build.ts";
 import { DEFAULT_BUILDER } from "../../../simulator/scenario/defaults.ts";
 import type { BuilderPlan, Fault, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { planProcesses } from "../../../testnet/chaos/plan.ts";
+import { modules } from "../../support/simulator.ts";
 
 const withBuilder = (change: Partial<BuilderPlan>, faults: readonly Fault[] = []): Scenario => ({
   ...scenario("builders", { validators: 4 }).build(),
@@ -13,7 +14,7 @@ const withBuilder = (change: Partial<BuilderPlan>, faults: readonly Fault[] = []
 const at = (action: Fault["action"]): Fault => ({ when: { on: "time", atMs: 1 }, action });
 
 t.test("planProcesses: a builder has the scenario's key and strategy, and can be killed", async (t) => {
-  const result = planProcesses(withBuilder({ strategy: "unheldTails" }, [at({ type: "crash", validator: 4, unsynced: "kept" })]));
+  const result = planProcesses(withBuilder({ strategy: "unheldTails" }, [at({ type: "crash", validator: 4, unsynced: "kept" })]), modules);
   if (!result.ok) throw new Error(result.obstacles.join());
   t.match(result.plan.drill.chain?.builders, [{ strategy: "plain", bidsUnheld: true }]);
   t.match(result.plan.faults, [{ process: 4, begin: [{ act: "kill", validator: 4 }] }]);
@@ -28,7 +29,7 @@ t.test("TN10: planProcesses: what builders cannot do, and faults that do not rea
     [withBuilder({}, [at({ type: "diskFull", validator: 4 })]), /^faults\[0\]\.action: diskFull /],
   ];
   for (const [given, message] of refused) {
-    const result = planProcesses(given);
+    const result = planProcesses(given, modules);
     t.ok(!result.ok && result.obstacles.some((obstacle) => message.test(obstacle)), JSON.stringify(result));
   }
 });

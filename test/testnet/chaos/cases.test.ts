@@ -2,15 +2,15 @@
 
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { listLibrary } from "../../../simulator/scenario/library.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
 import { PROCESS_SCENARIOS } from "../../../testnet/chaos/process_scenarios/all.ts";
+import { listLibrary, modules } from "../../support/simulator.ts";
 
 function casesOf(...args: readonly string[]) {
   const parsed = parseChaosOptions(args, "node");
   if (parsed.type !== "run") throw new Error("these run something");
-  return readCases(parsed.options);
+  return readCases({ ...parsed.options, modules });
 }
 
 t.test("readCases: scenarios and drills of processes, each with the command that runs it again", async (t) => {

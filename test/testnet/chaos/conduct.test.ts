@@ -2,11 +2,10 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import t from "tap";
-import { createWorld } from "../../../simulator/cluster/world.ts";
-import { findScenario } from "../../../simulator/scenario/library.ts";
 import { createSealedTruths } from "../../../simulator/workload/sealed_truths.ts";
 import { createConduct } from "../../../testnet/chaos/conduct.ts";
 import { factToText } from "../../../testnet/facts/fact_text.ts";
+import { createWorld, findScenario, modules } from "../../support/simulator.ts";
 
 t.test("createConduct: much has piled up, it is judged during the run, a slice at a time", async (t) => {
   const found = findScenario("halves");
@@ -16,7 +15,7 @@ t.test("createConduct: much has piled up, it is judged during the run, a slice a
   const directory = t.testdir();
   const line = `${factToText({ type: "snapshot", atUs: genesis.timeMs * 1_000, validator: 0, height: 1 })}\n`;
   for (let number = 1; number <= 6; number++) writeFileSync(`${directory}/1.${number}`, line.repeat(20_000));
-  const conduct = await createConduct({ genesis, scenario, directories: [directory], truths: createSealedTruths() });
+  const conduct = await createConduct({ modules, genesis, scenario, directories: [directory], truths: createSealedTruths() });
   let slices = 0;
   for (; readdirSync(directory).length > 1; slices++) conduct.catchUp();
   t.ok(slices > 1, "faults are due in between");
@@ -32,7 +31,7 @@ t.test("createConduct: a run of which validators told more than anybody read has
   const directories = scenario.weights.map((_, validator) => `${directory}/${validator}`);
   for (const each of directories) mkdirSync(each);
   const conclude = async () => {
-    const conduct = await createConduct({ genesis, scenario, directories, truths: createSealedTruths() });
+    const conduct = await createConduct({ modules, genesis, scenario, directories, truths: createSealedTruths() });
     return conduct.conclude(Number.POSITIVE_INFINITY);
   };
   t.same((await conclude()).findings, []);

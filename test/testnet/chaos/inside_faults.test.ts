@@ -1,12 +1,12 @@
 /** What the drills about single validators come to on real processes. */
 
 import t from "tap";
-import { findScenario } from "../../../simulator/scenario/library.ts";
 import { type ProcessPlan, planProcesses } from "../../../testnet/chaos/plan.ts";
+import { findScenario, modules } from "../../support/simulator.ts";
 
 function planOf(name: string): ProcessPlan {
   const read = findScenario(name);
-  const result = read.ok ? planProcesses(read.scenario) : undefined;
+  const result = read.ok ? planProcesses(read.scenario, modules) : undefined;
   if (result?.ok !== true) throw new Error(`${name} cannot be planned: ${JSON.stringify(result ?? read)}`);
   return result.plan;
 }

@@ -2,20 +2,20 @@
  *  `members_partition` on real processes. */
 
 import t from "tap";
-import { createWorld } from "../../../simulator/cluster/world.ts";
-import { runScenario } from "../../../simulator/run.ts";
 import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { readScenario } from "../../../testnet/chaos/cases.ts";
 import { planProcesses } from "../../../testnet/chaos/plan.ts";
 import { createPresentSet } from "../../../testnet/chaos/present_set.ts";
 import { clusterMismatch } from "../../../testnet/chaos/soak/soak_scenario.ts";
 import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
+import { createWorld, modules, runScenario } from "../../support/simulator.ts";
 
-const SCENARIO = readScenario("members_partition");
+const SCENARIO = readScenario("members_partition", modules);
 
 t.test("planProcesses: with members, the first nodes are the validators of genesis", async (t) => {
-  for (const name of ["members_partition_sealed", "members_halves", "members_restarts"]) t.ok(planProcesses(readScenario(name)).ok, name);
-  const result = planProcesses(SCENARIO);
+  for (const name of ["members_partition_sealed", "members_halves", "members_restarts"])
+    t.ok(planProcesses(readScenario(name, modules), modules).ok, name);
+  const result = planProcesses(SCENARIO, modules);
   const chain = result.ok ? result.plan.drill.chain : undefined;
   t.strictSame([chain?.weights, chain?.members?.seats, chain?.members?.seeds.length], [[1, 1, 1, 1, 0, 0], 4, 6]);
   const { members: _, ...fixed } = SCENARIO;
@@ -24,7 +24,7 @@ t.test("planProcesses: with members, the first nodes are the validators of genes
 
 t.test("TN10: planProcesses: with members, what real processes cannot do is named", async (t) => {
   const obstaclesOf = (change: Partial<Scenario>): string => {
-    const result = planProcesses({ ...SCENARIO, ...change });
+    const result = planProcesses({ ...SCENARIO, ...change }, modules);
     return result.ok ? "" : result.obstacles.join("\n");
   };
   const withFaults = (...actions: readonly FaultAction[]): string =>
@@ -39,7 +39,7 @@ t.test("TN10: planProcesses: with members, what real processes cannot do is name
     /^faults\[0\].action: reset reaches only connections between validators of genesis/,
   );
   t.equal(withFaults({ type: "reset", from: [0], to: [3] }), "");
-  const [role] = readScenario("equivocating_leader").byzantine;
+  const [role] = readScenario("equivocating_leader", modules).byzantine;
   const byzantineOf = (validator: number) => ({ byzantine: role === undefined ? [] : [{ ...role, validator }] });
   t.match(obstaclesOf(byzantineOf(4)), /^byzantine\[0\].validator: /);
   t.equal(obstaclesOf(byzantineOf(3)), "");
@@ -49,7 +49,7 @@ for (const name of ["members_partition", "members_partition_sealed"]) {
   t.test(
     `createPresentSet: in ${name}, all changes come about during the partition, and the node that is cut off learns of them after it`,
     async (t) => {
-      const scenario = readScenario(name);
+      const scenario = readScenario(name, modules);
       let isCut = false;
       const changes: { readonly isCut: boolean; readonly hasFinalized: boolean; readonly isKnownToNode0: boolean }[] = [];
       const present = createPresentSet(scenario, {

@@ -3,11 +3,11 @@
 import t from "tap";
 import { on, scenario } from "../../../simulator/scenario/build.ts";
 import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
-import { findScenario } from "../../../simulator/scenario/library.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { SMALL_MATRIX } from "../../../simulator/scenario/small_matrix.ts";
 import { type ProcessPlan, planProcesses } from "../../../testnet/chaos/plan.ts";
 import { checkCommand } from "../../../testnet/control/commands.ts";
+import { findScenario, modules } from "../../support/simulator.ts";
 
 const WORKLOAD = { perSecond: 20, mix: { transfer: 1 } };
 const quiet = (change: Partial<Scenario> = {}): Scenario => ({
@@ -16,7 +16,7 @@ const quiet = (change: Partial<Scenario> = {}): Scenario => ({
 });
 
 function planOf(given: Scenario): ProcessPlan {
-  const result = planProcesses(given);
+  const result = planProcesses(given, modules);
   if (!result.ok) throw new Error(result.obstacles.join("; "));
   return result.plan;
 }
@@ -122,7 +122,7 @@ const REFUSED: readonly (readonly [string, Scenario, RegExp])[] = [
 
 t.test("TN10: planProcesses: what real processes cannot do, named by its place in the scenario", async (t) => {
   for (const [name, given, message] of REFUSED) {
-    const result = planProcesses(given);
+    const result = planProcesses(given, modules);
     t.match(result, { ok: false }, name);
     t.ok(!result.ok && result.obstacles.some((obstacle) => message.test(obstacle)), `${name}: ${JSON.stringify(result)}`);
   }
@@ -131,9 +131,9 @@ t.test("TN10: planProcesses: what real processes cannot do, named by its place i
 t.test("planProcesses: a scenario that a name stands for, planned; another one, refused with all reasons at once", async (t) => {
   const halves = findScenario("halves");
   if (!halves.ok) throw new Error("it is there");
-  t.equal(planProcesses(halves.scenario).ok, true);
+  t.equal(planProcesses(halves.scenario, modules).ok, true);
   const faults = quiet({ faults: [{ when: { on: "time", atMs: 1 }, action: { type: "crash", validator: 1, unsynced: "lost" } }] });
-  const refused = planProcesses({ ...faults, sealing: { ...DEFAULT_SEALING, openMs: 7 } });
+  const refused = planProcesses({ ...faults, sealing: { ...DEFAULT_SEALING, openMs: 7 } }, modules);
   t.equal(refused.ok ? 0 : refused.obstacles.length, 2);
 });
 

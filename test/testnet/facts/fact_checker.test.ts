@@ -2,15 +2,13 @@
  *  it, read back, and judged. */
 
 import t from "tap";
-import { createWorld } from "../../../simulator/cluster/world.ts";
-import { runScenario } from "../../../simulator/run.ts";
-import { findScenario } from "../../../simulator/scenario/library.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import { createFactChecker, type Judge } from "../../../testnet/facts/fact_checker.ts";
 import { factFromText, factToText } from "../../../testnet/facts/fact_text.ts";
 import type { BlockHash, StateRoot } from "../../../types/ids.ts";
 import { ALL_SAMPLES } from "../../simulator/report/sample_facts.ts";
+import { createWorld, findScenario, runScenario } from "../../support/simulator.ts";
 
 function scenarioOf(name: string): Scenario {
   const found = findScenario(name);

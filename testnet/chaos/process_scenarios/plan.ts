@@ -1,6 +1,7 @@
 /** A drill of processes as a scenario without faults: with its clients, and judged by all that its validators do. */
 
 import { scenario } from "../../../simulator/scenario/build.ts";
+import type { GenesisHooks } from "../../../simulator/workload/genesis.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import { type ProcessPlan, planProcesses } from "../plan.ts";
@@ -8,6 +9,7 @@ import type { ProcessScenario } from "./scenario.ts";
 
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
+  modules: readonly GenesisHooks[],
   drill: Partial<ChaosRun> = {},
 ): ProcessPlan {
   const planned = planProcesses(
@@ -17,6 +19,7 @@ export function planProcessScenario(
       workload: { perSecond: 20, mix: { transfer: 1 } },
       phases: { settleMsMax: 60_000 },
     }).build(),
+    modules,
   );
   assert(planned.ok, "real processes can do without faults");
   return { ...planned.plan, drill: { ...planned.plan.drill, ...drill } };

@@ -6,13 +6,13 @@ import { createSlicedSyncServer } from "../../../../node/network/sync_server.ts"
 import { assemble, emptyDisk } from "../../../../simulator/cluster/assembly.ts";
 import { replicaConfigOf } from "../../../../simulator/cluster/cluster.ts";
 import { GENESIS_TIME_MS } from "../../../../simulator/cluster/world.ts";
-import { playEpochScenario } from "../../../../simulator/epochs/run_scenario.ts";
 import type { EpochScenario, Stage } from "../../../../simulator/epochs/scenario.ts";
 import { assert } from "../../../../types/assert.ts";
 import { MonotonicMs, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
+import { playEpochScenario } from "../../../support/simulator.ts";
 
 export type Cluster = Stage["cluster"];
 

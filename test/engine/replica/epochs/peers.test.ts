@@ -1,10 +1,10 @@
 /** What peers say around a change of validators, on the simulated cluster: lies cost time, and nobody is blamed for the truth. */
 
 import t from "tap";
-import { playEpochScenario } from "../../../../simulator/epochs/run_scenario.ts";
 import { replaceFirst } from "../../../../simulator/epochs/staging.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
+import { playEpochScenario } from "../../../support/simulator.ts";
 import { clusterAfter, createFollower, peerAt } from "./follower.ts";
 
 const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000 } as const;

@@ -5,12 +5,11 @@ import type { Checkpoint } from "../../../../engine/replica/state_sync/interface
 import { knownBlocksOf } from "../../../../engine/replica/state_sync/known_blocks.ts";
 import { createLoading } from "../../../../engine/replica/state_sync/loading.ts";
 import { type OfferRules, validateOffer } from "../../../../engine/replica/state_sync/offers.ts";
-import { runScenario } from "../../../../simulator/run.ts";
-import { readCorpusScenario } from "../../../../simulator/scenario/corpus.ts";
 import type { Fact } from "../../../../simulator/trace/facts.ts";
 import { assert } from "../../../../types/assert.ts";
 import { type BlockHash, Height } from "../../../../types/ids.ts";
 import type { SyncResponse } from "../../../../types/sync/sync.ts";
+import { readCorpusScenario, runScenario } from "../../../support/simulator.ts";
 
 const APART = 16;
 const rules: OfferRules = {

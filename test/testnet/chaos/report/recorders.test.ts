@@ -1,12 +1,11 @@
 /** Both drivers leave a record of the same kind. */
 
 import t from "tap";
-import { runScenario } from "../../../../simulator/run.ts";
 import { faultText } from "../../../../simulator/scenario/describe.ts";
-import { findScenario } from "../../../../simulator/scenario/library.ts";
 import { createProcessRecorder } from "../../../../testnet/chaos/report/process_recorder.ts";
 import { createSimulatedRecorder } from "../../../../testnet/chaos/report/simulated_recorder.ts";
 import type { LiveStatus } from "../../../../testnet/control/status.ts";
+import { findScenario, runScenario } from "../../../support/simulator.ts";
 
 const read = findScenario("halves");
 if (!read.ok) throw new Error("halves is a drill");

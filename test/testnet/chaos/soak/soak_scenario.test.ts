@@ -1,10 +1,10 @@
 /** A long run as a scenario: always over in time, always the same for a seed, and one that real processes can run. */
 
 import t from "tap";
-import { findScenario } from "../../../../simulator/scenario/library.ts";
 import type { Scenario } from "../../../../simulator/scenario/manifest.ts";
 import { planProcesses } from "../../../../testnet/chaos/plan.ts";
 import { clusterMismatch, soakScenario } from "../../../../testnet/chaos/soak/soak_scenario.ts";
+import { findScenario, modules } from "../../../support/simulator.ts";
 
 function chaosRun(name: string): Scenario {
   const read = findScenario(name);
@@ -19,7 +19,7 @@ t.test("soakScenario: drawn faults, a plan for real processes for every seed, ov
   for (let seed = 0; seed < 40; seed++) {
     const validators = 2 + (seed % 6);
     const scenario = soakScenario({ lastsMs: 300_000, seed, validators, scenarios: [] });
-    const result = planProcesses(scenario);
+    const result = planProcesses(scenario, modules);
     t.ok(
       result.ok && result.plan.faults.length >= 15,
       `seed ${seed}: ${result.ok ? result.plan.faults.length : result.obstacles.join("; ")}`,
@@ -43,7 +43,7 @@ t.test("soakScenario: given scenarios, one after the other and over again, and a
       ["crash", 44_000],
     ],
   );
-  t.ok(planProcesses(scenario).ok);
+  t.ok(planProcesses(scenario, modules).ok);
 });
 
 t.test("clusterMismatch: scenarios for other clusters are refused by name", async (t) => {

@@ -1,0 +1,13 @@
+/** The builders' part of the simulator: a model, receipt rules and planted bugs. Bidding belongs to the engine, so its traffic and its
+ *  Byzantine strategies are in `simulator/`. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { BuildersModel } from "./model.ts";
+import { MUTANTS } from "./mutants.ts";
+import { createReceiptRules } from "./receipt_rules.ts";
+
+export const sim: ModuleSim = {
+  createModel: (context) => new BuildersModel(context),
+  createReceiptRules,
+  mutants: MUTANTS,
+};

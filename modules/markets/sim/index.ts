@@ -1,0 +1,33 @@
+/** The markets' part of the simulator: model, invariants, traders, scenarios and planted bugs. */
+
+import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
+import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import { compareMarkets } from "./comparison.ts";
+import { MarketsModuleModel } from "./module_model.ts";
+import { MUTANTS } from "./mutants.ts";
+import { createReceiptRules } from "./receipt_rules.ts";
+import { startMarketTraffic, tradersGenesis } from "./traffic.ts";
+
+const OPERATIONS_PER_CASE = 2_000;
+
+export const sim: ModuleSim = {
+  genesis: tradersGenesis,
+  createModel: (context) => context.genesis.markets && new MarketsModuleModel(context.genesis.markets, context),
+  createReceiptRules,
+  startTraffic: startMarketTraffic,
+  directory: import.meta.dirname,
+  mutants: MUTANTS,
+  mutationCase,
+};
+
+function mutationCase(index: number, modules: readonly SimulatedModule[]): MutationCase {
+  const seed = index + 1;
+  const replay = ["scripts/markets.ts", "--seed", String(seed), "--operations", String(OPERATIONS_PER_CASE)];
+  return {
+    name: { index, name: `markets seed ${seed}`, replay },
+    run() {
+      const { difference } = compareMarkets({ seed, operations: OPERATIONS_PER_CASE, modules });
+      return difference === undefined ? undefined : { invariant: "model", kind: "difference", detail: difference };
+    },
+  };
+}

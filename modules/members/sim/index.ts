@@ -1,0 +1,17 @@
+/** The members' part of the simulator: model, owners' requests and planted bugs. Epochs belong to the engine, so their scenarios are in
+ *  `simulator/epochs/`. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { createMembersModel } from "./module_model.ts";
+import { MUTANTS } from "./mutants.ts";
+import { RECEIPT_RULES, readMemberRequest } from "./requests.ts";
+import { ownersOf, startMemberTraffic } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  genesis: (context) => ({ feePayers: ownersOf(context) }),
+  createModel: createMembersModel,
+  createReceiptRules: () => RECEIPT_RULES,
+  readTransaction: readMemberRequest,
+  startTraffic: startMemberTraffic,
+  mutants: MUTANTS,
+};

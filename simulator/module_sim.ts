@@ -1,0 +1,31 @@
+/** What a module's `sim/index.ts` exports, and how the module list is loaded for simulated runs and chaos scenarios.
+ *  SIM8 The simulator imports no module. It receives the list as an argument and calls each module's hooks in list order. */
+
+import type { MutationHooks } from "./mutants/protocol.ts";
+import type { ScenarioHooks } from "./scenario/corpus.ts";
+import type { GenesisHooks } from "./workload/genesis.ts";
+import type { ModelHooks } from "./workload/module_model.ts";
+import type { TrafficHooks } from "./workload/module_traffic.ts";
+
+/** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
+export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScenarioHooks, MutationHooks<SimulatedModule> {}
+
+/** The part of an entry of the module list that the simulator needs. */
+export interface SimulatorModuleEntry {
+  readonly api: { readonly name: string };
+  readonly sim?: () => Promise<{ readonly sim: ModuleSim }>;
+}
+
+/** A module with all its parts loaded, because a run is synchronous. */
+export interface SimulatedModule extends ModuleSim {
+  readonly name: string;
+}
+
+export function loadModules(entries: readonly SimulatorModuleEntry[]): Promise<readonly SimulatedModule[]> {
+  return Promise.all(entries.map(loadModule));
+}
+
+async function loadModule(entry: SimulatorModuleEntry): Promise<SimulatedModule> {
+  const loaded = await entry.sim?.();
+  return { ...loaded?.sim, name: entry.api.name };
+}

@@ -1,0 +1,110 @@
+/** Pending transfers in the ledger model: how they are stored, posted, voided and expired. Shares only result codes with `ledger/`. */
+
+import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import type { ModelAccount, ModelLimits, ModelPending, ModelState, Parties } from "./ledger_model_records.ts";
+
+const PENDING = 1;
+const POSTED = 2;
+const VOIDED = 3;
+const EXPIRED = 4;
+
+/** What pending transfers use of the ledger model. */
+export interface PendingsContext {
+  readonly state: ModelState;
+  readonly limits: ModelLimits;
+  timeMs(): number;
+  account(id: string, asset: number): ModelAccount | undefined;
+  move(parties: Parties, amount: bigint, column: "posted" | "pending"): void;
+  onUndo(undo: () => void): void;
+}
+
+export class ModelPendings {
+  readonly #ledger: PendingsContext;
+  /** Position of a pending transfer by payer, nonce and operation. */
+  readonly #pendingAt = new Map<string, number>();
+  /** Positions of unresolved transfers that have an expiry. */
+  readonly #expiring = new Set<number>();
+
+  constructor(ledger: PendingsContext) {
+    this.#ledger = ledger;
+  }
+
+  /** Expires the transfers that are due, earliest first, up to the limit for one block. */
+  expire(): void {
+    const { pendings } = this.#ledger.state;
+    const due = [...this.#expiring]
+      .filter((at) => this.#isDue(pendings[at] as ModelPending))
+      .sort((left, right) => (pendings[left]?.expiresAt ?? 0) - (pendings[right]?.expiresAt ?? 0) || left - right);
+    for (const at of due.slice(0, this.#ledger.limits.expiriesPerBlockMax)) this.#resolve(at, EXPIRED, 0n);
+  }
+
+  add(fresh: Omit<ModelPending, "state" | "leaf">): void {
+    const pending: ModelPending = { ...fresh, state: PENDING, leaf: undefined };
+    const { pendings, resolved } = this.#ledger.state;
+    const isReusing = resolved.length > this.#ledger.limits.resolvedPendingsMin || pendings.length >= this.#ledger.limits.pendingsMax;
+    const at = isReusing ? (resolved.shift() as number) - 1 : pendings.length;
+    const former = pendings[at];
+    if (former !== undefined) this.#pendingAt.delete(nameOf(former));
+    pendings[at] = pending;
+    this.#pendingAt.set(nameOf(pending), at);
+    if (pending.expiresAt !== 0) this.#expiring.add(at);
+    this.#ledger.onUndo(() => {
+      this.#pendingAt.delete(nameOf(pending));
+      this.#expiring.delete(at);
+      if (former === undefined) {
+        pendings.pop();
+        return;
+      }
+      pendings[at] = former;
+      this.#pendingAt.set(nameOf(former), at);
+      resolved.unshift(at + 1);
+    });
+  }
+
+  /** Returns all conditions that fail. If there are none, the operation has been executed. */
+  postOrVoid(sender: string, { kind, account, reference, index, amount }: Operation, failing: number[]): number[] {
+    if (kind === 5 && amount === 0n) failing.push(OP.amountZero);
+    const at = this.#pendingAt.get(nameOf({ payer: account, nonce: reference, index }));
+    const pending = at === undefined ? undefined : this.#ledger.state.pendings[at];
+    if (at === undefined || pending === undefined) return [...failing, OP.pendingNotFound];
+    // After resolution the payee may have closed its account. The current owner of its slot then counts as the payee.
+    const isPayee = this.#ledger.state.accounts[pending.payeeSlot - 1]?.id === sender;
+    if (sender !== pending.payer && !isPayee) failing.push(OP.notPayerOrPayee);
+    if (kind === 6 && sender === pending.payer && !isPayee) failing.push(OP.onlyPayeeVoids);
+    if (pending.state === POSTED) failing.push(OP.pendingPosted);
+    if (pending.state === VOIDED) failing.push(OP.pendingVoided);
+    if (pending.state === EXPIRED || this.#isDue(pending)) failing.push(OP.pendingExpired);
+    if (kind === 5 && amount > pending.amount) failing.push(OP.exceedsPending);
+    if (failing.length === 0) this.#resolve(at, kind === 5 ? POSTED : VOIDED, amount);
+    return failing;
+  }
+
+  #isDue({ state, expiresAt }: ModelPending): boolean {
+    return state === PENDING && expiresAt !== 0 && expiresAt <= this.#ledger.timeMs();
+  }
+
+  #resolve(at: number, state: number, posted: bigint): void {
+    const { pendings, resolved } = this.#ledger.state;
+    const pending = pendings[at] as ModelPending;
+    const payer = this.#ledger.account(pending.payer, pending.asset) as ModelAccount;
+    const payee = this.#ledger.account(pending.payee, pending.asset) as ModelAccount;
+    this.#ledger.move({ payer, payee }, -pending.amount, "pending");
+    if (posted > 0n) this.#ledger.move({ payer, payee }, posted, "posted");
+    const last = resolved.at(-1) === undefined ? undefined : pendings[(resolved.at(-1) as number) - 1];
+    Object.assign(pending, { state, posted, leaf: undefined });
+    if (last !== undefined) Object.assign(last, { queued: at + 1, leaf: undefined });
+    resolved.push(at + 1);
+    this.#expiring.delete(at);
+    this.#ledger.onUndo(() => {
+      resolved.pop();
+      Object.assign(pending, { state: PENDING, posted: 0n, leaf: undefined });
+      if (last !== undefined) Object.assign(last, { queued: 0, leaf: undefined });
+      if (pending.expiresAt !== 0) this.#expiring.add(at);
+    });
+  }
+}
+
+function nameOf({ payer, nonce, index }: { readonly payer: string; readonly nonce: number; readonly index: number }): string {
+  return `${payer}/${nonce}/${index}`;
+}

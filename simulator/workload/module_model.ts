@@ -1,0 +1,139 @@
+/** The hooks by which a module extends the auditor's two independent computations: the ledger model, which predicts results and roots, and
+ *  the receipt ledger, which recomputes balances from reported receipts. Neither may use the module's `state/`. */
+
+import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { BuiltBlock } from "../../types/blocks/builder.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { CheckedCluster } from "../checks/checker.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { Actions, ModelAccount, ModelLimits, ModelReceipt, Parties } from "./ledger_model_records.ts";
+import type { RootParts } from "./ledger_model_root.ts";
+
+export interface ModelHooks {
+  /** Returns undefined if the chain does not use the module. */
+  createModel?(context: ModelContext): ModuleModel | undefined;
+  /** Returns undefined if the chain does not use the module. */
+  createReceiptRules?(genesis: Genesis, bank: ReceiptBank): ReceiptRules | undefined;
+  /** Decodes a transaction in an encoding of the module's own. Returns undefined for all other bytes. */
+  readTransaction?(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined;
+}
+
+export interface ModuleTransaction {
+  /** Gives the sender, nonce and fee. */
+  readonly payload: TransactionPayload;
+  readonly signature: Uint8Array;
+  /** The signed bytes. */
+  readonly message: Uint8Array;
+}
+
+/** The run that a model audits. */
+export interface AuditedRun {
+  readonly scenario: Scenario;
+  readonly cluster: Pick<CheckedCluster, "bls" | "verifyEd25519" | "chainId">;
+  /** An observer's key generation, on a chain that seals and changes its validator set. */
+  readonly keygen: Keygen | undefined;
+}
+
+/** What a module's model may use of the ledger model. */
+export interface ModelContext {
+  readonly genesis: Genesis;
+  readonly limits: ModelLimits;
+  /** Undefined when a ledger is compared with the model without a cluster. */
+  readonly run: AuditedRun | undefined;
+  readonly storage: {
+    account(id: string, asset: number): ModelAccount | undefined;
+    hasAsset(asset: number): boolean;
+    open(account: { readonly id: string; readonly asset: number }): ModelAccount;
+  };
+  /** Posts a transfer without checking it. A rollback undoes it. */
+  move(parties: Parties, amount: bigint): void;
+  /** Registers what to do if the current linked chain or group is rolled back. */
+  onUndo(undo: () => void): void;
+}
+
+export interface ModelBlock {
+  readonly height: number;
+  readonly timeMs: number;
+  /** Undefined if the proposer built the block. */
+  readonly built?: BuiltBlock | undefined;
+}
+
+export interface OperationContext extends Actions {
+  /** Position of the operation in `operations`. */
+  readonly index: number;
+  /** True in a linked chain or a group, where a later failure rolls the operation back. */
+  readonly isUndoable: boolean;
+}
+
+/** A builder's bond, as the check of bids needs it. */
+export interface ModelBond {
+  readonly id: string;
+  readonly bond: bigint;
+  /** Height at which the builder began to unbond, or 0. */
+  readonly unbondingAt: number;
+  /** Last height of its suspension, or 0. */
+  readonly boxedUntil: number;
+}
+
+/** Hooks for a block, in the order in which they are called, and then what is read after a block. */
+export interface ModuleModel {
+  beginBlock?(block: ModelBlock): void;
+  /** The account that takes the fees of this block's open lane in place of the fee account. */
+  feeRecipient?(): string | undefined;
+  /** Called after the sealed lane and before the bundle. */
+  beginOpenLane?(): void;
+  /** Returns the codes of all conditions that fail; the lowest is the result. An empty list means that the operation was executed.
+   *  Returns undefined for an operation that is not the module's. */
+  execute?(operation: Operation, context: OperationContext): readonly number[] | undefined;
+  /** Replaces the receipts of open transactions that have an encoding of the module's own. */
+  completeReceipts?(
+    block: { readonly header: BlockHeader; readonly transactions: readonly { readonly bytes: Uint8Array }[] },
+    receipts: readonly ModelReceipt[],
+  ): readonly ModelReceipt[];
+  endBlock?(block: ModelBlock): void;
+  /** The encoded events of the last block. A chain has a receipt history if one of its models has this hook. */
+  events?(): readonly Uint8Array[];
+  /** What the last block paid its proposer. */
+  proposerPayment?(): bigint;
+  bonds?(): readonly ModelBond[];
+  rootParts?(): RootParts;
+  /** Describes the first of the module's invariants that is violated. */
+  findError?(): string | undefined;
+}
+
+export interface Transfer {
+  readonly payer: string;
+  readonly payee: string;
+  readonly asset: number;
+  readonly amount: bigint;
+}
+
+/** What a module's receipt rules may use of the receipt ledger. */
+export interface ReceiptBank {
+  /** Returns an error if the payer is overdrawn afterwards. */
+  move(transfer: Transfer): string | undefined;
+  hasFeeAccount(id: string): boolean;
+  /** All credits in the fee asset since the account was opened. */
+  creditsOf(id: string): bigint;
+}
+
+/** Moves the money that successful operations of a module imply. The hooks return a message if a receipt cannot be true. */
+export interface ReceiptRules {
+  owns(operation: Operation): boolean;
+  apply(operation: Operation, sender: string): string | undefined;
+  beginBlock?(built: BuiltBlock | undefined): string | undefined;
+  feeRecipient?(): string | undefined;
+  beginOpenLane?(): void;
+  endBlock?(built: BuiltBlock | undefined): string | undefined;
+}
+
+/** Calls `ask` for each item in order, and returns the first defined result. */
+export function firstDefined<Item, Result>(items: readonly Item[], ask: (item: Item) => Result | undefined): Result | undefined {
+  for (const item of items) {
+    const result = ask(item);
+    if (result !== undefined) return result;
+  }
+  return undefined;
+}

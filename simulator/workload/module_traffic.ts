@@ -1,0 +1,37 @@
+/** The hook by which a module adds its own clients to the workload, in the simulator and in chaos scenarios on real processes. */
+
+import type { AccountId, StoreId } from "../../types/ids.ts";
+import type { KeyChange } from "../../types/members/member_request.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { Fact } from "../trace/facts.ts";
+import type { Ed25519Keys } from "./genesis.ts";
+import type { SealedTraffic } from "./sealed_traffic.ts";
+import type { Traffic } from "./traffic.ts";
+
+export interface TrafficHooks {
+  /** Schedules the module's transactions. Returns undefined if the scenario has none. Draw from a stream with a name of your own. */
+  startTraffic?(context: TrafficContext): ModuleTraffic | undefined;
+}
+
+export interface TrafficContext {
+  readonly scenario: Scenario;
+  readonly ed25519: Ed25519Keys;
+  readonly traffic: Traffic;
+  /** Undefined if the scenario sends no sealed transactions. */
+  readonly sealed: SealedTraffic | undefined;
+  /** No new transaction may start from this time on. It moves forward when faults are healed early. */
+  readonly endsAtUs: () => number;
+  /** Needed where the validator set changes. */
+  readonly keyChangeOf?: KeyChangeOf | undefined;
+  /** The listening address of a real node. Simulated nodes have none. */
+  readonly addressOf?: ((node: number) => string) | undefined;
+}
+
+/** Returns a node's keys and store id with the proof that they belong to `owner`. */
+export type KeyChangeOf = (node: number, owner: AccountId, otherStore?: StoreId) => KeyChange;
+
+export interface ModuleTraffic {
+  observe?(fact: Fact): void;
+  /** Names what the module's clients still wait for, such as "join of member 4". A run fails if anything is left at its end. */
+  outstanding?(): readonly string[];
+}

@@ -1,0 +1,27 @@
+/** The simulator's entry points, bound to the modules of this release. */
+
+import * as world from "../../simulator/cluster/world.ts";
+import * as epochs from "../../simulator/epochs/run_scenario.ts";
+import type { EpochScenario } from "../../simulator/epochs/scenario.ts";
+import { loadModules } from "../../simulator/module_sim.ts";
+import * as run from "../../simulator/run.ts";
+import * as corpus from "../../simulator/scenario/corpus.ts";
+import * as library from "../../simulator/scenario/library.ts";
+import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { Observer } from "../../simulator/trace/facts.ts";
+import { MODULES } from "./modules.ts";
+
+export const modules = await loadModules(MODULES);
+
+export const runScenario = (scenario: Scenario, options: Omit<run.RunOptions, "modules"> = {}) =>
+  run.runScenario(scenario, { ...options, modules });
+export const createWorld = (scenario: Scenario, tier: world.SignatureTier, change?: world.WorldOptions["change"]) =>
+  world.createWorld(scenario, { modules, tier, change });
+export const playEpochScenario = (scenario: EpochScenario, observers?: readonly Observer[]) =>
+  epochs.playEpochScenario(scenario, modules, observers);
+
+export const listCorpus = () => corpus.listCorpus(modules);
+export const readCorpus = () => corpus.readCorpus(modules);
+export const readCorpusScenario = (name: string) => corpus.readCorpusScenario(name, modules);
+export const listLibrary = () => library.listLibrary(modules);
+export const findScenario = (nameOrFile: string) => library.findScenario(nameOrFile, modules);
