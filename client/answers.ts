@@ -34,6 +34,8 @@ export interface ExecutedStatus extends LanePlace {
   readonly operationCodes: readonly number[];
   /** One for each of them. */
   readonly operationCodeNames: readonly string[];
+  /** What to do about the first failure; only on chains with declared modules. */
+  readonly advice?: string | undefined;
 }
 
 /** unknown: this node has never seen it, or has forgotten it; `dropped` says why it left the pool. ordered: its place is final;
@@ -238,7 +240,8 @@ function placedStatusOf(answer: JsonObject): TransactionStatus | undefined {
   const names = listOf(answer.operationCodeNames, textOf, OPERATIONS_MAX);
   const operationCodeNames = operationCodes.map((each, index) => names?.[index] ?? `code ${each}`);
   const codeName = textOf(answer.codeName) ?? `code ${code}`;
-  return { type: "executed", height, code, codeName, operationCodes, operationCodeNames, ...place };
+  const advice = textOf(answer.advice);
+  return { type: "executed", height, code, codeName, operationCodes, operationCodeNames, ...place, ...(advice && { advice }) };
 }
 
 function placeOf({ lane, position: at, builder: named, paid: amount }: JsonObject): LanePlace | undefined {

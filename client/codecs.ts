@@ -6,6 +6,8 @@ import "../types/blocks/bid.ts";
 import "../types/genesis.ts";
 import "../types/markets/market_proof.ts";
 import "../types/message.ts";
+import "../types/modules/table_proof.ts";
+import "../types/modules/upgrade_plan.ts";
 import "./account_proof_codec.ts";
 
 takeBack();

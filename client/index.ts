@@ -75,6 +75,23 @@ export {
   verifyReceipt,
   verifySlot,
 } from "./market_proof.ts";
+export { type ClientOptions, createClient } from "./modules/client.ts";
+export type { ClientError, Failure } from "./modules/failures.ts";
+export type {
+  Client,
+  EventFilter,
+  EventPage,
+  ModuleClient,
+  ModuleOperation,
+  OperationOptions,
+  OperationResult,
+  ProofResult,
+  ReadOptions,
+  ReadResult,
+  TableClient,
+  TablePage,
+  TransactionOptions,
+} from "./modules/interface.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
 export {
   builderRegister,

@@ -48,15 +48,13 @@ export interface SenderOptions {
 }
 
 export interface Sender {
-  /** Sends all operations in one transaction. Calls may overlap, and are then executed in any order. */
-  send(operations: readonly Operation[], how: SendingOptions): Promise<SendResult>;
-}
-
-interface SendingOptions {
-  readonly isSealed: boolean;
-  readonly signal?: AbortSignal | undefined;
-  /** Where the signed transaction is submitted and followed; left out: `rpc`. */
-  readonly via?: Pick<Rpc, "submit" | "transaction"> | undefined;
+  /** Signs or seals all operations as one transaction. Calls may overlap, and their transactions are then executed in any order. */
+  prepare(operations: readonly Operation[], how: { readonly isSealed: boolean }): Promise<PreparedTransaction | Unsent>;
+  /** Submits the transaction through `via`, and follows it there. */
+  follow(
+    transaction: PreparedTransaction,
+    how: { readonly via: Pick<Rpc, "submit" | "transaction">; readonly signal?: AbortSignal | undefined },
+  ): Promise<Exclude<SendResult, Unsent>>;
 }
 
 export const SEND_DEADLINE_MS = 30_000;
@@ -87,7 +85,10 @@ export function createSender(options: SenderOptions, light: LightClient = create
     return chain;
   }
 
-  async function prepare(operations: readonly Operation[], isSealed: boolean): Promise<PreparedTransaction | Unsent> {
+  async function prepare(
+    operations: readonly Operation[],
+    { isSealed }: { readonly isSealed: boolean },
+  ): Promise<PreparedTransaction | Unsent> {
     const known = await learnChain();
     if ("type" in known) return known;
     const { parameters } = known.genesis;
@@ -121,19 +122,14 @@ export function createSender(options: SenderOptions, light: LightClient = create
     return sealTransaction({ ...common, key, gasLimit, fee, sizeClass, suite: options.suite });
   }
 
-  async function signAndFollow(operations: readonly Operation[], { isSealed, signal, via = rpc }: SendingOptions): Promise<SendResult> {
-    const transaction = await prepare(operations, isSealed);
-    if ("type" in transaction) return transaction;
-    const result = await submitAndFollow(via, transaction, { deadlineMs, signal, ...PAUSES });
-    return result.type === "executed" ? result : { ...result, transaction };
-  }
-
   return {
-    async send(operations, how) {
-      const result = await signAndFollow(operations, how);
-      // A replaced key may be the reason.
-      if (how.isSealed && result.type !== "executed") keys.forget();
-      return result;
+    prepare,
+    async follow(transaction, { via, signal }) {
+      const result = await submitAndFollow(via, transaction, { deadlineMs, signal, ...PAUSES });
+      if (result.type === "executed") return result;
+      // A replaced sealing key may be the reason.
+      keys.forget();
+      return { ...result, transaction };
     },
   };
 }

@@ -35,7 +35,11 @@ const PRICE_MAX = 2 ** 30 - 1;
 export function createTrader(options: TraderOptions): Trader {
   const { rpc } = options;
   const sender = createSender(options);
-  const send: Trader["send"] = (operations, { isSealed = operations.some(mayTake) } = {}) => sender.send(operations, { isSealed });
+
+  async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
+    const transaction = await sender.prepare(operations, { isSealed });
+    return "type" in transaction ? transaction : sender.follow(transaction, { via: rpc });
+  }
 
   return {
     send,

@@ -66,6 +66,7 @@ export const finalTransaction = t.object({
   lane,
   position: count.describe("in the lane"),
   ...builtBy,
+  advice: t.optional(t.string).describe("what to do about the first failure; only on chains with declared modules"),
 });
 
 const unknown = t.object({

@@ -1,0 +1,91 @@
+/** Reads of a module's tables, queries and events. Only `prove` is verified; the others are what one node reports (CL6). */
+
+import type { Height } from "../../types/ids.ts";
+import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
+import { createLayout } from "../../types/modules/layout.ts";
+import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
+import type { Answer } from "../http.ts";
+import { type Failure, fail, unanswered } from "./failures.ts";
+import type { EventMethod, EventPage, ProofResult, QueryMethod, ReadOptions, ReadResult, TableClient } from "./interface.ts";
+import type { Node } from "./nodes.ts";
+import { verifyEntry } from "./table_proof.ts";
+import { checkInput } from "./transactions.ts";
+
+/** Asks the nodes that run the module, until one succeeds with a state that is recent enough. */
+export type Read = <Success extends { readonly ok: true; readonly height: Height }>(
+  options: ReadOptions | undefined,
+  question: (node: Node, signal: AbortSignal | undefined) => Promise<Success | Failure>,
+) => Promise<Success | Failure>;
+
+function resultOf<Response extends { readonly height: Height }, Value>(
+  answer: Answer<Response>,
+  pick: (response: Response) => Value,
+): ReadResult<Value> {
+  return answer.ok ? { ok: true, value: pick(answer.value), height: answer.value.height } : unanswered(answer.failure);
+}
+
+export function createTableClient(api: ModuleApi, table: TableApi, read: Read): TableClient {
+  const routes = tableRoutesOf(api, table);
+  return {
+    get: async (key, options) =>
+      checkInput(table.key, key) ??
+      read(options, async ({ call }, signal) => resultOf(await call(routes.get, key, { signal }), ({ value }) => value ?? undefined)),
+    list: (page, options) =>
+      read(options, async ({ call }, signal) =>
+        resultOf(await call(routes.list, page ?? {}, { signal }), ({ entries, next }) => ({ entries, next: next ?? undefined })),
+      ),
+    prove: async (key, options) =>
+      checkInput(table.key, key) ??
+      read<Exclude<ProofResult<Values | undefined>, Failure>>(options, async ({ call, light }, signal) => {
+        const answer = await call(routes.prove, key, { signal });
+        return answer.ok ? verifyEntry({ api, table, key }, answer.value, light) : unanswered(answer.failure);
+      }),
+  };
+}
+
+export function createQueryMethod(api: ModuleApi, query: QueryApi, read: Read): QueryMethod {
+  const route = queryRouteOf(api, query);
+  const layout = createLayout(query.name, query.number, query.input);
+  return async (input, options) =>
+    checkInput(layout, input) ??
+    read(options, async ({ call }, signal) => resultOf(await call(route, input, { signal }), ({ output }) => output ?? undefined));
+}
+
+export function createEventMethod(api: ModuleApi, event: Layout, read: Read): EventMethod {
+  const route = eventsRouteOf(api, event);
+  return async ({ where = {}, ...page } = {}, options) => {
+    const filters = Object.entries(where).filter(([, value]) => value !== undefined);
+    const failure = checkFilters(event, filters);
+    if (failure !== undefined) return failure;
+    const given = { ...page, ...Object.fromEntries(filters.map(([name, value]) => [FILTER_PREFIX + name, value])) };
+    return read(options, async ({ call }, signal) =>
+      resultOf(
+        await call(route, given as Parameters<typeof call<typeof route>>[1], { signal }),
+        ({ events, next, fromHeight }): EventPage => {
+          // An event of an earlier version may lack fields. It keeps the JSON form that the node reports.
+          const decode = (fields: unknown): Values => event.schema.read(fields) ?? (Object(fields) as Values);
+          const decoded = events.map(({ name: _, ...each }) => ({
+            ...each,
+            transaction: each.transaction ?? undefined,
+            fields: decode(each.fields),
+          }));
+          return { events: decoded, next: next ?? undefined, fromHeight };
+        },
+      ),
+    );
+  };
+}
+
+function checkFilters(event: Layout, filters: readonly (readonly [string, unknown])[]): Failure | undefined {
+  const indexed = indexedFieldsOf(event);
+  const [filter, ...more] = filters;
+  if (filter === undefined) return undefined;
+  const [name, value] = filter;
+  if (more.length > 0 || !Object.hasOwn(indexed, name))
+    return fail(
+      "badInput",
+      `${event.name}: \`where\` takes one of the indexed fields (${Object.keys(indexed).join(", ") || "there are none"})`,
+    );
+  const error = indexed[name]?.check(value);
+  return error === undefined ? undefined : fail("badInput", `${event.name}: ${name}: ${error}`);
+}

@@ -1,0 +1,161 @@
+/** The routes of declared modules, derived from their declarations. Node, client and gateway all use them. */
+
+import type { ChainId, Height, TimestampMs, TransactionHash } from "../ids.ts";
+import { VALIDATORS_MAX } from "../limits.ts";
+import type { Fields, Layout, ModuleApi, QueryApi, TableApi } from "../modules/declaration.ts";
+import { declarationSchema } from "../modules/declaration_json.ts";
+import { MODULE_ID_MAX } from "../modules/limits.ts";
+import { PLAN_MODULES_MAX } from "../modules/upgrade_plan.ts";
+import { type Infer, t } from "../schema/index.ts";
+import { defineRoute, parameter } from "./route.ts";
+
+export const PAGE_COUNT_MAX = 100;
+/** In front of the name of an indexed field, which could otherwise be taken for `count` or `height`. */
+export const FILTER_PREFIX = "where.";
+
+const PROOF_BYTES_MAX = 64 * 1024;
+const ENCODING_BYTES_MAX = 4_096;
+/** A release may have several versions of a module. */
+const INSTALLED_MAX = 16 * MODULE_ID_MAX;
+
+const height = t.integer<Height>();
+const stateHeight = height.describe("The response describes the state after this block.");
+const count = parameter(t.integer(1, PAGE_COUNT_MAX), { default: 50 });
+const next = t.nullable(t.string).describe("Asks for the next page; null on the last one.");
+const inactive = { moduleInactive: "the module is not active on this chain" };
+
+const version = { id: t.u8, name: t.string, version: t.u16, declarationHash: t.hash };
+const parameters = t.json.describe("By name, as the module declares them.");
+
+const plan = {
+  name: t.string,
+  sequence: t.u32,
+  height: height.describe("The first block that runs these versions."),
+  modules: t.list(
+    t.object({
+      ...version,
+      name: t.nullable(t.string),
+      parameters: t.json.describe("By name; null if this node lacks the version."),
+      isInstalled: t.bool.describe("False: this node lacks the version, and stops before the plan's height."),
+    }),
+    PLAN_MODULES_MAX,
+  ),
+};
+
+export const modulesRoute = defineRoute({
+  method: "GET",
+  path: "/v1/modules",
+  summary: "The active modules with their declarations, the upgrade plans, and the versions that this node has",
+  response: t.object({
+    chainId: t.id<ChainId>(),
+    height: stateHeight,
+    modules: t.list(
+      t.object({ ...version, fromHeight: height, account: t.account, parameters, declaration: declarationSchema }),
+      MODULE_ID_MAX,
+    ),
+    plan: t.nullable(t.object(plan)).describe("The plan that is accepted and waits for its height."),
+    lastPlan: t.nullable(t.object({ ...plan, isApplied: t.bool.describe("False: it could not be activated, and was dropped.") })),
+    nextSequence: t.u32.describe("The `sequence` that the next plan must have."),
+    signers: t.list(t.object({ publicKey: t.hash, weight: t.u64 }), VALIDATORS_MAX).describe("The validators that may sign a plan now."),
+    installed: t.list(t.object(version), INSTALLED_MAX).describe("The versions that this node can run."),
+  }),
+  errors: { notFound: "the chain's application is no ledger" },
+});
+
+export type ModulesResponse = Infer<typeof modulesRoute.response>;
+
+export const planCheckRoute = defineRoute({
+  method: "POST",
+  path: "/v1/upgrades/check",
+  summary: "What the chain would answer to a signed upgrade plan in the next block. Nothing is submitted",
+  body: { "application/octet-stream": { type: "string", format: "binary", description: "The SignedPlan encoding." } },
+  response: t.object({ result: t.string.describe('"ok", or the name of the error.'), advice: t.optional(t.string) }),
+  errors: { tooLarge: "the body exceeds its limit", notFound: "the chain's application is no ledger" },
+});
+
+export function tableRoutesOf({ name }: Pick<ModuleApi, "name">, table: TableApi) {
+  const path = `/v1/modules/${name}/tables/${table.name}`;
+  const common = { method: "GET", errors: inactive } as const;
+  const value = t.nullable(table.value.schema).describe("Null: the table has no such key.");
+  const byKey = { ...common, parameters: table.key.fields };
+  return {
+    list: defineRoute({
+      ...common,
+      path,
+      summary: `A page of the entries of ${name}.${table.name}`,
+      parameters: { after: parameter(t.string.describe("`next` of the page before."), { isOptional: true }), count },
+      response: t.object({
+        height: stateHeight,
+        entries: t.list(t.object({ key: table.key.schema, value: table.value.schema }), PAGE_COUNT_MAX),
+        next,
+      }),
+    }),
+    get: defineRoute({
+      ...byKey,
+      path: `${path}/entry`,
+      summary: `One entry of ${name}.${table.name}`,
+      response: t.object({ height: stateHeight, value }),
+    }),
+    prove: defineRoute({
+      ...byKey,
+      path: `${path}/proof`,
+      summary: `One entry of ${name}.${table.name} in a recent certified state, with its proof`,
+      errors: { ...inactive, notCertified: "no certified state has the module yet" },
+      response: t.object({
+        height: stateHeight,
+        value,
+        proof: t.nullable(t.hex(PROOF_BYTES_MAX)).describe("Null for a missing key of a table that is not ordered."),
+        header: t.hex(ENCODING_BYTES_MAX).describe("The encoded header that names the state root."),
+        certificate: t.hex(ENCODING_BYTES_MAX).describe("The encoded commit certificate of that header."),
+      }),
+    }),
+  };
+}
+
+/** `path`: the query's own one; left out: the path that every query has. */
+export function queryRouteOf({ name }: Pick<ModuleApi, "name">, query: QueryApi, path = `/v1/modules/${name}/queries/${query.name}`) {
+  return defineRoute({
+    method: "GET",
+    path,
+    summary: `The query ${name}.${query.name}`,
+    parameters: query.input,
+    errors: { ...inactive, queryFailed: "the module's handler failed on this input" },
+    response: t.object({ height: stateHeight, output: t.nullable(t.object(query.output)).describe("Null: the query found nothing.") }),
+  });
+}
+
+export const indexedFieldsOf = ({ fields }: Layout): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([, { kind }]) => kind.isIndexed === true));
+
+/** `event`: undefined for all events of the module. */
+export function eventsRouteOf(api: Pick<ModuleApi, "name" | "events">, event: Layout | undefined) {
+  const filters = Object.entries(event === undefined ? {} : indexedFieldsOf(event)).map(
+    ([name, field]) => [FILTER_PREFIX + name, parameter(field, { isOptional: true })] as const,
+  );
+  const shown = t.object({
+    height,
+    index: t.u32.describe("Among the events of all modules in that block."),
+    timeMs: t.integer<TimestampMs>(),
+    name: t.string,
+    transaction: t.nullable(t.id<TransactionHash>()).describe("Null: a hook of the block emitted it."),
+    fields: t.json.describe("As the version that emitted the event declared them."),
+  });
+  return defineRoute({
+    method: "GET",
+    path: `/v1/modules/${api.name}/events${event === undefined ? "" : `/${event.name}`}`,
+    summary: `The events ${event === undefined ? `of ${api.name}` : `${api.name}.${event.name}`}, newest first`,
+    parameters: {
+      height: parameter(height.describe("Only the events of this block."), { isOptional: true }),
+      before: parameter(t.matching(/^\d{1,15}-\d{1,9}$/).describe("`next` of the page before."), { isOptional: true }),
+      count,
+      ...Object.fromEntries(filters),
+    },
+    errors: { ...inactive, notFound: "this node keeps no history", pruned: "this node does not have the events of that height" },
+    response: t.object({
+      fromHeight: height.describe("This node has the events from this height to `height`."),
+      height,
+      events: t.list(shown, PAGE_COUNT_MAX),
+      next,
+    }),
+  });
+}
