@@ -7,10 +7,11 @@ import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
+import { applicationArguments } from "../node/modules/application_option.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
-import type { RunDirectory } from "./directory.ts";
+import { type RunDirectory, writeApplicationFile } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import type { Watch } from "./facts/watches.ts";
 import { launcherOf } from "./launcher_program.ts";
@@ -70,6 +71,8 @@ export interface ClusterOptions {
   readonly takesBids: boolean;
   readonly runtime: RuntimeChoice;
   readonly application: ApplicationName;
+  /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
+  readonly applicationFile?: string | undefined;
   readonly accounts: number;
   /** Left out: the chain has none. */
   readonly markets?: NetworkPlan["markets"];
@@ -151,6 +154,7 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   async function start(): Promise<NetworkFiles> {
     const { path, kept } = options.directory;
+    const plan = await applicationPlanOf(options);
     if (kept !== undefined) {
       const { openNetworkFiles } = await import("./kept_network.ts");
       return startOn(await openNetworkFiles(path, kept, options.takesBids));
@@ -175,6 +179,7 @@ export function createCluster(options: ClusterOptions): Cluster {
         ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },
       chain: options.chain,
+      plan,
       ...{ route: options.route, isForOlderNodes: options.checkoutOf !== undefined },
       bls,
       sealing,
@@ -187,6 +192,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       try {
         await Promise.all(early.map((index) => startOne(index)));
         hasStarted = true;
+        if (options.applicationFile !== undefined) writeApplicationFile(options.directory.path, options.applicationFile);
         return files;
       } catch (error) {
         if (attempt === PORT_ATTEMPTS || !(error instanceof ProcessEnded) || !lostItsPort(error.exit)) throw error;
@@ -259,6 +265,14 @@ export function createCluster(options: ClusterOptions): Cluster {
   };
 }
 
+/** Also loads the file where no plan is needed, so that a mistake in it is reported once, and not as the crash of every validator. */
+async function applicationPlanOf({ applicationFile, chain, directory }: ClusterOptions): Promise<NetworkPlan["plan"]> {
+  if (applicationFile === undefined) return undefined;
+  const { genesisPlanOf, loadApplication } = await import("../node/modules/application_file.ts");
+  const loaded = await loadApplication(applicationFile);
+  return directory.kept !== undefined || (chain !== undefined && "plan" in chain) ? undefined : genesisPlanOf(loaded);
+}
+
 /** `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */
 function inheritedEnvironment(): Readonly<Record<string, string | undefined>> {
   const { NODE_OPTIONS: flags, ...others } = process.env;
@@ -268,7 +282,10 @@ function inheritedEnvironment(): Readonly<Record<string, string | undefined>> {
 const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> =>
   control === undefined ? {} : { [TOKEN_VARIABLE]: control.token };
 
-type Layout = Pick<ClusterOptions, "directory" | "validators" | "runtime" | "control" | "watches" | "checkoutOf" | "smallDisks" | "chain">;
+type Layout = Pick<
+  ClusterOptions,
+  "directory" | "validators" | "applicationFile" | "runtime" | "control" | "watches" | "checkoutOf" | "smallDisks" | "chain"
+>;
 
 const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
 
@@ -280,7 +297,7 @@ const nameOf = (index: number, validators: number): string => (index < validator
 
 /** The arguments, as the launcher takes them. */
 const inputOf = (layout: Layout, index: number, more: readonly string[]): string =>
-  JSON.stringify(["--config", join(folderOf(layout, index), "config.json"), ...more]);
+  JSON.stringify(["--config", join(folderOf(layout, index), "config.json"), ...applicationArguments(layout.applicationFile), ...more]);
 
 function planOf(layout: Layout, index: number): ProcessPlan {
   const own = folderOf(layout, index);

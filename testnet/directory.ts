@@ -1,7 +1,7 @@
 /** The directory of one run: made at its start, emptied at its end. Only what the run itself wrote is ever removed, so a network that an earlier run
  *  kept stays. TN17 A directory that is in use is refused before anything in it changes. */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { baseAssetOf } from "../modules/markets/sim/testnet/parameters.ts";
@@ -30,9 +30,13 @@ export interface KeptNetwork {
   readonly traders: number;
   readonly hasReceipts: boolean;
   readonly application: "ledger" | "null";
+  /** What `--application FILE` named in the last run that started. */
+  readonly applicationFile?: string | undefined;
 }
 
 const TRIES_WHILE_BUSY = 5;
+/** Holds the path of the application, not a copy: the file may import others. */
+const APPLICATION_FILE = "application.path";
 const LOCK = "testnet.lock";
 /** By directory, until it is removed or the process ends. A lock that nothing refers to would be collected, and so released. */
 const locks = new Map<string, FileLock>();
@@ -53,12 +57,18 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
     ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
+    ...(has(APPLICATION_FILE) ? { applicationFile: readFileSync(join(path, APPLICATION_FILE), "utf8").trim() } : {}),
     hasReceipts: markets !== undefined,
     markets: markets === undefined || !Array.isArray(assets) ? 0 : assets.length - 1,
     traders: Array.isArray(balances)
       ? balances.filter((balance: { asset?: unknown } | null) => balance?.asset === baseAssetOf(1)).length
       : 0,
   };
+}
+
+/** Lets a later run with `--data` find the application without the option. */
+export function writeApplicationFile(path: string, file: string): void {
+  attempt(path, () => writeFileSync(join(path, APPLICATION_FILE), `${file}\n`));
 }
 
 /** A fresh temporary directory, or `wanted`, which is new, empty, or holds a network that was kept. Throws CommandFailure. */
@@ -117,6 +127,7 @@ function removeOwn(path: string, created: string | undefined): void {
   if (!existsSync(path)) return;
   removeTree(join(path, "genesis.json"));
   removeTree(join(path, "accounts.json"));
+  removeTree(join(path, APPLICATION_FILE));
   for (const name of readdirSync(path)) if (isNodeFolder(name) || name === LOCK) removeTree(join(path, name));
   if (created === undefined) return;
   for (let made = path; readdirSync(made).length === 0; made = dirname(made)) {

@@ -1,14 +1,17 @@
 /** A testnet for programs and their tests: real validators on this machine, which the caller partitions, kills and stops.
  *  `import { startTestnet } from "sealstone/testnet"`. */
 
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 import { createRpc } from "../client/rpc.ts";
+import { chainIdOf } from "../crypto/hashes.ts";
 import { NO_MARKETS } from "../modules/markets/sim/testnet/options.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
-import type { AccountId } from "../types/ids.ts";
+import { readGenesis } from "../node/config/genesis_file.ts";
+import type { AccountId, ChainId } from "../types/ids.ts";
 import type { ProcessAct } from "./control/commands.ts";
 import { claimDirectory, placeOf } from "./control/directories.ts";
 import { keepTestnet } from "./control/keeper.ts";
@@ -21,6 +24,8 @@ export type { LiveStatus } from "./control/status.ts";
 export interface TestnetOptions {
   /** 1 to 16; 4 when left out. */
   readonly validators?: number;
+  /** The file of your own application, as a path or a file URL. A relative path starts at the working directory. */
+  readonly application?: string | URL;
   /** Transfers per second that the testnet itself submits; none when left out. */
   readonly load?: number;
   /** The validators certify the results of transactions, so that `receipt` of a light client proves their codes. */
@@ -41,6 +46,8 @@ export interface Testnet extends AsyncDisposable {
   readonly name: string;
   /** Where the validators answer, by index. */
   readonly urls: readonly string[];
+  /** What a client must know to verify this chain. */
+  readonly chainId: ChainId;
   readonly accounts: readonly TestnetAccount[];
   /** A page that shows the testnet and can break it. Resolves with its address. */
   openDashboard(): Promise<string>;
@@ -71,6 +78,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
   if (!Number.isInteger(validators) || validators < 1 || validators > VALIDATORS_MAX) {
     throw new CommandFailure("usage", `validators must be a whole number from 1 to ${VALIDATORS_MAX}, not ${validators}`);
   }
+  const applicationFile = applicationFileOf(options.application);
   const name = `embedded-${process.pid}-${++started}`;
   const place = placeOf(name);
   claimDirectory(place);
@@ -83,6 +91,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     name,
     validators,
     application: "ledger",
+    applicationFile,
     load,
     trade: { ...NO_MARKETS, receipts: receipts === true },
     runtime,
@@ -101,6 +110,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     return {
       name,
       urls,
+      chainId: chainIdOf(await readGenesis(join(place.network, "genesis.json"))),
       // The testnet's own load begins with the first ones.
       accounts: accounts.slice(-ACCOUNTS).map(({ account, seed }) => ({ id: account, seed })),
       openDashboard: kept.openDashboard,
@@ -122,6 +132,13 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     await stop();
     throw error;
   }
+}
+
+function applicationFileOf(application: unknown): string | undefined {
+  if (application === undefined) return undefined;
+  if (application instanceof URL) return fileURLToPath(application);
+  if (typeof application === "string") return application.startsWith("file:") ? fileURLToPath(application) : resolve(application);
+  throw new CommandFailure("usage", 'application must name a file, such as "./names.ts": each validator is a process and loads it itself');
 }
 
 /** The validators make their key through the first blocks. */

@@ -21,6 +21,7 @@ import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../
 import { type AccountId, Epoch, TimestampMs } from "../types/ids.ts";
 import type { MarketParameters } from "../types/markets/markets.ts";
 import type { MembersParameters } from "../types/members/members.ts";
+import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
 import { writeRoster } from "./facts/roster.ts";
@@ -80,6 +81,7 @@ export interface GivenChain {
   readonly builders: readonly GivenBuilder[];
   /** Left out: the validator set never changes. */
   readonly members?: GivenMembers | undefined;
+  readonly plan?: UpgradePlan | undefined;
 }
 
 export interface GivenMembers {
@@ -106,6 +108,8 @@ export interface NetworkPlan {
   readonly builders: number;
   readonly takesBids: boolean;
   readonly application: ApplicationName;
+  /** The modules that genesis activates, unless `chain` has a plan. */
+  readonly plan?: UpgradePlan | undefined;
   readonly accounts: number;
   /** On which the last `traders` accounts trade; left out: none. */
   readonly markets?: { readonly count: number; readonly traders: number } | undefined;
@@ -284,6 +288,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owner
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
   const members = plan.chain?.members;
+  const firstPlan = plan.chain?.plan ?? plan.plan;
   return {
     name: "sealstone-testnet",
     application: plan.application,
@@ -298,6 +303,7 @@ function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owner
       weight: plan.chain?.weights[index] ?? 1,
     })),
     ...{ assets: given, balances },
+    ...(firstPlan === undefined ? {} : { plan: firstPlan }),
     ...(markets === undefined ? {} : { markets }),
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };

@@ -4,6 +4,7 @@ import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "../modules/
 import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
+import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 
 export type ApplicationName = "ledger" | "null";
@@ -20,6 +21,8 @@ export interface TestnetOptions extends MarketOptions {
   readonly bundles: number;
   readonly operationsPerTransaction: number;
   readonly application: ApplicationName;
+  /** Absolute: a user's application, which the ledger runs as a module. */
+  readonly applicationFile?: string | undefined;
   /** Bytes of one opaque transaction of the null application. */
   readonly payloadBytes: number;
   /** From the first final block on; undefined: until Ctrl-C. */
@@ -77,7 +80,11 @@ export const TESTNET_OPTIONS = {
   },
   ...MARKET_OPTIONS,
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
-  application: { type: "string", value: "ledger|null", about: "what executes; null only orders opaque bytes (ledger)" },
+  application: {
+    type: "string",
+    value: "ledger|null|FILE",
+    about: "what executes; null only orders opaque bytes, and FILE is your own application, as in docs/applications.md (ledger)",
+  },
   "payload-bytes": {
     type: "string",
     value: "N",
@@ -126,11 +133,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
   const values = readOptions(args, TESTNET_OPTIONS, ["up", "export"]);
   if (values.help === true) return { type: "help" };
   const kept = values.data === undefined || values.data === "" ? undefined : keptNetworkIn(values.data);
-  const application = choiceOf(values.application, {
-    name: "--application",
-    allowed: ["ledger", "null"],
-    fallback: kept?.application ?? "ledger",
-  });
+  const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
   const trade = marketOptionsOf(values, { application, kept });
   const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
@@ -158,6 +161,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       fallback: 1,
     }),
     application,
+    applicationFile,
     payloadBytes: integerOf(values["payload-bytes"], {
       name: "--payload-bytes",
       min: PAYLOAD_BYTES_MIN,

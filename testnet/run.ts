@@ -155,6 +155,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     takesBids: !options.noBids,
     runtime: options.runtime,
     application: options.application,
+    applicationFile: options.applicationFile,
     accounts: accountRangesOf(options).count,
     markets: genesisMarketsOf(options),
     onReady: (name, ready, pid) =>

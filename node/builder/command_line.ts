@@ -16,6 +16,8 @@ import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { requireStartable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { withApplication } from "../modules/application_file.ts";
+import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 
 export const RUN_OPTIONS = {
@@ -25,6 +27,7 @@ export const RUN_OPTIONS = {
     value: "FILE",
     about: "the key file's passphrase; otherwise the environment variable named in the configuration",
   },
+  application: APPLICATION_OPTION,
   check: { type: "boolean", about: "reads configuration, genesis and keys, says what it would run, and exits" },
 } as const;
 
@@ -98,12 +101,13 @@ export async function readBuilderConfig(file: string, warn?: Warn): Promise<Buil
   return { ...config, builder };
 }
 
-async function run(arguments_: readonly string[], modules: readonly NodeModuleEntry[]): Promise<number> {
+async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEntry[]): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
   const warnings: string[] = [];
   const config = await readBuilderConfig(configFile, (message) => warnings.push(message));
+  const modules = await withApplication(builtIn, values.application);
   if (values.check === true) return check(config, passphraseFile, warnings);
   // Loaded here: making keys needs no network stack.
   const [{ runValidator }, { PRODUCTION_PARTS }] = await Promise.all([import("../operator/validator_process.ts"), import("../node.ts")]);

@@ -6,11 +6,13 @@ import module from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { applicationState, type DefinedApplication, isApplication, versionsOf } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
+import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import { moduleFile } from "../command/module_file.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../command/paths.ts";
@@ -70,6 +72,20 @@ export async function withApplication<Entry extends { readonly api: { readonly n
     "usage",
     `--application ${file}: the built-in module "${clash.name}" has the same ${what}; choose another ${what}`,
   );
+}
+
+/** The plan with which a new chain starts the application at height 0, beside the modules of `others`. Throws CommandFailure "usage". */
+export function genesisPlanOf({ api, file }: Pick<LoadedApplication, "api" | "file">, others?: UpgradePlan): UpgradePlan {
+  const modules = others?.modules ?? [];
+  if (modules.some(({ id }) => id === api.id)) return others as UpgradePlan;
+  if (api.parameters.bytes > 0) {
+    throw new CommandFailure(
+      "usage",
+      `--application ${file}: "${api.name}" has parameters, so the "plan" of a genesis template must name it`,
+    );
+  }
+  const all = [...modules, plannedModuleOf(api)].sort((left, right) => left.id - right.id);
+  return { name: others?.name ?? api.name, sequence: 0, height: 0, modules: all };
 }
 
 /** A module that is not in the list yet may be tried the same way: its file exports `states`, its versions from `implement`, oldest first. */

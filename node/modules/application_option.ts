@@ -23,3 +23,6 @@ export function applicationChoiceOf(text: string): ApplicationChoice {
   if (isApplicationFile(text)) return { application: "ledger", applicationFile: resolve(text) };
   throw new CommandFailure("usage", `--application must be one of ledger, null, not ${JSON.stringify(text)}; or name a .ts or .js file`);
 }
+
+/** The arguments that pass the file on to a node's process. */
+export const applicationArguments = (file: string | undefined): readonly string[] => (file === undefined ? [] : ["--application", file]);

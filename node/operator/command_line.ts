@@ -31,6 +31,8 @@ import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
+import { genesisPlanOf, loadApplication, withApplication } from "../modules/application_file.ts";
+import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
 
@@ -41,6 +43,7 @@ export const RUN_OPTIONS = {
     value: "FILE",
     about: "the key file's passphrase; otherwise the environment variable named in the configuration",
   },
+  application: APPLICATION_OPTION,
   check: { type: "boolean", about: "reads configuration, genesis and keys, says what it would run, and exits" },
   "accept-missing-counter": {
     type: "boolean",
@@ -69,6 +72,7 @@ export const GENESIS_OPTIONS = {
     about:
       'needed unless --from-store is given: the assets, with the one that fees are paid in, and optionally application, parameters and balances; "parameters": { "sealingSuite": 1 } makes a chain that takes sealed transactions, for which all validators need one weight',
   },
+  application: { ...APPLICATION_OPTION, about: "your own application (docs/applications.md), which the new chain runs from its start" },
   "from-store": {
     type: "string",
     value: "FILE",
@@ -129,10 +133,11 @@ export async function runCommandLine(arguments_: readonly string[], options: Com
   }
 }
 
-async function run(arguments_: readonly string[], { modules, ...parts }: CommandLineOptions): Promise<number> {
+async function run(arguments_: readonly string[], { modules: builtIn, ...parts }: CommandLineOptions): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
+  const modules = await withApplication(builtIn, values.application);
   if (values.check === true) return check(configFile, passphraseFile, modules);
   const acceptMissingCounter = values["accept-missing-counter"] === true;
   // Loaded here: making keys needs no network stack.
@@ -195,7 +200,7 @@ async function keygen(arguments_: readonly string[]): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-async function makeGenesis(arguments_: readonly string[], modules: Modules): Promise<number> {
+async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Promise<number> {
   const { values, words } = readOptionsAndWords(arguments_, GENESIS_OPTIONS);
   const path = required(values.out, "--out FILE");
   const name = required(values.name, "--name NAME");
@@ -205,11 +210,18 @@ async function makeGenesis(arguments_: readonly string[], modules: Modules): Pro
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn);
   const validators = await Promise.all(words.map((file) => readJsonFile(file, "validator", validatorSchema, warn)));
+  const modules = await withApplication(builtIn, values.application);
+  if (values.application !== undefined && template.application === "null")
+    throw new CommandFailure("usage", '--application runs in the ledger; remove "application": "null" from the template');
+  // A successor inherits the modules of the old chain, and needs the file only to read that chain's store.
+  const isNew = values.application !== undefined && configFile === undefined;
+  const plan = isNew ? { plan: genesisPlanOf(await loadApplication(values.application as string)) } : {};
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = {
     ...template,
     timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
     epoch: Epoch.ZERO,
+    ...plan,
     ...successor?.genesis,
     name,
     validators: validators.map(validatorFromJson),

@@ -10,6 +10,7 @@ import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failur
 import { choiceOf, integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { assert } from "../../types/assert.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
@@ -38,7 +39,7 @@ export const LIVE_USAGE = `Usage: npm run testnet -- COMMAND [words] [--name NAM
 Keeps a testnet running, and does things to it from any terminal.
 
   up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null, --name NAME (local), --no-receipts (validators do not certify results),
+                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results),
                          --markets N (0) with traders in place of the load: --makers N (4), --takers N (20), --quotes N
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
@@ -151,7 +152,7 @@ async function perform(words: readonly string[], values: Values, output: Output)
 async function up(words: readonly string[], values: Values, output: Output): Promise<void> {
   if (words.length > 0) throw usage(`up takes options only, not ${JSON.stringify(words[0])}: up --name demo --validators 7`);
   if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
-  const application = choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" });
+  const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
   const trade = marketOptionsOf(values, { application, kept: undefined });
   const plan: HostPlan = {
     name: values.name ?? DEFAULT_NAME,
@@ -159,6 +160,7 @@ async function up(words: readonly string[], values: Values, output: Output): Pro
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     application,
+    applicationFile,
     trade,
   };
   const place = placeOf(plan.name);

@@ -35,6 +35,7 @@ export interface LiveOptions {
   readonly directory: string;
   readonly validators: number;
   readonly application: ApplicationName;
+  readonly applicationFile?: string | undefined;
   readonly runtime: RuntimeChoice;
   readonly load: number;
   /** Left out: no markets, and no root over results. */
@@ -124,7 +125,10 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const connections = drill === undefined || drill.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
-    ...{ runtime: options.runtime, application: options.application, control: options.control },
+    runtime: options.runtime,
+    application: options.application,
+    applicationFile: options.applicationFile,
+    control: options.control,
     ...markets.genesis,
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
     onReady(name, _, pid) {
@@ -139,6 +143,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const guests = createGuests({
     ...{ directory: directory.path, validators: count, control: options.control, client, onProcess: options.onProcess },
     runtime: runtimeOf(options.runtime, 0),
+    applicationFile: options.applicationFile,
   });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const recentFinality = createRecentLatency(RECENT_MS);

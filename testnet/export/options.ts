@@ -4,6 +4,7 @@ import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
+import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { type ApplicationName, TESTNET_VALIDATORS_MAX } from "../options.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
@@ -68,7 +69,12 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   if (/[%"'\\]/.test(source)) throw usage(`--source: systemd gives %, quotes and backslashes a meaning, so ${source} cannot be used`);
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback });
-  const application = choiceOf(values.application, { name: "--application", allowed: ["ledger", "null"], fallback: "ledger" });
+  const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
+  if (applicationFile !== undefined) {
+    const advice =
+      'make the genesis with "sealstone genesis --application FILE", and give each validator the same option (docs/applications.md)';
+    throw usage(`export does not copy an application and its imports to other machines; ${advice}`);
+  }
   const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));
   return { type: "export", options: { engine, directory, hosts, validators, application, source, usesIpv6, json: values.json === true } };
 }

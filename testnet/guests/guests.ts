@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
+import { applicationArguments } from "../../node/modules/application_option.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
 import { launcherOf } from "../launcher_program.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
@@ -54,6 +55,7 @@ export function createGuests(options: {
   readonly directory: string;
   readonly validators: number;
   readonly runtime: RuntimeName;
+  readonly applicationFile?: string | undefined;
   readonly control: { readonly socket: string; readonly token: string };
   readonly client: RpcClient;
   readonly onProcess: (pid: number) => void;
@@ -67,7 +69,7 @@ export function createGuests(options: {
     const config = writeGuestFiles({ directory, validators, name, twinOf });
     const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket]);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
-    const input = JSON.stringify(["--config", await config]);
+    const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
     const supervisor = createSupervisor({
       plans: [plan],
       cwd: PROJECT_ROOT,
