@@ -22,7 +22,7 @@ export function wholeNumberOf(text: string): bigint | undefined {
 export const amountBelow = (bits: number) =>
   z
     .custom<string | number | bigint>((value) => amountOf(value, bits) !== undefined, { error: ({ input }) => mistakeOf(input, bits) })
-    .meta({ override: { type: ["string", "integer"], pattern: DIGITS.source, description: `below 2^${bits}, in the smallest unit` } })
+    .meta({ type: ["string", "integer"], pattern: DIGITS.source, description: `below 2^${bits}, in the smallest unit` })
     .transform((value) => amountOf(value, bits) ?? 0n);
 
 function amountOf(value: unknown, bits: number): bigint | undefined {

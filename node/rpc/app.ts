@@ -4,28 +4,43 @@ import { Hono } from "hono";
 import { addMarketProofRoutes } from "../../modules/markets/node/proof_routes.ts";
 import { addMarketRoutes } from "../../modules/markets/node/routes.ts";
 import { addMemberRoutes } from "../../modules/members/node.ts";
+import * as markets from "../../types/markets/routes.ts";
+import * as members from "../../types/members/routes.ts";
+import { eventsRouteOf } from "../../types/rpc/events.ts";
+import { parameter, type Route } from "../../types/rpc/route.ts";
+import { EVENT_TYPES } from "../events/source.ts";
 import type { NodeCore } from "./core.ts";
-import { addViewsRoute } from "./diagnostics/why_height.ts";
+import { viewRoutes } from "./diagnostics/why_height.ts";
 import { busy, failureResponse, notFound } from "./http/errors.ts";
-import { addBuilderRoutes } from "./routes/bundles.ts";
-import { addChainRoutes } from "./routes/chain.ts";
+import { mountRoutes, type ServedRoute } from "./http/serve.ts";
+import { builderRoutes } from "./routes/bundles.ts";
+import { chainRoutes } from "./routes/chain.ts";
 import { addEventRoute, FOLLOWERS_MAX } from "./routes/events.ts";
-import { addHealthRoutes } from "./routes/health.ts";
-import { addHistoryRoute } from "./routes/history.ts";
-import { addMetricsRoute } from "./routes/metrics_route.ts";
-import { addOpenApiRoute } from "./routes/openapi_route.ts";
-import { addSealingRoute } from "./routes/sealing.ts";
-import { addStatusRoute } from "./routes/status.ts";
-import { addDetailsRoute } from "./routes/transaction_details.ts";
-import { addTransactionRoutes } from "./routes/transactions.ts";
+import { healthRoutes } from "./routes/health.ts";
+import { historyRoutes } from "./routes/history.ts";
+import { serveMetrics } from "./routes/metrics_route.ts";
+import { serveOpenApi } from "./routes/openapi.ts";
+import { sealingRoutes } from "./routes/sealing.ts";
+import { statusRoutes } from "./routes/status.ts";
+import { detailsRoutes } from "./routes/transaction_details.ts";
+import { transactionRoutes } from "./routes/transactions.ts";
+
+/** Routes whose handlers do not go through `serve`. */
+const MOUNTED_BY_HAND: readonly Route[] = [
+  ...Object.values({ ...markets, ...members }).filter((each) => typeof each === "object" && "path" in each),
+  eventsRouteOf(EVENT_TYPES, {
+    after: parameter(markets.eventPositionParameter, { isOptional: true }),
+    market: parameter(markets.marketParameter, { isOptional: true }),
+  }),
+];
 
 export interface RpcAppOptions {
   readonly core: NodeCore;
   /** Requests under way at once, waits for finality included. */
   readonly requestsMax: number;
-  /** Z4: of the server, where a limit of open files makes it small. Followers of events may have half of them. */
+  /** Z4: the server's connection limit, if the limit on open files lowers it. Event subscribers may use half of it. */
   readonly connectionsMax?: number;
-  /** Told about failures that are our own fault; the client sees only "internal". */
+  /** Called for a bug of the node; the client sees only "internal". */
   readonly onError: (error: unknown) => void;
 }
 
@@ -33,21 +48,24 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   const { core, requestsMax, connectionsMax = Number.POSITIVE_INFINITY } = options;
   const app = new Hono();
   app.fetch = bounded(app.fetch, requestsMax);
-  addTransactionRoutes(app, core);
-  addDetailsRoute(app, core);
-  addStatusRoute(app, core);
-  addSealingRoute(app, core);
-  addChainRoutes(app, core);
-  addHistoryRoute(app, core);
-  addBuilderRoutes(app, core);
+  const routes: readonly ServedRoute[] = [
+    ...transactionRoutes(core),
+    ...detailsRoutes(core),
+    ...statusRoutes(core),
+    ...sealingRoutes(core),
+    ...chainRoutes(core),
+    ...historyRoutes(core),
+    ...builderRoutes(core),
+    ...healthRoutes(core),
+    ...viewRoutes(core),
+    serveMetrics(core),
+  ];
+  const declarations = [...routes.map(({ route }) => route), ...MOUNTED_BY_HAND];
+  mountRoutes(app, [...routes, serveOpenApi(declarations, core.identity.version)]);
   addMarketRoutes(app, core);
   addMarketProofRoutes(app, core);
   addMemberRoutes(app, core);
   addEventRoute(app, core, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2)));
-  addHealthRoutes(app, core);
-  addMetricsRoute(app, core);
-  addViewsRoute(app, core);
-  addOpenApiRoute(app, core);
   const served = core.builder === undefined ? PATHS : [...PATHS, ...BUILDER_PATHS];
   app.notFound((context) => {
     const { method, path } = context.req;
@@ -61,7 +79,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   return app;
 }
 
-/** No middleware: with one, every answer would go through promises, and most are there at once. */
+/** This is no Hono middleware, because one would pass every response through a promise, and most are ready at once. */
 function bounded(answer: Hono["fetch"], requestsMax: number): Hono["fetch"] {
   let requests = 0;
   return (...request) => {

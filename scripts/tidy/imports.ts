@@ -44,7 +44,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
 const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: readonly string[] }[] = [
   { pattern: /^(libp2p|@libp2p\/.+|@chainsafe\/libp2p-.+|@multiformats\/.+|it-.+|uint8arraylist)$/, folders: ["p2p"] },
   { pattern: /^ws$/, folders: ["p2p", "node"] },
-  { pattern: /^(hono|@hono\/.+|pino|prom-client|zod-openapi)$/, folders: ["node"] },
+  { pattern: /^(hono|@hono\/.+|pino|prom-client)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
   { pattern: /^commander$/, folders: ["node/command", "node/cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },

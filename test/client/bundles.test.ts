@@ -13,10 +13,11 @@ import { sealTransaction } from "../../client/seal.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { readBundle } from "../../engine/builder/bundle.ts";
 import { describeCode } from "../../ledger/transactions/result_codes.ts";
-import { bundleStatusJson } from "../../node/rpc/routes/bundle_json.ts";
+import { describeBundleStatus } from "../../node/rpc/routes/bundle_json.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { type BlockHash, type BundleId, Height, type TransactionHash } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
+import { bundleRoute } from "../../types/rpc/bundles.ts";
 import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
 import { BOND, VALUE } from "./fake_builder.ts";
 import { createFakeNode, type FakeNode, FEE_ASSET, json, sealingKey } from "./fake_node.ts";
@@ -260,8 +261,10 @@ const REASONS: Readonly<Record<string, readonly Parameters<typeof reasonJson>[0]
   ],
 };
 
-function reasonJson(reason: Extract<Parameters<typeof bundleStatusJson>[0], { type: "notIncluded" }>["reason"]): JsonShape {
-  const shown = bundleStatusJson({ type: "notIncluded", reason }, describeCode) as { readonly reason: JsonShape };
+function reasonJson(reason: Extract<Parameters<typeof describeBundleStatus>[1], { type: "notIncluded" }>["reason"]): JsonShape {
+  const shown = bundleRoute.response.write(describeBundleStatus(ID, { type: "notIncluded", reason }, describeCode)) as {
+    readonly reason: JsonShape;
+  };
   // Through text, as it travels.
   return JSON.parse(JSON.stringify(shown.reason)) as JsonShape;
 }

@@ -7,6 +7,7 @@ import { builderRecord } from "./chain.ts";
 import { defineRoute, parameter } from "./route.ts";
 import { blockHash, component, count, extensible, height, transactionHash, validator } from "./values.ts";
 
+const NO_BUILDER = { notFound: "the node is not a builder's" };
 const id = t.id<BundleId>();
 const message = t.string;
 
@@ -17,7 +18,7 @@ export const submitBundleRoute = defineRoute({
   body: { "application/json": component("BundleRequest") },
   status: 202,
   response: t.object({ id, status: t.literal("accepted") }),
-  errors: { tooLarge: "the body exceeds its limit" },
+  errors: { ...NO_BUILDER, tooLarge: "the body exceeds its limit" },
 });
 
 export const transactionFailure = t.object({
@@ -101,4 +102,5 @@ export const builderRoute = defineRoute({
       lastBid: t.nullable(t.object({ height, sequence: count, value: t.u128, leader: validator, tailCount: count, bundleBytes: count })),
     })
     .named("Builder"),
+  errors: NO_BUILDER,
 });

@@ -1,5 +1,6 @@
 /** Routes that read the chain: genesis, blocks, certificates and accounts. */
 
+import type { BlockHeader } from "../blocks/block_header.ts";
 import type { ChainId, Height } from "../ids.ts";
 import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { t } from "../schema/index.ts";
@@ -62,7 +63,10 @@ const header = {
   bidHash: t.hash.describe("the builder's bid; zeros: none"),
   bundleCount: count.describe("1 if the bid has a bundle"),
   rules: count.describe("version of the protocol rules"),
-};
+  end: t
+    .optional(t.object({ nextSetHash: t.hash, closingHash: blockHash.describe("zeros: this is the closing block") }))
+    .describe("in the closing block of an epoch and the tail blocks above it"),
+} satisfies Record<keyof BlockHeader, unknown>;
 const stateRoot = t.optional(t.hash).describe("after this block; missing until it is executed");
 
 export const blockSummary = t

@@ -1,10 +1,10 @@
 /** X60: an event, a receipt or an open order, with what leads from it to a state root that the validators certified. */
 
 import type { Context, Hono } from "hono";
+import * as z from "zod";
 import type { MarketsCore, NodeCore } from "../../../node/rpc/core.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
-import { readParameters } from "../../../node/rpc/http/parameters.ts";
-import { detailsParameters } from "../../../node/rpc/routes/transaction_details.ts";
+import { hashText, readParameters } from "../../../node/rpc/http/parameters.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
@@ -16,6 +16,7 @@ import { marketEventParameters, NO_HISTORY, NO_MARKETS, orderParameters, placeOf
 /** An encoded proof with what is told beside it, or the response that says why there is none. */
 type Proving = { readonly proof: Uint8Array; readonly event?: object } | Response;
 
+const detailsParameters = { path: z.object({ hash: hashText<TransactionHash>("the hash is not 64 lower-case hex digits") }) };
 const NOT_YET = busy("no certified header names a state that has this yet");
 
 export function addMarketProofRoutes(app: Hono, core: NodeCore): void {

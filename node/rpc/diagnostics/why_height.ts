@@ -1,49 +1,28 @@
-/** `GET /v1/views?height=H`: why a height took as long as it did, or is not final: who proposed, whose votes came when, who gave up. As this node saw it.
- *  `GET /v1/views/latest`: the same of the latest views, whatever became of them, for charts that are kept up to date. */
+/** `GET /v1/views?height=H` explains why a height was slow or is not final: who proposed, and when this node received each vote and timeout.
+ *  `GET /v1/views/latest` gives the same for the latest views, for live charts. */
 
-import type { Hono } from "hono";
-import * as z from "zod";
 import { Height, type ValidatorIndex } from "../../../types/ids.ts";
+import { latestViewsRoute, viewsRoute } from "../../../types/rpc/views.ts";
 import { isQuorum } from "../../../types/votes/validator_set.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
 import type { ViewRecord } from "../../driver/view_log.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
-import { HEIGHT_MAX, heightFrom, readParameters, wholeNumber } from "../http/parameters.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 import { whyNotFinalOf } from "./why_not_final.ts";
 
-export const viewsParameters = {
-  query: z.object({ height: heightFrom(1, "height must be a whole number from 1 on").optional() }),
-};
+export const viewRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(latestViewsRoute, ({ from, count }) => latestViewsJson(core, core.views.latestFrom(from, count))),
 
-const LATEST_MAX = 512;
-const RANGE = `from must be a view and count from 1 to ${LATEST_MAX}`;
-export const latestViewsParameters = {
-  query: z.object({
-    from: wholeNumber({ min: 0, max: HEIGHT_MAX, error: RANGE }).default(0),
-    count: wholeNumber({ min: 1, max: LATEST_MAX, error: RANGE }).default(128),
-  }),
-};
-
-export function addViewsRoute(app: Hono, core: NodeCore): void {
-  app.get("/v1/views/latest", (context) => {
-    const asked = readParameters(context, latestViewsParameters, "for example ?from=120&count=50; leave both out for the latest 128 views");
-    if (asked instanceof Response) return asked;
-    return context.json(latestViewsJson(core, core.views.latestFrom(asked.from, asked.count)));
-  });
-
-  app.get("/v1/views", (context) => {
-    const asked = readParameters(context, viewsParameters, "for example ?height=12");
-    if (asked instanceof Response) return asked;
-    const height = asked.height ?? Height.next(core.replica.finalHeight);
+  serve(viewsRoute, ({ height = Height.next(core.replica.finalHeight) }) => {
     const views = core.viewsOf(height);
     if (views === undefined) {
       const advice = "ask a node that has run since then; only the latest views are remembered";
       return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
     }
-    return context.json({ height, ...explainViews(views, votersOf(core)) });
-  });
-}
+    return { height, ...explainViews(views, votersOf(core)) };
+  }),
+];
 
 function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
   const { replica, views } = core;
@@ -64,7 +43,7 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
 
 type Validators = readonly { readonly weight: number }[];
 
-/** Those of the present epoch. Views from before it are told by these, too. */
+/** The validators of the current epoch. Views of earlier epochs are explained with these weights too. */
 export const votersOf = ({ members, genesis }: NodeCore): Validators => members?.machine.state.set.validators ?? genesis.validators;
 
 export function explainViews(views: readonly ViewRecord[], validators: Validators) {
@@ -94,37 +73,37 @@ export function quorumMs({ arrivals, certificates }: ViewRecord, kind: VoteKind,
   return certificates[kind];
 }
 
-interface Telling {
+interface Timeline {
   readonly startMs: number;
   readonly validators: Validators;
 }
 
-function messageFor(record: ViewRecord, telling: Telling): string {
+function messageFor(record: ViewRecord, timeline: Timeline): string {
   const { view, proposal, arrivals } = record;
-  const { startMs, validators } = telling;
-  const place = `view ${view}:`;
+  const { startMs, validators } = timeline;
+  const prefix = `view ${view}:`;
   const gaveUp = quorumMs(record, "timeout", validators);
   const lost = `${nameAll([...arrivals.timeout.keys()])} gave it up${gaveUp === undefined ? "" : ` after ${rounded(gaveUp - startMs)} ms`}`;
-  if (proposal === undefined) return `${place} no proposal came; ${lost}`;
-  const proposed = `${place} v${proposal.leader} proposed height ${proposal.height} after ${rounded(proposal.atMs - startMs)} ms`;
+  if (proposal === undefined) return `${prefix} no proposal came; ${lost}`;
+  const proposed = `${prefix} v${proposal.leader} proposed height ${proposal.height} after ${rounded(proposal.atMs - startMs)} ms`;
   const final = quorumMs(record, "commit", validators);
-  // What is final was certified before, whoever has seen it.
+  // A final block was certified, even if this node did not see the votes.
   const certified = quorumMs(record, "vote", validators) ?? final;
-  if (certified === undefined) return `${proposed}; ${missing(arrivals.vote, "vote", telling)}; ${lost}`;
+  if (certified === undefined) return `${proposed}; ${missing(arrivals.vote, "vote", timeline)}; ${lost}`;
   const votes = `${proposed}, had its votes after ${rounded(certified - startMs)} ms`;
-  if (final === undefined) return `${votes}; ${missing(arrivals.commit, "commit vote", telling)}`;
-  const late = missing(arrivals.commit, "commit vote", telling);
+  if (final === undefined) return `${votes}; ${missing(arrivals.commit, "commit vote", timeline)}`;
+  const late = missing(arrivals.commit, "commit vote", timeline);
   return `${votes} and was final after ${rounded(final - startMs)} ms${late === "" ? "" : `; ${late}`}`;
 }
 
 /** A quorum's certificate may come before the last votes, and then they are not needed. */
-function missing(arrivals: ReadonlyMap<ValidatorIndex, number>, kind: string, { validators }: Telling): string {
+function missing(arrivals: ReadonlyMap<ValidatorIndex, number>, kind: string, { validators }: Timeline): string {
   const silent = validators.flatMap((_, index) => (arrivals.has(index as ValidatorIndex) ? [] : [index]));
   return silent.length === 0 ? "" : `no ${kind} came from ${nameAll(silent)}`;
 }
 
-/** Times count from `startMs` of the telling on. */
-function viewJson(record: ViewRecord, { startMs: fromMs, validators }: Telling) {
+/** Times count from `startMs` of the timeline on. */
+function viewJson(record: ViewRecord, { startMs: fromMs, validators }: Timeline) {
   const { view, startMs, proposal, arrivals, executed } = record;
   const sinceThen = (atMs: number | undefined): number | null => (atMs === undefined ? null : rounded(atMs - fromMs));
   const times = (kind: VoteKind) =>

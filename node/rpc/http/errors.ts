@@ -1,31 +1,21 @@
-/** Every answer that is not a success: `{ error: { code, message, canRetry, advice } }` with a fitting HTTP status. */
+/** Every response that is not a success: `{ error: { code, message, canRetry, advice } }` with a fitting HTTP status. */
 
+import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Refusal } from "../../../types/application.ts";
 import type { Height } from "../../../types/ids.ts";
-import type { NodeCore } from "../core.ts";
+import type { failure } from "../../../types/rpc/values.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 
-export interface RpcFailure {
-  readonly status: 400 | 403 | 404 | 405 | 413 | 415 | 422 | 500 | 503;
-  readonly code: string;
-  readonly message: string;
-  readonly canRetry: boolean;
-  readonly advice: string;
-  readonly retryAfterMs?: number | undefined;
-  /** With "pruned". */
-  readonly history?: HistoryHint | undefined;
-}
+export type RpcFailure = Infer<typeof failure>["error"] & { readonly status: 400 | 403 | 404 | 405 | 413 | 415 | 422 | 500 | 503 };
 
-/** E36: what is gone here may be elsewhere. */
-export interface HistoryHint {
+interface BlockHolders {
   readonly oldestHeight: Height;
-  /** Peers that have what was asked for, those with the longest history first. */
-  readonly holders: readonly { readonly oldestHeight: Height; readonly addresses: readonly string[] }[];
-  /** Where the operator says that archives answer. */
-  readonly archives: readonly string[];
+  readonly peers: readonly PeerInfo[];
+  readonly archives?: readonly string[] | undefined;
 }
 
 const HOLDERS_MAX = 8;
-/** Where nobody knows better. */
+/** For a 503 that names no time of its own. */
 const RETRY_AFTER_MS = 1_000;
 
 export function badRequest(message: string, advice: string): RpcFailure {
@@ -36,8 +26,8 @@ export function notFound(message: string, advice: string): RpcFailure {
   return { status: 404, code: "notFound", message, canRetry: false, advice };
 }
 
-/** E36: it was here, and was removed to keep the disk from filling up. */
-export function pruned(height: Height, core: Pick<NodeCore, "oldestHeight" | "peers" | "archives">): RpcFailure {
+/** E36: the node has pruned this height. The error names the peers that have it, those with the longest history first. */
+export function pruned(height: Height, core: BlockHolders): RpcFailure {
   const { oldestHeight, peers, archives = [] } = core;
   const holders = peers
     .flatMap(({ status, addresses }) => (status === undefined ? [] : [{ oldestHeight: status.oldestHeight, addresses }]))

@@ -1,35 +1,36 @@
-/** What a builder says of a bundle, as JSON: amounts as decimal strings, codes with their names, each reason with a sentence. */
+/** The status of a bundle as the RPC shows it: result codes get their names, and each reason gets a message. */
 
-import type { BundleStatus, NotIncludedReason, OperationFailure, TransactionFailure } from "../../../engine/builder/bundle.ts";
+import type { BundleId, BundleStatus, NotIncludedReason, OperationFailure, TransactionFailure } from "../../../engine/builder/bundle.ts";
+import type { bundleRoute, notIncludedReason } from "../../../types/rpc/bundles.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 
 /** The application's names of its result codes. */
 export type DescribeCode = (code: number) => string;
-type Json = Readonly<Record<string, unknown>>;
 
-export function bundleStatusJson(status: BundleStatus, describeCode: DescribeCode): Json {
+export function describeBundleStatus(id: BundleId, status: BundleStatus, describeCode: DescribeCode): ResponseOf<typeof bundleRoute> {
   switch (status.type) {
     case "pending":
-      return { status: "pending", ...(status.last === undefined ? {} : { last: reasonJson(status.last, describeCode) }) };
+      return { id, status: "pending", last: status.last && describeReason(status.last, describeCode) };
     case "offered":
-      return { status: "offered", height: status.height, sequence: status.sequence, value: status.value.toString() };
+      return { id, status: "offered", height: status.height, sequence: status.sequence, value: status.value };
     case "included":
-      return { status: "included", height: status.height, blockHash: status.blockHash, group: status.group };
+      return { id, status: "included", height: status.height, blockHash: status.blockHash, group: status.group };
     case "notIncluded":
-      return { status: "notIncluded", reason: reasonJson(status.reason, describeCode) };
+      return { id, status: "notIncluded", reason: describeReason(status.reason, describeCode) };
     default:
       return status satisfies never;
   }
 }
 
-function reasonJson(reason: NotIncludedReason, describeCode: DescribeCode): Json {
+function describeReason(reason: NotIncludedReason, describeCode: DescribeCode): Infer<typeof notIncludedReason> {
   const message = messageFor(reason, describeCode);
   if (reason.type === "simulationFailed" || reason.type === "executionFailed") {
     const operations = reason.operations.map((each) => ({ ...each, codeName: describeCode(each.code) }));
     return { ...reason, message, codeName: describeCode(reason.code), operations };
   }
-  const { type, ...details } = reason;
-  const shown = Object.entries(details).map(([name, value]) => [name, typeof value === "bigint" ? value.toString() : value]);
-  return { type, message, ...Object.fromEntries(shown) };
+  // In the response, `type` and `message` come before the details.
+  return Object.assign({ type: reason.type, message }, reason);
 }
 
 function messageFor(reason: NotIncludedReason, describeCode: DescribeCode): string {
@@ -72,9 +73,9 @@ function failureText({ position, code, operations }: TransactionFailure, describ
   return `${position} fails with ${named(code)}${detail}`;
 }
 
-/** Not an operation that only shares the fate of the one that failed. */
+/** Skips operations that failed only because a linked one did. */
 function causeOf(operations: readonly OperationFailure[], describeCode: DescribeCode): OperationFailure | undefined {
-  return operations.find(({ code }) => describeCode(code) !== SHARED_FATE) ?? operations[0];
+  return operations.find(({ code }) => describeCode(code) !== LINKED_FAILURE) ?? operations[0];
 }
 
-const SHARED_FATE = "linkedOperationFailed";
+const LINKED_FAILURE = "linkedOperationFailed";

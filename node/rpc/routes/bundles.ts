@@ -1,12 +1,14 @@
-/** What searchers ask of a builder: to take a bundle, what became of it, and who the builder is. Only a builder's node answers. */
+/** The routes of a builder's node: searchers submit bundles, follow them, and read the builder's state. */
 
-import type { Context, Hono } from "hono";
+import type { Context } from "hono";
 import * as z from "zod";
-import type { BundleId, BundleRefusalCode } from "../../../engine/builder/bundle.ts";
+import type { BundleRefusalCode } from "../../../engine/builder/bundle.ts";
 import { tryFromHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
-import { type BuilderStanding, describeStanding } from "../../builder/standing.ts";
+import { builderRoute, bundleRoute, submitBundleRoute } from "../../../types/rpc/bundles.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import { describeStanding } from "../../builder/standing.ts";
 import { describeIssues } from "../../config/json_file.ts";
 import { readJson } from "../../config/json_text.ts";
 import { amountBelow } from "../../config/whole_number.ts";
@@ -14,15 +16,15 @@ import type { BundleRequest } from "../../ingress/bundle_ingress.ts";
 import type { BuilderCore, NodeCore } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, failureResponse, notFound, refused } from "../http/errors.ts";
-import { hashText, readParameters } from "../http/parameters.ts";
-import { bundleStatusJson } from "./bundle_json.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import { describeBundleStatus } from "./bundle_json.ts";
 import { transactionFromValue } from "./transaction_json.ts";
 
-/** A bundle fits the largest sealed bundle, which is smaller than this as hex; as JSON most are, too. */
+/** The largest bundle that can be sealed is smaller than this in hex. */
 const BODY_BYTES_MAX = 1024 * 1024;
 const ADVICE =
   'the shape is {"transactions":["01ab…" or {"payload","signature"}],"fromHeight":1200,"toHeight":1260,"tip":"50"}; hex is lower case without 0x, and tip is a decimal string';
-/** Refusals that speak of a field of the request, as a value out of range does: the same request is wrong at any time. */
+/** Refusals of an invalid field. They give 400, since the same request is wrong at any time. */
 const FIELD_FAULTS: ReadonlySet<string> = new Set<BundleRefusalCode>(["tipOutOfRange", "rangeEmpty", "tooFar"]);
 
 const height = z.int({ error: "must be a height" }).min(1, { error: "must be a height, from 1 on" }).max(Number.MAX_SAFE_INTEGER);
@@ -36,37 +38,29 @@ export const bundleSchema = z.strictObject({
   tip: amountBelow(128),
 });
 
-export const bundleParameters = { path: z.object({ id: hashText<BundleId>("the id is not 64 lower-case hex digits") }) };
+export function builderRoutes({ builder, describeCode }: NodeCore): ServedRoute[] {
+  if (builder === undefined) return [];
+  return [
+    serve(submitBundleRoute, async (_, context) => {
+      const request = await readBundle(context);
+      if (request instanceof Response) return request;
+      const result = await builder.submitBundle(request);
+      if (result.ok) return { id: result.id, status: "accepted" } as const;
+      const where = result.position === undefined ? "the bundle" : `transactions[${result.position}]`;
+      const failure = refused(result.refusal);
+      const status = FIELD_FAULTS.has(failure.code) ? 400 : failure.status;
+      return failureResponse({ ...failure, status, message: `${where} was refused: ${failure.code}` });
+    }),
 
-export function addBuilderRoutes(app: Hono, core: NodeCore): void {
-  const { builder } = core;
-  if (builder === undefined) return;
+    serve(bundleRoute, ({ id }) => {
+      const status = builder.bundle(id);
+      if (status !== undefined) return describeBundleStatus(id, status, describeCode);
+      const advice = "it was never taken here, or its end is forgotten; look for its transactions";
+      return failureResponse(notFound("this builder knows no such bundle", advice));
+    }),
 
-  app.post("/v1/bundles", async (context) => {
-    const request = await readBundle(context);
-    if (request instanceof Response) return request;
-    const result = await builder.submitBundle(request);
-    if (result.ok) return context.json({ id: result.id, status: "accepted" }, 202);
-    const where = result.position === undefined ? "the bundle" : `transactions[${result.position}]`;
-    const failure = refused(result.refusal);
-    const status = FIELD_FAULTS.has(failure.code) ? 400 : failure.status;
-    return failureResponse({ ...failure, status, message: `${where} was refused: ${failure.code}` });
-  });
-
-  app.get("/v1/bundles/:id", (context) => {
-    const asked = readParameters(context, bundleParameters, "send the id that submitting returned");
-    if (asked instanceof Response) return asked;
-    const { id } = asked;
-    const status = builder.bundle(id);
-    if (status === undefined) {
-      return failureResponse(
-        notFound("this builder knows no such bundle", "it was never taken here, or its end is forgotten; look for its transactions"),
-      );
-    }
-    return context.json({ id, ...bundleStatusJson(status, core.describeCode) });
-  });
-
-  app.get("/v1/builder", (context) => context.json(builderJson(builder)));
+    serve(builderRoute, () => describeBuilder(builder)),
+  ];
 }
 
 async function readBundle(context: Context): Promise<BundleRequest | Response> {
@@ -93,13 +87,13 @@ function fromHexText(text: string): ReturnType<typeof transactionFromValue> {
     : { ok: true, bytes };
 }
 
-function builderJson({ account, registered, standing, status, lastBid, links }: BuilderCore): Readonly<Record<string, unknown>> {
+function describeBuilder({ account, registered, standing, status, lastBid, links }: BuilderCore): ResponseOf<typeof builderRoute> {
+  const { type, ...details } = standing;
   const { strategy, bids, resent, won, lost, failed, paid, bundles, open } = status;
   return {
     account,
-    reason: standingJson(standing),
-    registered:
-      registered === undefined ? null : { ...registered, bond: registered.bond.toString(), endpoint: registered.endpoint ?? null },
+    reason: { type, message: describeStanding(standing), ...details },
+    registered: registered === undefined ? null : { ...registered, endpoint: registered.endpoint ?? null },
     strategy,
     links,
     bids,
@@ -108,7 +102,7 @@ function builderJson({ account, registered, standing, status, lastBid, links }: 
     wins: won,
     losses: lost,
     failed,
-    paid: paid.toString(),
+    paid,
     bundles,
     lastBid:
       lastBid === undefined
@@ -116,17 +110,10 @@ function builderJson({ account, registered, standing, status, lastBid, links }: 
         : {
             height: lastBid.bid.height,
             sequence: lastBid.bid.sequence,
-            value: lastBid.bid.value.toString(),
+            value: lastBid.bid.value,
             leader: lastBid.leader,
             tailCount: lastBid.bid.tailCount,
             bundleBytes: lastBid.bid.bundle.length,
           },
   };
-}
-
-/** Why it builds, or does not. */
-function standingJson(standing: BuilderStanding): Readonly<Record<string, unknown>> {
-  const { type, ...details } = standing;
-  const shown = Object.entries(details).map(([name, value]) => [name, typeof value === "bigint" ? value.toString() : value]);
-  return { type, message: describeStanding(standing), ...Object.fromEntries(shown) };
 }

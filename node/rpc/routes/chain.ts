@@ -1,112 +1,59 @@
 /** Reading the chain: blocks, certificates, accounts with proofs, genesis. */
 
-import type { Hono } from "hono";
-import * as z from "zod";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
-import { toHex } from "../../../types/bytes.ts";
-import { type BlockHash, Height, parseHash, ValidatorIndex } from "../../../types/ids.ts";
+import { type BlockHash, Height, parseHash } from "../../../types/ids.ts";
+import { accountRoute, blockRoute, blockSummary, blocksRoute, certificateRoute, genesisRoute } from "../../../types/rpc/chain.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
-import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
 import { genesisToJson } from "../../config/genesis_file.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
 import { failureResponse, notFound, pruned } from "../http/errors.ts";
-import { accountText, heightFrom, readParameters, wholeNumber } from "../http/parameters.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
-import { openingJson } from "./sealing.ts";
 
-/** Blocks in one listing. */
-export const LIST_BLOCKS_MAX = 1_000;
 /** Blocks decoded before the event loop gets its turn. */
 const LIST_SLICE = 16;
 
-const RANGE = `from must be a height and count from 1 to ${LIST_BLOCKS_MAX}`;
-export const blocksParameters = {
-  query: z.object({
-    from: heightFrom(0, RANGE).default(Height.of(1)),
-    count: wholeNumber({ min: 1, max: LIST_BLOCKS_MAX, error: RANGE }).default(100),
+export const chainRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(genesisRoute, () => ({ chainId: core.chainId, genesis: genesisToJson(core.genesis) })),
+
+  serve(blocksRoute, async ({ from, count }) => {
+    const first = Height.of(Math.max(1, from));
+    return isPruned(first, core) ? failureResponse(pruned(first, core)) : { blocks: await listBlocks(core, from, count) };
   }),
-};
 
-const isHeight = (text: string): boolean => /^(0|[1-9][0-9]{0,14})$/.test(text);
-const shown = (input: unknown): string => JSON.stringify(String(input).slice(0, 80));
-export const blockParameters = {
-  path: z.object({
-    heightOrHash: z
-      .string()
-      .refine((text) => isHeight(text) || parseHash(text) !== undefined, {
-        error: ({ input }) => `${shown(input)} is neither a height nor a block hash`,
-      })
-      .meta({ override: { type: "string", pattern: "^(0|[1-9][0-9]{0,14}|[0-9a-f]{64})$" } }),
-  }),
-};
-export const certificateParameters = {
-  path: z.object({
-    height: z
-      .string()
-      .refine(isHeight, { error: ({ input }) => `${shown(input)} is no height` })
-      .meta({ override: { type: "integer", minimum: 0 } }),
-  }),
-};
-
-const ACCOUNT = "an account is 64 lower-case hex digits, an asset a number below 2^32";
-export const accountParameters = {
-  path: z.object({ id: accountText(ACCOUNT) }),
-  query: z.object({ asset: wholeNumber({ min: 0, max: 2 ** 32 - 1, error: ACCOUNT }).default(0) }),
-};
-
-export function addChainRoutes(app: Hono, core: NodeCore): void {
-  app.get("/v1/genesis", (context) => context.json({ chainId: core.chainId, genesis: genesisToJson(core.genesis) }));
-
-  app.get("/v1/blocks", async (context) => {
-    const asked = readParameters(context, blocksParameters, "for example ?from=1&count=100");
-    if (asked instanceof Response) return asked;
-    const first = Height.of(Math.max(1, asked.from));
-    if (isPruned(first, core)) return failureResponse(pruned(first, core));
-    return context.json({ blocks: await listBlocks(core, asked.from, asked.count) });
-  });
-
-  app.get("/v1/blocks/:heightOrHash", (context) => {
-    const asked = readParameters(context, blockParameters, "give a decimal height or 64 lower-case hex digits");
-    if (asked instanceof Response) return asked;
-    const name = asked.heightOrHash;
-    const hash = parseHash<BlockHash>(name);
-    const height = hash === undefined ? Height.of(Number(name)) : core.heightOf(hash);
+  serve(blockRoute, ({ heightOrHash }) => {
+    const hash = parseHash<BlockHash>(heightOrHash);
+    const height = hash === undefined ? Height.of(Number(heightOrHash)) : core.heightOf(hash);
     const stored = height === undefined ? undefined : core.blockAt(height);
-    return stored === undefined ? failureResponse(missingBlock(name, height, core)) : context.json(blockJson(stored, core));
-  });
+    return stored === undefined ? failureResponse(missingBlock(heightOrHash, height, core)) : blockOf(stored, core);
+  }),
 
-  app.get("/v1/certificates/:height", (context) => {
-    const asked = readParameters(context, certificateParameters, "give a decimal height");
-    if (asked instanceof Response) return asked;
-    const height = Height.of(Number(asked.height));
+  serve(certificateRoute, ({ height }) => {
     const stored = core.blockAt(height);
-    if (stored === undefined) return failureResponse(missingBlock(asked.height, height, core));
-    const { blockHash, block, finality } = stored;
-    const { header } = block;
-    return context.json({
-      certificate: certificateJson(finality.certificate),
-      ...{ blockHash, header, encodedHeader: toHex(blockHeaderCodec.encode(header)) },
-    });
-  });
+    return stored === undefined ? failureResponse(missingBlock(String(height), height, core)) : certificateOf(stored);
+  }),
 
-  app.get("/v1/accounts/:id", (context) => {
-    const asked = readParameters(context, accountParameters, "for example /v1/accounts/<key>?asset=0");
-    if (asked instanceof Response) return asked;
-    const answer = core.account({ account: asked.id, asset: asked.asset });
+  serve(accountRoute, ({ id, asset }, context) => {
+    const answer = core.account({ account: id, asset });
     if (answer.ok) return context.json(answer.account);
     return failureResponse(notFound("this chain's application has no accounts", "ask a chain that runs the ledger"));
-  });
-}
+  }),
+];
 
-async function listBlocks(core: NodeCore, from: Height, count: number): Promise<Readonly<Record<string, unknown>>[]> {
-  const blocks: Readonly<Record<string, unknown>>[] = [];
+type ListedBlock = Infer<typeof blockSummary>;
+
+async function listBlocks(core: NodeCore, from: Height, count: number): Promise<ListedBlock[]> {
+  const blocks: ListedBlock[] = [];
   for (let offset = 0; offset < count; offset++) {
     const summary = from + offset === 0 ? undefined : summaryAt(core, Height.plus(from, offset));
     if (summary === undefined && from + offset > 0) break;
-    if (summary !== undefined) blocks.push(listedJson(summary, core));
+    if (summary !== undefined) blocks.push(listedBlockOf(summary, core));
     if (offset % LIST_SLICE === LIST_SLICE - 1) await new Promise<void>((resolve) => setImmediate(resolve));
   }
   return blocks;
@@ -119,21 +66,21 @@ function summaryAt(core: NodeCore, height: Height): BlockSummary | undefined {
   return stored && summaryOf(stored);
 }
 
-export const summaryJson = (stored: StoredBlock, core: NodeCore): Readonly<Record<string, unknown>> => listedJson(summaryOf(stored), core);
+export const summaryJson = (stored: StoredBlock, core: NodeCore): object =>
+  blockSummary.write(listedBlockOf(summaryOf(stored), core)) as object;
 
-function listedJson(summary: BlockSummary, core: NodeCore): Readonly<Record<string, unknown>> {
+function listedBlockOf(summary: BlockSummary, core: NodeCore): ListedBlock {
   const { blockHash, header, executed } = summary;
   const { height, view, transactionCount, sealedCount, timeMs, proposer } = header;
   const keygenCount = core.genesis.parameters.sealingSuite === SEALING_SUITES.none ? 0 : summary.keygenCount;
-  // They paid and had no content that could run.
   const sealedFailed = executed?.sealedCodes.filter((code) => core.isFailedContent(code)).length;
   const counts = { transactionCount, sealedCount, sealedFailed, keygenCount, bundleTransactions: executed?.bundleCount };
-  return { ...builtJson(summary), height, hash: blockHash, view, stateRoot: executed?.stateRoot, ...counts, timeMs, proposer };
+  return { ...builtBy(summary), height, hash: blockHash, view, stateRoot: executed?.stateRoot, ...counts, timeMs, proposer };
 }
 
-function blockJson({ blockHash, block, operation }: StoredBlock, core: NodeCore): Readonly<Record<string, unknown>> {
+function blockOf({ blockHash, block, operation }: StoredBlock, core: NodeCore): ResponseOf<typeof blockRoute> {
   const { sealedCount } = block.header;
-  const receiptJson = (receipt: TransactionReceipt) => ({
+  const withNames = (receipt: TransactionReceipt) => ({
     ...receipt,
     codeName: core.describeCode(receipt.code),
     operationCodeNames: receipt.operationCodes.map((each) => core.describeCode(each)),
@@ -141,32 +88,31 @@ function blockJson({ blockHash, block, operation }: StoredBlock, core: NodeCore)
   return {
     ...block.header,
     hash: blockHash,
-    ...builtJson(block),
+    ...builtBy(block),
     transactions: operation?.receipts.map(({ hash }) => hash) ?? block.transactions.map(hashTransaction),
     stateRoot: operation?.stateRoot,
-    openings: operation?.openings.map(openingJson),
-    receipts: operation?.receipts.map((receipt, index) => ({ ...receiptJson(receipt), ...placeIn({ sealedCount, index }) })),
-    bundleReceipts: operation?.bundleReceipts.map((receipt, position) => ({ ...receiptJson(receipt), lane: "bundle", position })),
+    openings: operation?.openings,
+    receipts: operation?.receipts.map((receipt, index) => ({ ...withNames(receipt), ...lanePositionOf({ sealedCount, index }) })),
+    bundleReceipts: operation?.bundleReceipts.map((receipt, position) => ({ ...withNames(receipt), lane: "bundle", position })),
   };
 }
 
-/** Who built everything but the sealed lane, null being the proposer, and what it promised for that. */
-function builtJson({ bid }: Partial<Pick<BlockSummary, "bid">>): Readonly<Record<string, unknown>> {
-  if (bid === undefined) return { builder: null, paid: "0" };
-  return { builder: bid.builder, paid: bid.value.toString() };
+function builtBy({ bid }: Partial<Pick<BlockSummary, "bid">>): Pick<ListedBlock, "builder" | "paid"> {
+  return { builder: bid?.builder ?? null, paid: bid?.value ?? 0n };
 }
 
-/** Of a transaction of the block itself. */
-function placeIn({ sealedCount, index }: { readonly sealedCount: number; readonly index: number }) {
-  return index < sealedCount ? { lane: "sealed", position: index } : { lane: "open", position: index - sealedCount };
+/** For the block's own transactions, not those of its bundle. */
+function lanePositionOf({ sealedCount, index }: { readonly sealedCount: number; readonly index: number }) {
+  return index < sealedCount ? ({ lane: "sealed", position: index } as const) : ({ lane: "open", position: index - sealedCount } as const);
 }
 
-function certificateJson(certificate: Certificate): Readonly<Record<string, unknown>> {
+function certificateOf({ blockHash, block: { header }, finality: { certificate } }: StoredBlock): ResponseOf<typeof certificateRoute> {
+  const { ballot, signers, signature } = certificate;
   return {
-    hex: toHex(certificateCodec.encode(certificate)),
-    ballot: certificate.ballot,
-    signers: Signers.indices(certificate.signers).map((index) => ValidatorIndex.of(index)),
-    signature: toHex(certificate.signature),
+    certificate: { hex: certificateCodec.encode(certificate), ballot, signers: Signers.indices(signers), signature },
+    blockHash,
+    header,
+    encodedHeader: blockHeaderCodec.encode(header),
   };
 }
 

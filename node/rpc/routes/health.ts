@@ -1,23 +1,24 @@
-/** What a supervisor and a load balancer ask. `/health`: does the process answer? `/ready`: does it know the newest final blocks, is it not alone, and
- *  do blocks become final? */
+/** Probes for supervisors and load balancers. `/health` says that the process responds. `/ready` says that the node has peers and the newest final
+ *  blocks, and that blocks become final. */
 
-import type { Hono } from "hono";
+import { healthRoute, notReady, readyRoute } from "../../../types/rpc/status.ts";
 import { OVERDUE_MS_MAX } from "../../limits.ts";
 import type { NodeCore } from "../core.ts";
 import { whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 
-/** Final blocks that a node may lack and still be asked: peers tell their heights now and then. */
+/** Final blocks that a ready node may lack. Peers report their heights only periodically. */
 const BEHIND_MAX = 32;
 
-export function addHealthRoutes(app: Hono, core: NodeCore): void {
-  app.get("/health", (context) => context.json({ status: "alive" }));
-  app.get("/ready", (context) => {
+export const healthRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(healthRoute, () => ({ status: "alive" }) as const),
+  serve(readyRoute, (_, context) => {
     const reason = whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
-    if (reason === undefined) return context.json({ status: "ready", height: core.replica.executedHeight });
-    return context.json({ status: "notReady", reason }, 503, { "retry-after": "1" });
-  });
-}
+    if (reason === undefined) return { status: "ready", height: core.replica.executedHeight } as const;
+    return context.json(notReady.write({ status: "notReady", reason }) as object, 503, { "retry-after": "1" });
+  }),
+];
 
 /** The first says what finality waits for, the second what the operator can do. */
 function joined(stalled: string | undefined, unlinked: string | undefined): string | undefined {

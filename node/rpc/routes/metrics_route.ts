@@ -1,12 +1,13 @@
 /** `GET /metrics`. The library behind it is loaded at the first scrape. */
 
-import type { Hono } from "hono";
+import { metricsRoute } from "../../../types/rpc/status.ts";
 import type { NodeCore } from "../core.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 
-export function addMetricsRoute(app: Hono, core: NodeCore): void {
+export function serveMetrics(core: NodeCore): ServedRoute {
   let loading: ReturnType<typeof load> | undefined;
   const load = async () => (await import("../metrics/metrics.ts")).createRegistry(core);
-  app.get("/metrics", async (context) => {
+  return serve(metricsRoute, async (_, context) => {
     loading ??= load();
     const registry = await loading;
     return context.body(await registry.metrics(), 200, { "content-type": registry.contentType });

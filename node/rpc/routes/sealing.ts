@@ -1,63 +1,57 @@
 /** `GET /v1/sealing`: the key to seal to, with the header that names it and the commit certificate over that header, so that a client
- *  need not believe this node. 503 while the validators still make the key, with how far they are. */
+ *  need not trust this node. While the validators generate the key, it responds 503 with their progress. */
 
-import type { Hono } from "hono";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
-import { toHex } from "../../../types/bytes.ts";
-import type { Opening } from "../../../types/sealing/sealing.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import { keyPending, sealingRoute } from "../../../types/rpc/sealing.ts";
+import type { sealingStatus } from "../../../types/rpc/status.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 import { describeKeygen, type SealingAnswer } from "../readers/sealing_response.ts";
 
-export function addSealingRoute(app: Hono, core: NodeCore): void {
-  app.get("/v1/sealing", (context) => {
+export const sealingRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(sealingRoute, (_, context) => {
     const answer = core.sealing();
     switch (answer.type) {
       case "off":
         return failureResponse(notFound("this chain takes no sealed transactions", "send an open transaction"));
       case "generating":
-        return context.json(generatingJson(answer), 503, { "retry-after": "1" });
+        return context.json(keyPending.write(progressOf(answer)) as object, 503, { "retry-after": "1" });
       case "live":
-        return context.json(keyJson(answer));
+        return keyOf(answer);
       default:
         return answer satisfies never;
     }
-  });
-}
+  }),
+];
 
-/** An answer and an error in one: whoever only knows errors sees one. */
-function generatingJson({ detail, keygen }: Extract<SealingAnswer, { type: "generating" }>): Readonly<Record<string, unknown>> {
+function progressOf({ detail, keygen }: Extract<SealingAnswer, { type: "generating" }>): Infer<typeof keyPending> {
   const { phase, round, missing } = keygen;
   const advice = "ask again in a moment, or send an open transaction";
   const error = { code: "noSealingKey", message: detail, canRetry: true, advice };
   return { status: "generating", detail, phase, round, missing, error };
 }
 
-function keyJson(answer: Extract<SealingAnswer, { type: "live" }>): Readonly<Record<string, unknown>> {
+function keyOf(answer: Extract<SealingAnswer, { type: "live" }>): ResponseOf<typeof sealingRoute> {
   const { key, suite, activationHeight, header, certificate } = answer;
   return {
     status: "live",
     keyId: key.keyId,
     suite,
     threshold: key.threshold,
-    publicKey: toHex(key.publicKey),
-    shareKeys: key.shareKeys.map((point) => toHex(point)),
+    publicKey: key.publicKey,
+    shareKeys: key.shareKeys,
     activationHeight,
-    header: toHex(blockHeaderCodec.encode(header)),
-    certificate: toHex(certificateCodec.encode(certificate)),
+    header: blockHeaderCodec.encode(header),
+    certificate: certificateCodec.encode(certificate),
   };
 }
 
-/** What shows a sealed transaction's content to everybody: its seed, or the proven shares that show that it has none. */
-export function openingJson(opening: Opening): Readonly<Record<string, unknown>> {
-  if (opening.type === "seed") return { type: "seed", seed: toHex(opening.seed) };
-  const shares = opening.shares.map(({ validator, share, proof }) => ({ validator, share: toHex(share), proof: toHex(proof) }));
-  return { type: "failed", shares };
-}
-
-/** The part of `/v1/status` that is about sealed transactions; null on a chain without. */
-export function sealingStatusJson(core: NodeCore): Readonly<Record<string, unknown>> | null {
+/** The part of `/v1/status` that is about sealed transactions; null on a chain without them. */
+export function sealingStatusOf(core: NodeCore): Infer<typeof sealingStatus> | null {
   const { sealing } = core.replica;
   if (sealing === undefined) return null;
   const { keygen, keyId, waiting, waitingBytes, openings } = sealing;

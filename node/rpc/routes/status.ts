@@ -1,15 +1,18 @@
-/** `GET /v1/status`: where this node stands, what it costs, and why nothing is final if so. */
+/** `GET /v1/status`: this node's progress, its peers and its use of resources, and what finality waits for. */
 
 import process from "node:process";
-import type { Hono } from "hono";
 import { otherPlansOf } from "../../../modules/markets/node/other_plans.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import { type buildersStatus, statusRoute } from "../../../types/rpc/status.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 import type { NodeCore } from "../core.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
-import { sealingStatusJson } from "./sealing.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import { sealingStatusOf } from "./sealing.ts";
 
 /** The part about builders; null on a chain that takes none. */
-function buildersJson({ builtBlocks, peers }: NodeCore): Readonly<Record<string, unknown>> | null {
+function buildersStatusOf({ builtBlocks, peers }: NodeCore): Infer<typeof buildersStatus> | null {
   if (builtBlocks === undefined) return null;
   const { byBuilders, bySelf, bidsReceived, paid, last, bidToProposal } = builtBlocks;
   return {
@@ -18,16 +21,14 @@ function buildersJson({ builtBlocks, peers }: NodeCore): Readonly<Record<string,
     bidToProposal,
     blocksByBuilders: byBuilders,
     blocksBySelf: bySelf,
-    paid: paid.toString(),
-    lastBlock: last === undefined ? null : { height: last.height, builder: last.builder ?? null, paid: last.paid.toString() },
+    paid,
+    lastBlock: last === undefined ? null : { height: last.height, builder: last.builder ?? null, paid: last.paid },
   };
 }
 
-export function addStatusRoute(app: Hono, core: NodeCore): void {
-  app.get("/v1/status", (context) => context.json(statusJson(core)));
-}
+export const statusRoutes = (core: NodeCore): ServedRoute[] => [serve(statusRoute, () => statusOf(core))];
 
-export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
+function statusOf(core: NodeCore): ResponseOf<typeof statusRoute> {
   const { replica, peers, identity, genesis, members } = core;
   const cpu = process.cpuUsage();
   return {
@@ -57,8 +58,8 @@ export function statusJson(core: NodeCore): Readonly<Record<string, unknown>> {
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),
     finality: core.finality,
-    sealing: sealingStatusJson(core),
-    builders: buildersJson(core),
+    sealing: sealingStatusOf(core),
+    builders: buildersStatusOf(core),
     markets: core.marketsPlan ?? null,
     otherMarkets: otherPlansOf(core),
     memoryBytes: process.memoryUsage.rss(),

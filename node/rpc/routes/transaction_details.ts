@@ -1,32 +1,25 @@
-/** `GET /v1/transactions/:hash/details`: what a final transaction says, and when it was where, as far as this node saw it. */
+/** `GET /v1/transactions/:hash/details`: the contents of a final transaction, and when this node saw it reach each stage. */
 
-import type { Hono } from "hono";
-import * as z from "zod";
-import { toHex } from "../../../types/bytes.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
+import { detailsRoute } from "../../../types/rpc/transactions.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
 import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
-import { hashText, readParameters } from "../http/parameters.ts";
-import { transactionJson } from "./history.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import { contentsOf } from "./history.ts";
 
-export const detailsParameters = { path: z.object({ hash: hashText<TransactionHash>("the hash is not 64 lower-case hex digits") }) };
-
-export function addDetailsRoute(app: Hono, core: NodeCore): void {
-  app.get("/v1/transactions/:hash/details", (context) => {
-    const asked = readParameters(context, detailsParameters, "send the hash that submit returned");
-    if (asked instanceof Response) return asked;
-    const { hash } = asked;
+export const detailsRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(detailsRoute, ({ hash }) => {
     const status = core.transaction(hash);
-    const details = status.status === "final" ? transactionJson(core, { place: status, account: undefined }) : undefined;
-    if (status.status !== "final" || details === undefined)
+    const contents = status.status === "final" ? contentsOf(core, { location: status, account: undefined }) : undefined;
+    if (status.status !== "final" || contents === undefined)
       return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
-    const bytes = core.blockAt(status.height)?.block.transactions[status.index];
-    return context.json({ ...details, encoded: bytes === undefined ? null : toHex(bytes), times: timesOf(core, hash, status) });
-  });
-}
+    const encoded = core.blockAt(status.height)?.block.transactions[status.index] ?? null;
+    return { ...contents, encoded, times: timesOf(core, hash, status) };
+  }),
+];
 
-/** In milliseconds since 1970; null where this node was not there, or has forgotten it. */
+/** In milliseconds since 1970; null if this node did not see that stage, or no longer remembers. */
 function timesOf(core: NodeCore, hash: TransactionHash, { height, blockHash, place }: Extract<TransactionStatus, { status: "final" }>) {
   const record = core.viewsOf(height)?.find(({ executed }) => executed !== undefined);
   const wallMs = (atMs: number | undefined): number | null =>

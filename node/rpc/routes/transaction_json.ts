@@ -33,7 +33,7 @@ const integer = (max: number) => {
       },
       { error },
     )
-    .meta({ override: { type: ["integer", "string"], minimum: 0, maximum: max, pattern: "^(0|[1-9][0-9]{0,15})$" } })
+    .meta({ type: ["integer", "string"], minimum: 0, maximum: max, pattern: "^(0|[1-9][0-9]{0,15})$" })
     .transform(Number);
 };
 
@@ -46,7 +46,7 @@ const kind = z
         : Number.isInteger(value) && Number(value) >= 0 && Number(value) < 256,
     { error: `must be one of ${KIND_NAMES.join(", ")}, or its number` },
   )
-  .meta({ override: { anyOf: [{ enum: KIND_NAMES }, { type: "integer", minimum: 0, maximum: 255 }] } })
+  .meta({ anyOf: [{ enum: KIND_NAMES }, { type: "integer", minimum: 0, maximum: 255 }] })
   .transform((value) => (typeof value === "string" ? OPERATION_KINDS[value as OperationKind] : value));
 
 const operation = z.strictObject({

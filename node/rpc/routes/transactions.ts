@@ -1,35 +1,26 @@
 /** Submitting transactions and following one to finality. */
 
 import type { HttpBindings } from "@hono/node-server";
-import type { Context, Hono } from "hono";
-import * as z from "zod";
-import type { Refusal } from "../../../types/application.ts";
+import type { Context } from "hono";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { transactionBatchCodec } from "../../../types/message.ts";
+import type { ResponseOf } from "../../../types/rpc/route.ts";
+import { submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
 import type { NodeCore, SubmitResult, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
-import { hashText, readParameters, wholeNumber } from "../http/parameters.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
 import { transactionFromJson } from "./transaction_json.ts";
 
-/** The longest wait of one request; a client asks again. */
-export const WAIT_MS_MAX = 60_000;
 /** JSON is at most this much longer than the encoding: every byte as two digits, names and punctuation of each operation. */
 const JSON_BYTES_MAX = 8 * TRANSACTION_BYTES_MAX;
 const BATCH_BYTES_MAX = FRAME_BYTES_MAX;
-/** Longer bodies stay unread while the door is closed. */
+/** While admission control rejects transactions, a longer body is not read. */
 const READ_BYTES_MAX = 16 * 1024;
 
-export const transactionParameters = {
-  path: z.object({ hash: hashText<TransactionHash>("the hash is not 64 lower-case hex digits") }),
-  query: z.object({
-    waitMs: wholeNumber({ min: 0, max: WAIT_MS_MAX, error: `waitMs is not a whole number from 0 to ${WAIT_MS_MAX}` }).default(0),
-  }),
-};
-
-export function addTransactionRoutes(app: Hono, core: NodeCore): void {
-  app.post("/v1/transactions", async (context) => {
+export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
+  serve(submitRoute, async (_, context) => {
     const closed = refuseUnread(context, core);
     if (closed !== undefined) return closed;
     const encoded = await readTransaction(context);
@@ -37,45 +28,42 @@ export function addTransactionRoutes(app: Hono, core: NodeCore): void {
     const [result] = await core.submit([encoded], connectionOf(context));
     if (result === undefined) return failureResponse(busy("the node gave no answer"));
     if (result.refusal !== undefined) return failureResponse(refused(result.refusal));
-    return context.json({ hash: result.hash, status: "accepted" }, 202);
-  });
+    return { hash: result.hash, status: "accepted" } as const;
+  }),
 
-  app.post("/v1/transactions/batch", async (context) => {
+  serve(submitBatchRoute, async (_, context) => {
     const closed = refuseUnread(context, core);
     if (closed !== undefined) return closed;
     const body = await bodyOf(context, BATCH_BYTES_MAX);
     if (body instanceof Response) return body;
-    // Y3: what waits of it does not keep the body.
+    // Y3: decoding copies, so a pooled transaction does not keep the whole body in memory.
     const decoded = transactionBatchCodec.decode(body);
     if (!decoded.ok) {
       const advice = "send application/octet-stream: the TransactionBatch encoding, at least one transaction";
       return failureResponse(badRequest(`the body is no batch of transactions (${decoded.reason})`, advice));
     }
     const results = await core.submit(decoded.value, connectionOf(context));
-    return context.json({ results: results.map(resultJson) });
-  });
+    return { results: results.map(batchResultOf) };
+  }),
 
-  app.get("/v1/transactions/:hash", async (context) => {
-    const asked = readParameters(context, transactionParameters, "send the hash that submit returned; waitMs may be left out");
-    if (asked instanceof Response) return asked;
-    const { hash, waitMs } = asked;
+  serve(transactionRoute, async ({ hash, waitMs }, context) => {
     if (waitMs > 0 && core.transaction(hash).status !== "final") {
       const waiting = core.waitForFinal(hash, { waitMs, signal: context.req.raw.signal });
       if (waiting === undefined) return failureResponse(busy("too many requests wait for transactions already"));
       await waiting;
     }
-    return context.json(statusJson(hash, core.transaction(hash), core));
-  });
-}
+    return statusOf(hash, core.transaction(hash), core);
+  }),
+];
 
-/** W2: what would be refused anyway costs nothing to refuse by its headers. Small bodies are read: they may hold what is known already. */
+/** W2: rejects a large request before reading its body. A small body is read, since it may hold a transaction that is known already. */
 function refuseUnread(context: Context, core: NodeCore): Response | undefined {
   if (Number(context.req.header("content-length") ?? 0) <= READ_BYTES_MAX) return undefined;
   const { closed } = core;
   return closed === undefined ? undefined : failureResponse(refused(closed));
 }
 
-/** Empty where the request came over no socket. */
+/** The client's address and port; empty if the request did not come over a socket. */
 function connectionOf({ env }: Context): string {
   const { incoming } = (env ?? {}) as Partial<HttpBindings>;
   return incoming === undefined ? "" : `${incoming.socket.remoteAddress} ${incoming.socket.remotePort}`;
@@ -96,31 +84,26 @@ async function readTransaction(context: Context): Promise<Uint8Array | Response>
   return failureResponse(badRequest(result.message, advice));
 }
 
-type BatchResultJson = { hash: string | undefined; status: "accepted" | "refused" } & Partial<Refusal>;
-
-function resultJson(result: SubmitResult): BatchResultJson {
-  const { hash, refusal } = result;
-  if (refusal === undefined) return { hash, status: "accepted" };
-  const { code, canRetry, advice, retryAfterMs } = refusal;
-  return { hash, status: "refused", code, canRetry, advice, retryAfterMs };
+function batchResultOf(result: SubmitResult): ResponseOf<typeof submitBatchRoute>["results"][number] {
+  if (result.refusal === undefined) return { hash: result.hash, status: "accepted" };
+  const { code, canRetry, advice, retryAfterMs } = result.refusal;
+  return { hash: result.hash, status: "refused", code, canRetry, advice, retryAfterMs };
 }
 
-function statusJson(hash: TransactionHash, status: TransactionStatus, core: NodeCore): Readonly<Record<string, unknown>> {
+function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCore): ResponseOf<typeof transactionRoute> {
   switch (status.status) {
     case "pending":
     case "ordered":
       return { hash, ...status };
     case "unknown":
-      // E36: it may be final in a block that was pruned.
+      // E36: the transaction may be final in a block that was pruned.
       return { hash, status: "unknown", dropped: status.refusal, oldestHeight: core.oldestHeight > 1 ? core.oldestHeight : undefined };
     case "final": {
       const { place, ...rest } = status;
       const { lane, position, builder, paid } = place;
-      const names = {
-        codeName: core.describeCode(status.code),
-        operationCodeNames: status.operationCodes.map((each) => core.describeCode(each)),
-      };
-      return { hash, ...rest, ...names, lane, position, builder: builder ?? null, paid: paid.toString() };
+      const codeName = core.describeCode(status.code);
+      const operationCodeNames = status.operationCodes.map((each) => core.describeCode(each));
+      return { hash, ...rest, codeName, operationCodeNames, lane, position, builder: builder ?? null, paid };
     }
   }
 }
