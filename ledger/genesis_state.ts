@@ -1,61 +1,64 @@
-/** Builds the state at height 0 from genesis: assets, the fee account, what builders need (L17, L19), then balances as transfers from their issuers (L1). */
+/** Builds the state at height 0 from genesis: assets, the accounts that the kernel and the modules need, then balances as transfers from their issuers (L1). */
 
-import { findMarketsError, type MarketsError } from "../modules/markets/state/genesis_markets.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters, Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
-import { MARKETS_ACCOUNT, type MarketParameters } from "../types/markets/markets.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transactions/transaction.ts";
+import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "./limits.ts";
+import type { ModuleState } from "./modules/interface.ts";
+import type { GenesisAccounts } from "./modules/legacy.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
-export type GenesisError =
-  | "wrongApplication"
-  | "duplicateAsset"
-  | "tooManyDecimals"
-  | "feeAssetMissing"
-  | "accountZero"
-  | "reservedAccount"
-  | "unknownAsset"
-  | "issuerBalance"
-  | "zeroBalance"
-  | "duplicateBalance"
-  | "supplyOverflow"
-  | "depositTooHigh"
-  | MarketsError;
+/** By error, what the author of the genesis should change. Modules add errors of their own. */
+export const GENESIS_ADVICE = {
+  wrongApplication: 'set "application" to "ledger"',
+  duplicateAsset: "list each asset once",
+  tooManyDecimals: "give the asset fewer decimals",
+  feeAssetMissing: 'list the asset that "parameters.feeAsset" names under "assets"',
+  accountZero: "the all-zero account belongs to nobody; name another one",
+  unknownAsset: 'list every asset that a balance names under "assets"',
+  issuerBalance: "an issuer needs no balance in its own asset, since it issues by transfer; drop that balance or change the issuer",
+  zeroBalance: "drop balances of 0",
+  duplicateBalance: "list each account once for each asset",
+  reservedAccount:
+    "the account in which bonds of builders or deposits lie belongs to nobody; name another issuer, account or validator key",
+  supplyOverflow: "the balances of one asset add up to 2^128 or more; lower them",
+  depositTooHigh: 'lower "parameters.accountDeposit" and "parameters.assetDeposit" below 2^64',
+  moduleMissing: "it activates a module that this program was started without; add the module to the list",
+} as const;
+
+type Modules = readonly ModuleState[];
 
 /** So that no number of deposits outgrows the 128 bits of their account within the life of a chain. */
 const DEPOSIT_MAX = 2n ** 64n - 1n;
 const ZERO_ID = "0".repeat(64);
 
 /** Why the ledger cannot start from this genesis; undefined when it can. */
-export function findGenesisError(genesis: Genesis): GenesisError | undefined {
+export function findGenesisError(genesis: Genesis, modules: Modules): string | undefined {
+  const reservedError = reservedErrorIn(genesis, modules);
   if (genesis.application !== "ledger") return "wrongApplication";
   const issuers = new Map<number, string>();
   for (const { asset, decimals, issuer } of genesis.assets) {
     if (issuers.has(asset)) return "duplicateAsset";
     if (decimals > ASSET_DECIMALS_MAX) return "tooManyDecimals";
-    const reserved = reservedError(issuer, genesis);
+    const reserved = reservedError(issuer);
     if (reserved !== undefined) return reserved;
     issuers.set(asset, issuer);
   }
   if (!issuers.has(genesis.parameters.feeAsset)) return "feeAssetMissing";
   const { accountDeposit, assetDeposit } = genesis.parameters;
   if (accountDeposit > DEPOSIT_MAX || assetDeposit > DEPOSIT_MAX) return "depositTooHigh";
-  if (genesis.parameters.builderBondMin > 0n) {
-    for (const { ed25519PublicKey } of genesis.validators) {
-      const reserved = reservedError(ed25519PublicKey, genesis);
-      if (reserved !== undefined) return reserved;
-    }
+  if (!namesIn(genesis).every((name) => modules.some(({ api }) => api.name === name))) return "moduleMissing";
+  for (const { legacy } of modules) {
+    const error = legacy?.findGenesisError?.(genesis, reservedError);
+    if (error !== undefined) return error;
   }
-  const marketsError = genesis.markets && (reservedError(genesis.markets.venue, genesis) ?? findMarketsError(genesis.markets));
-  if (marketsError !== undefined) return marketsError;
   const supplies = new Map<number, bigint>();
   const seen = new Set<string>();
   for (const { account, asset, amount } of genesis.balances) {
-    const reserved = reservedError(account, genesis);
+    const reserved = reservedError(account);
     if (reserved !== undefined) return reserved;
     if (!issuers.has(asset)) return "unknownAsset";
     if (issuers.get(asset) === account) return "issuerBalance";
@@ -70,19 +73,37 @@ export function findGenesisError(genesis: Genesis): GenesisError | undefined {
   return undefined;
 }
 
-/** Why nobody can be this account. */
-function reservedError(account: string, { parameters, markets }: Genesis): GenesisError | undefined {
-  if (account === ZERO_ID) return "accountZero";
-  const isReserved =
-    account === BUILDER_BOND_ACCOUNT ||
-    (account === STORAGE_DEPOSIT_ACCOUNT && takesDeposits(parameters)) ||
-    (account === MARKETS_ACCOUNT && markets !== undefined);
-  return isReserved ? "reservedAccount" : undefined;
+/** The advice for an error that `findGenesisError` returned. */
+export function genesisAdviceOf(error: string, modules: Modules): string | undefined {
+  const tables: readonly (Readonly<Record<string, string>> | undefined)[] = [
+    GENESIS_ADVICE,
+    ...modules.map(({ legacy }) => legacy?.genesisAdvice),
+  ];
+  return tables.find((table) => table?.[error] !== undefined)?.[error];
 }
 
-/** Fills a fresh state. Asserts that `findGenesisError` found none. */
-export function applyGenesis(state: LedgerState, genesis: Genesis): void {
-  const error = findGenesisError(genesis);
+/** The modules that a genesis activates through the sections of the released formats. */
+function namesIn({ markets, members, parameters }: Genesis): readonly string[] {
+  return [...(markets ? ["markets"] : []), ...(members ? ["members"] : []), ...(parameters.builderBondMin > 0n ? ["builders"] : [])];
+}
+
+function accountsIn(genesis: Genesis, modules: Modules): readonly GenesisAccounts[] {
+  return modules.flatMap(({ legacy }) => legacy?.accountsIn(genesis) ?? []);
+}
+
+/** Returns a function that says why nobody can own an account. */
+function reservedErrorIn(genesis: Genesis, modules: Modules): (account: string) => keyof typeof GENESIS_ADVICE | undefined {
+  const reserved = new Set<string | undefined>(accountsIn(genesis, modules).map((accounts) => accounts.reserved));
+  if (takesDeposits(genesis.parameters)) reserved.add(STORAGE_DEPOSIT_ACCOUNT);
+  return (account) => {
+    if (account === ZERO_ID) return "accountZero";
+    return reserved.has(account) ? "reservedAccount" : undefined;
+  };
+}
+
+/** Fills a fresh state. Asserts that `findGenesisError` finds nothing. */
+export function applyGenesis(state: LedgerState, genesis: Genesis, modules: Modules): void {
+  const error = findGenesisError(genesis, modules);
   assert(error === undefined, `genesis suits the ledger: ${error ?? "yes"}`);
   state.meta.advance(0, genesis.timeMs);
   const issuerSlots = new Map<number, number>();
@@ -92,7 +113,7 @@ export function applyGenesis(state: LedgerState, genesis: Genesis): void {
     issuerSlots.set(asset, issuerSlot);
     state.assets.add({ asset, decimals, issuer: key, issuerSlot });
   }
-  openFeeAssetAccounts(state, genesis);
+  openFeeAssetAccounts(state, genesis, modules);
   const amountWords = new Uint32Array(AMOUNT_WORDS);
   for (const { account, asset, amount } of genesis.balances) {
     const key = accountKey(account, asset);
@@ -102,35 +123,25 @@ export function applyGenesis(state: LedgerState, genesis: Genesis): void {
     const isExact = state.accounts.move(issuerSlots.get(asset) as number, slot, amountWords, 0);
     assert(isExact, "the supply at genesis is in range");
   }
-  if (genesis.markets !== undefined) beginMarkets(state, genesis.markets);
+  for (const { store } of state.openModules(0)) store.activate?.();
 }
 
-export function openFeeAssetAccounts(state: LedgerState, genesis: Genesis): void {
-  for (const account of feeAssetAccounts(genesis)) ensureAccount(state, accountKey(account, genesis.parameters.feeAsset));
+/** Opens the accounts that exist in the fee asset whether they own anything or not. Their order decides their slots, and so the root. */
+export function openFeeAssetAccounts(state: LedgerState, genesis: Genesis, modules: Modules): void {
+  const needed = accountsIn(genesis, modules);
+  const validators = needed.some(({ opensValidators }) => opensValidators) ? genesis.validators : [];
+  const accounts = [
+    FEE_ACCOUNT,
+    ...needed.flatMap(({ system }) => system ?? []),
+    ...validators.map(({ ed25519PublicKey }) => ed25519PublicKey),
+    ...(takesDeposits(genesis.parameters) ? [STORAGE_DEPOSIT_ACCOUNT] : []),
+  ];
+  for (const account of accounts) ensureAccount(state, accountKey(account, genesis.parameters.feeAsset));
 }
 
 /** Slot of an account in the fee asset. L24: one that an inherited state has closed continues its nonces. */
 export function ensureAccount(state: LedgerState, key: Uint32Array): number {
   return state.accounts.find(key) || state.openAccount(key, { isIssuer: false, sender: state.nonces.find(key) });
-}
-
-/** X8: the markets of a chain that had none, up to the height that the state stands at. */
-export function beginMarkets(state: LedgerState, parameters: MarketParameters): void {
-  const markets = state.startMarkets(parameters, state.meta.height + 1);
-  markets.begin();
-}
-
-/** Accounts that are open in the fee asset whether they own anything or not. */
-function feeAssetAccounts({ parameters, validators, members }: Genesis): readonly string[] {
-  const takesBuilders = parameters.builderBondMin > 0n;
-  // L19, E13: builders pay them, and they speak for their members.
-  const owners = takesBuilders || members !== undefined ? validators.map(({ ed25519PublicKey }) => ed25519PublicKey) : [];
-  return [
-    FEE_ACCOUNT,
-    ...(takesBuilders ? [BUILDER_BOND_ACCOUNT] : []),
-    ...owners,
-    ...(takesDeposits(parameters) ? [STORAGE_DEPOSIT_ACCOUNT] : []),
-  ];
 }
 
 /** L23. */
@@ -147,8 +158,9 @@ export function accountKey(account: string, asset: number): Uint32Array {
 }
 
 /** L12: execution relies on these accounts, which genesis opens and nothing closes. */
-export function hasSystemAccounts(state: LedgerState, parameters: Genesis["parameters"]): boolean {
+export function hasSystemAccounts(state: LedgerState, genesis: Genesis, modules: Modules): boolean {
+  const { parameters } = genesis;
   const isOpen = (account: AccountId): boolean => state.accounts.find(accountKey(account, parameters.feeAsset)) !== 0;
-  if (parameters.builderBondMin > 0n && !isOpen(BUILDER_BOND_ACCOUNT)) return false;
+  if (accountsIn(genesis, modules).some(({ system }) => system !== undefined && !isOpen(system))) return false;
   return isOpen(FEE_ACCOUNT) && (!takesDeposits(parameters) || isOpen(STORAGE_DEPOSIT_ACCOUNT));
 }

@@ -1,22 +1,27 @@
-/** The whole state: five tables and the meta record, and the markets where there are any, with one root. L9: the root is hash_tree_root of
+/** The whole state: the kernel's tables, its meta record and the tables of the modules, under one root. L9: the root is hash_tree_root of
  *  Container { accounts, senders, pendings: List[ByteVector[128], 2^28], assets: List[ByteVector[128], 2^16], meta: ByteVector[128],
- *  builders: List[ByteVector[128], 2^16], markets, history }. */
+ *  builders, markets, history }. A module with a legacy placement fills the field that its declaration names (L28). */
 
-import { BuilderStore } from "../modules/builders/state/builder_store.ts";
-import { MarketsState } from "../modules/markets/state/markets_state.ts";
 import { assert } from "../types/assert.ts";
-import type { MarketParameters } from "../types/markets/markets.ts";
+import type { Genesis } from "../types/genesis.ts";
+import type { ModuleApi } from "../types/modules/declaration.ts";
+import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
 import { AssetStore } from "./bank/asset_store.ts";
 import { PendingStore } from "./bank/pending_store.ts";
 import type { LedgerLimits } from "./limits.ts";
-import { type FieldRoots, recordRoot, rootOfFields } from "./proofs/state_root.ts";
+import type { ModuleStore } from "./modules/hooks.ts";
+import type { ModuleState } from "./modules/interface.ts";
+import type { Activation, Suites, Switches } from "./modules/legacy.ts";
+import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
+import { HistoryList } from "./tables/merkle_list.ts";
 import { MetaRecord } from "./tables/meta_record.ts";
 import { type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
 import { ACCOUNT, ACCOUNT_FLAG_ISSUER, RECORD_WORDS } from "./tables/record_layout.ts";
-import { BEFORE_WORDS, type RecordTable, recordOffset } from "./tables/record_table.ts";
+import { BEFORE_WORDS, RecordTable, recordOffset } from "./tables/record_table.ts";
+import type { TableSize } from "./tables/table_sizes.ts";
 import { UndoLog } from "./tables/undo_log.ts";
 import { NonceStore } from "./transactions/nonce_store.ts";
 
@@ -26,8 +31,15 @@ export interface StateOptions {
   readonly limits: LedgerLimits;
   /** Secret bytes that key the hash indices (L13). */
   readonly indexSeed: Uint8Array;
-  /** X8: undefined: the chain never has any. */
-  readonly markets?: { readonly fromHeight: number; readonly parameters: MarketParameters } | undefined;
+  readonly genesis: Genesis;
+  readonly modules: readonly ModuleState[];
+  readonly switches?: Switches | undefined;
+  readonly suites?: Suites | undefined;
+}
+
+export interface OpenModule {
+  readonly api: ModuleApi;
+  readonly store: ModuleStore;
 }
 
 const SUM_WORDS = 8;
@@ -39,12 +51,19 @@ export class LedgerState {
   readonly nonces: NonceStore;
   readonly pendings: PendingStore;
   readonly assets: AssetStore;
-  readonly builders: BuilderStore;
   readonly meta: MetaRecord;
   readonly limits: LedgerLimits;
-  readonly #batch: HashBatch;
-  readonly #seed: Uint8Array;
-  #markets: MarketsState | undefined;
+  /** With `undo` and `seed`, what a module creates its tables from. */
+  readonly batch: HashBatch;
+  readonly seed: Uint8Array;
+  readonly hasher: PairHasher;
+  /** Returns the parent of two nodes. */
+  readonly hashPair: HashPair = (left, right) => this.batch.hashPair(left, right);
+  readonly #options: StateOptions;
+  /** The released root has a table in this field on every chain. This empty one stands there if no module of the list claims the field. */
+  readonly #unclaimed: ModuleStore["tables"];
+  #modules: readonly OpenModule[] = [];
+  #history: HistoryList | undefined;
   #fields: FieldRoots;
   /** L1: by asset slot, debits − credits over what changed, mod 2^128, posted and pending. All zero between blocks. */
   #sums = new Uint32Array(64 * SUM_WORDS);
@@ -53,34 +72,75 @@ export class LedgerState {
     const { undo, limits } = { undo: this.undo, limits: options.limits };
     const batch = new HashBatch(options.hasher);
     const seed = options.indexSeed;
-    this.#batch = batch;
-    this.#seed = seed;
+    this.batch = batch;
+    this.seed = seed;
+    this.hasher = options.hasher;
+    this.#options = options;
     this.limits = limits;
     this.meta = new MetaRecord(undo, options.chainId);
     this.accounts = new AccountStore({ batch, undo, seed });
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
     this.assets = new AssetStore({ batch, undo });
-    this.builders = new BuilderStore({ batch, undo, seed });
+    this.#unclaimed = [new RecordTable({ depth: FIELD_DEPTHS.builders[0], batch, keepsBefore: false })];
     this.#fields = this.#hashFields();
   }
 
+  /** In the order of the root's fields. */
   get tables(): readonly RecordTable[] {
-    const { accounts, nonces, pendings, assets, builders } = this;
-    return [...[accounts, nonces, pendings, assets, builders].map(({ table }) => table), ...(this.#markets?.tables ?? [])];
+    const own = [this.accounts, this.nonces, this.pendings, this.assets].map(({ table }) => table);
+    return [...own, ...(this.storeIn("builders")?.tables ?? this.#unclaimed), ...(this.storeIn("markets")?.tables ?? [])];
   }
 
-  /** Undefined: the chain has none, or not yet. */
-  get markets(): MarketsState | undefined {
-    return this.#markets;
+  /** The open modules, in the order of the module list. */
+  get modules(): readonly OpenModule[] {
+    return this.#modules;
   }
 
-  /** X8: from here on the chain has markets; their tables are empty. */
-  startMarkets(parameters: MarketParameters, heightsBefore: number): MarketsState {
-    assert(this.#markets === undefined, "X8: a chain gets its markets once");
-    const options = { batch: this.#batch, undo: this.undo, seed: this.#seed, limits: this.limits.markets };
-    this.#markets = new MarketsState({ ...options, parameters, heightsBefore });
-    return this.#markets;
+  /** X59: one entry for each height. Undefined until a module that keeps a history is open. */
+  get history(): HistoryList | undefined {
+    return this.#history;
+  }
+
+  /** The store of the open module that claims this field of the root. */
+  storeIn(field: keyof typeof FIELD_DEPTHS): ModuleStore | undefined {
+    return this.#modules.find(({ api }) => api.legacy?.field === field)?.store;
+  }
+
+  /** L28: opens the modules that genesis or the configuration activates at or below `height`. Returns those that were not open before. */
+  openModules(height: number): readonly OpenModule[] {
+    const { genesis, modules, switches } = this.#options;
+    return modules.flatMap((module) => {
+      const { api, legacy } = module;
+      if (legacy === undefined || this.#modules.some((open) => open.api === api)) return [];
+      const parameters = legacy.parametersIn(genesis);
+      const configured = switches?.[api.name];
+      assert(parameters === undefined || configured === undefined, "L28: a module that genesis activates has no switch");
+      const activation = parameters === undefined ? configured : { fromHeight: 0, parameters };
+      const isDue = legacy.isResident || (activation !== undefined && activation.fromHeight <= height);
+      return isDue ? [this.openModule(module, activation)] : [];
+    });
+  }
+
+  /** Gives a module with a legacy placement its empty tables. */
+  openModule({ api, legacy }: ModuleState, activation: Activation | undefined): OpenModule {
+    assert(legacy !== undefined, "L28: the module has a legacy placement");
+    const { genesis, modules, suites } = this.#options;
+    const opened = { api, store: legacy.open({ state: this, genesis, activation, suites }) };
+    const all = [...this.#modules, opened];
+    this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
+    if (api.legacy?.keepsHistory === true) this.#history ??= new HistoryList(this.meta.height + 1, this.hashPair);
+    return opened;
+  }
+
+  tableSizes(): readonly TableSize[] {
+    const { accounts, nonces, assets, limits } = this;
+    return [
+      { table: "accounts", count: accounts.count, countMax: limits.accountsMax },
+      { table: "senders", count: nonces.table.count - 1, countMax: limits.sendersMax },
+      { table: "assets", count: assets.count, countMax: limits.assetsMax },
+      ...[this.storeIn("builders"), this.storeIn("markets")].flatMap((store) => store?.tableSizes?.() ?? []),
+    ];
   }
 
   /** Field roots as of the last `root()`. */
@@ -145,12 +205,7 @@ export class LedgerState {
   /** Hashes what changed and returns the state root. */
   root(): Uint8Array {
     this.#fields = this.#hashFields();
-    return rootOfFields(this.#fields, (left, right) => this.#batch.hashPair(left, right));
-  }
-
-  /** Parent of two nodes by the injected hasher. */
-  hashPair(left: Uint8Array, right: Uint8Array): Uint8Array {
-    return this.#batch.hashPair(left, right);
+    return rootOfFields(this.#fields, this.hashPair);
   }
 
   #hashFields(): FieldRoots {
@@ -159,11 +214,17 @@ export class LedgerState {
       senders: this.nonces.table.root(),
       pendings: this.pendings.table.root(),
       assets: this.assets.table.root(),
-      builders: this.builders.table.root(),
-      meta: recordRoot(this.meta.bytes, (left, right) => this.#batch.hashPair(left, right)),
-      markets: this.#markets?.root() ?? (ZERO_ROOTS[0] as Uint8Array),
-      history: this.#markets?.history.root() ?? (ZERO_ROOTS[0] as Uint8Array),
+      builders: this.#rootOfField(this.storeIn("builders") ?? { tables: this.#unclaimed }),
+      meta: recordRoot(this.meta.bytes, this.hashPair),
+      markets: this.#rootOfField(this.storeIn("markets")),
+      history: this.#history?.root() ?? (ZERO_ROOTS[0] as Uint8Array),
     };
+  }
+
+  #rootOfField(store: Pick<ModuleStore, "tables" | "meta"> | undefined): Uint8Array {
+    if (store === undefined) return ZERO_ROOTS[0] as Uint8Array;
+    const tables = store.tables.map((table) => table.root());
+    return rootOfModuleField(tables, store.meta?.bytes, this.hashPair);
   }
 
   /** Assets that are closed by now share the first sum, and so do records that are no account's. */

@@ -1,6 +1,5 @@
 /** Bounds of the ledger's state. Validators must agree on them: they decide result codes and the shape of the tree. */
 
-import { MARKET_LIMITS, type MarketLimits } from "../modules/markets/state/market_limits.ts";
 import { assert } from "../types/assert.ts";
 import { TREE_DEPTH_MAX } from "./tables/pair_hasher.ts";
 
@@ -10,12 +9,10 @@ export interface LedgerLimits {
   readonly sendersMax: number;
   readonly assetsMax: number;
   readonly pendingsMax: number;
-  readonly buildersMax: number;
   /** L8: a resolved pending transfer is remembered at least until so many later ones are resolved. */
   readonly resolvedPendingsMin: number;
   /** L8: the rest expires in the next block; a transfer past its time cannot be posted in between. */
   readonly expiriesPerBlockMax: number;
-  readonly markets: MarketLimits;
 }
 
 /** Depths of the tables' trees: SSZ lists of at most 2^depth records. */
@@ -24,7 +21,6 @@ export const TABLE_DEPTHS = {
   senders: TREE_DEPTH_MAX,
   pendings: TREE_DEPTH_MAX,
   assets: 16,
-  builders: 16,
 } as const;
 
 export const LEDGER_LIMITS: LedgerLimits = {
@@ -32,10 +28,8 @@ export const LEDGER_LIMITS: LedgerLimits = {
   sendersMax: 2 ** 27,
   assetsMax: 2 ** 15,
   pendingsMax: 2 ** 25,
-  buildersMax: 4_096,
   resolvedPendingsMin: 4_096,
   expiriesPerBlockMax: 65_536,
-  markets: MARKET_LIMITS,
 };
 
 /** Width of a sender's nonce window, and how far above it a nonce may lie (L3). */
@@ -50,5 +44,4 @@ assert(
 assert(LEDGER_LIMITS.accountsMax <= LEDGER_LIMITS.sendersMax, "where no account is ever closed, accounts run out first");
 assert(LEDGER_LIMITS.assetsMax < 2 ** TABLE_DEPTHS.assets, "assets and the reserved slot fit their tree");
 assert(LEDGER_LIMITS.pendingsMax < 2 ** TABLE_DEPTHS.pendings, "pending transfers and the reserved slot fit their tree");
-assert(LEDGER_LIMITS.buildersMax < 2 ** TABLE_DEPTHS.builders, "builders and the reserved slot fit their tree");
 assert(10n ** BigInt(ASSET_DECIMALS_MAX) < 2n ** 128n, "one whole unit of any asset is an amount");

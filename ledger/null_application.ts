@@ -17,6 +17,7 @@ import type {
   SnapshotPlan,
   StateSnapshot,
 } from "../types/application.ts";
+import { createQuery, EMPTY_QUERIES } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { createRecentHashes } from "../types/collections/hash_list.ts";
@@ -96,6 +97,8 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
       return toHex<StateRoot>(root);
     },
     takesSealed: false,
+    takesBids: false,
+    query: createQuery(() => EMPTY_QUERIES),
     parse,
     check,
     execute,

@@ -3,18 +3,17 @@
  *  Taking one copies nothing: a page is put together when it is read. */
 
 import { sha256 } from "../crypto/hashes.ts";
-import { MARKET_DEPTHS } from "../modules/markets/state/market_limits.ts";
-import { rootOfMarkets } from "../modules/markets/state/markets_state.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
+import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
-import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields } from "./proofs/state_root.ts";
+import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
 import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
 import { META, RECORD_BYTES } from "./tables/record_layout.ts";
@@ -39,8 +38,8 @@ interface SnapshotManifest {
   readonly markets?: MarketsListing | undefined;
 }
 
-const DEPTHS = [TABLE_DEPTHS.accounts, TABLE_DEPTHS.senders, TABLE_DEPTHS.pendings, TABLE_DEPTHS.assets, TABLE_DEPTHS.builders] as const;
-const ALL_DEPTHS: readonly number[] = [...DEPTHS, ...Object.values(MARKET_DEPTHS)];
+const DEPTHS = [TABLE_DEPTHS.accounts, TABLE_DEPTHS.senders, TABLE_DEPTHS.pendings, TABLE_DEPTHS.assets, ...FIELD_DEPTHS.builders] as const;
+const ALL_DEPTHS: readonly number[] = [...DEPTHS, ...FIELD_DEPTHS.markets];
 const PAGES_MAX = 2 ** (TABLE_DEPTHS.accounts - PAGE_DEPTH);
 
 const listingType = ssz.container({ count: ssz.uint32, pageRoots: ssz.list(ssz.bytes(32), PAGES_MAX) }, "TableListing");
@@ -85,7 +84,8 @@ function decodeManifest(bytes: Uint8Array): ReturnType<typeof plainManifestCodec
 export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot {
   // A simulation leaves records as they were, and their leaves to be hashed again.
   state.root();
-  const listing = state.markets && { meta: state.markets.meta.bytes, edge: state.markets.history.edge() };
+  const meta = state.storeIn("markets")?.meta?.bytes;
+  const listing = meta && state.history && { meta, edge: state.history.edge() };
   const codec = listing === undefined ? plainManifestCodec : marketsManifestCodec;
   const tables = state.tables.map(listTable);
   const manifest = codec.encode({ meta: state.meta.bytes, tables, markets: listing });
@@ -93,15 +93,21 @@ export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot
   return { height: Height.of(state.meta.height), root, manifest, chunks: state.tables.flatMap((table) => table.chunks()), names };
 }
 
-/** A new state from a snapshot; undefined unless manifest and chunks are complete and reach the snapshot's root. */
-export function restoreState(snapshot: Omit<StateSnapshot, "names">, options: StateOptions): LedgerState | undefined {
+/** A new state from a snapshot; undefined unless manifest and chunks are complete and reach the snapshot's root. It has the modules that
+ *  are active at `modulesHeight`. */
+export function restoreState(
+  snapshot: Omit<StateSnapshot, "names">,
+  options: StateOptions,
+  modulesHeight: number = snapshot.height,
+): LedgerState | undefined {
   const decoded = decodeManifest(snapshot.manifest);
   if (!decoded.ok || toHex(rootOfManifest(decoded.value)) !== snapshot.root) return undefined;
   const state = new LedgerState(options);
   const ownChain = state.meta.bytes.subarray(META.chainId * 4, META.height * 4);
   state.meta.words.set(new Uint32Array(decoded.value.meta.slice().buffer));
   if (!bytesEqual(state.meta.bytes.subarray(META.chainId * 4, META.height * 4), ownChain)) return undefined;
-  if (state.meta.height !== snapshot.height || !startMarkets(state, decoded.value.markets, options)) return undefined;
+  state.openModules(modulesHeight);
+  if (state.meta.height !== snapshot.height || !loadListing(state, decoded.value.markets)) return undefined;
   let taken = 0;
   for (const [index, table] of state.tables.entries()) {
     const listing = decoded.value.tables[index] as TableListing;
@@ -112,21 +118,19 @@ export function restoreState(snapshot: Omit<StateSnapshot, "names">, options: St
     taken += pages.length;
   }
   if (taken !== snapshot.chunks.length || toHex(state.root()) !== snapshot.root) return undefined;
-  const { accounts, nonces, assets, pendings, builders } = state;
-  const isSound =
-    accounts.rebuild() && nonces.rebuild() && assets.rebuild() && pendings.rebuild(accounts.table.count) && builders.rebuild();
-  return isSound && state.markets?.rebuild() !== false ? state : undefined;
+  const { accounts, nonces, assets, pendings } = state;
+  const isSound = accounts.rebuild() && nonces.rebuild() && assets.rebuild() && pendings.rebuild(accounts.table.count);
+  return isSound && state.modules.every(({ store }) => store.rebuild?.() !== false) ? state : undefined;
 }
 
-/** False when the chain has markets at this height and the snapshot has none, or the other way round, or others (X8). */
-function startMarkets(state: LedgerState, listing: MarketsListing | undefined, options: StateOptions): boolean {
-  const isOn = options.markets !== undefined && state.meta.height >= options.markets.fromHeight;
-  if (isOn !== (listing !== undefined)) return false;
-  if (listing === undefined || options.markets === undefined) return true;
-  const started = state.startMarkets(options.markets.parameters, 0);
-  const own = started.meta.bytes.subarray(0, 32);
-  started.meta.words.set(new Uint32Array(listing.meta.slice().buffer));
-  return bytesEqual(started.meta.bytes.subarray(0, 32), own) && started.history.load(state.meta.height + 1, listing.edge);
+/** Loads what manifest version 3 lists beside the tables. Returns false unless the snapshot and this chain agree on whether a module fills
+ *  that field at this height, and on its parameters (X8). */
+function loadListing(state: LedgerState, listing: MarketsListing | undefined): boolean {
+  const meta = state.storeIn("markets")?.meta;
+  if (meta === undefined || listing === undefined) return meta === undefined && listing === undefined;
+  const parametersHash = meta.bytes.subarray(0, 32);
+  meta.words.set(new Uint32Array(listing.meta.slice().buffer));
+  return bytesEqual(meta.bytes.subarray(0, 32), parametersHash) && state.history?.load(state.meta.height + 1, listing.edge) === true;
 }
 
 /** For whoever loads a snapshot from others: each chunk is judged as it comes. Undefined: the manifest does not reach `root`. */
@@ -180,7 +184,7 @@ function marketsRootsOf(
   const history = new HistoryList(0, hashPair);
   // A wrong number of nodes gives a wrong root.
   history.load(readInteger(new Uint32Array(meta.slice().buffer), META.height) + 1, listing.edge);
-  return { markets: rootOfMarkets(tables, recordRoot(listing.meta, hashPair), hashPair), history: history.root() };
+  return { markets: rootOfModuleField(tables, listing.meta, hashPair), history: history.root() };
 }
 
 /** Level by level, in `scratch`, which has the size of a page: a level of n bytes stands at n. Where a page has no record there is an empty leaf. */

@@ -4,22 +4,28 @@
 import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
+import { builders } from "./builders/api.ts";
+import { markets } from "./markets/api.ts";
+import { members } from "./members/api.ts";
 
 export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry;
 
 export const MODULES: readonly ModuleEntry[] = [
   {
-    api: { name: "markets" },
+    api: markets,
+    state: () => import("./markets/state/index.ts"),
     sim: () => import("./markets/sim/index.ts"),
     commands: () => import("./markets/commands/index.ts"),
   },
   {
-    api: { name: "members" },
+    api: members,
+    state: () => import("./members/state/index.ts"),
     sim: () => import("./members/sim/index.ts"),
     commands: () => import("./members/commands/index.ts"),
   },
   {
-    api: { name: "builders" },
+    api: builders,
+    state: () => import("./builders/state/index.ts"),
     sim: () => import("./builders/sim/index.ts"),
     commands: () => import("./builders/commands/index.ts"),
   },

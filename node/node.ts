@@ -210,7 +210,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     elapsedMs: () => performance.now(),
     state: () => activityState({ machine, network, tracker }),
     standing: () => standingOf(machine),
-    convictions: () => machine.application.application.members?.convictions ?? [],
+    convictions: () => machine.application.application.query("candidates").convictions,
   });
   cleanups.push({ name: "activity log", run: activity.stop });
   const rivals = watchForDuplicateNodes(base, network);

@@ -1,6 +1,7 @@
 /** What a module's `sim/index.ts` exports, and how the module list is loaded for simulated runs and chaos scenarios.
  *  SIM8 The simulator imports no module. It receives the list as an argument and calls each module's hooks in list order. */
 
+import type { ModuleState } from "../ledger/modules/interface.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
 import type { ScenarioHooks } from "./scenario/corpus.ts";
 import type { GenesisHooks } from "./workload/genesis.ts";
@@ -13,12 +14,14 @@ export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, Scena
 /** The part of an entry of the module list that the simulator needs. */
 export interface SimulatorModuleEntry {
   readonly api: { readonly name: string };
+  readonly state: () => Promise<{ readonly state: ModuleState }>;
   readonly sim?: () => Promise<{ readonly sim: ModuleSim }>;
 }
 
 /** A module with all its parts loaded, because a run is synchronous. */
 export interface SimulatedModule extends ModuleSim {
   readonly name: string;
+  readonly state: ModuleState;
 }
 
 export function loadModules(entries: readonly SimulatorModuleEntry[]): Promise<readonly SimulatedModule[]> {
@@ -27,5 +30,5 @@ export function loadModules(entries: readonly SimulatorModuleEntry[]): Promise<r
 
 async function loadModule(entry: SimulatorModuleEntry): Promise<SimulatedModule> {
   const loaded = await entry.sim?.();
-  return { ...loaded?.sim, name: entry.api.name };
+  return { ...loaded?.sim, name: entry.api.name, state: (await entry.state()).state };
 }

@@ -126,10 +126,10 @@ export interface ValidatorSetUpdate extends Pick<BlockHeader, "view" | "parentVi
   readonly next: ValidatorSetContext | undefined;
 }
 
-/** E13: the table of members, as the application holds it after its last height. */
-export interface MembersTable {
-  /** E38: the first height with members; 0: the chain began with them. */
-  readonly fromHeight: number;
+/** E13: the candidates for the validator set, as the application holds them after its last height. */
+export interface CandidateTable {
+  /** E38: the first height at which the validator set can change; 0 is genesis. Undefined: the set is fixed, and the lists are empty. */
+  readonly fromHeight: number | undefined;
   /** Ascending by id. */
   readonly all: readonly Member[];
   /** E22: oldest first. */
@@ -140,6 +140,16 @@ export interface MembersTable {
   /** After `restore` of the state that the table belongs to; false unless that state names it. */
   restore(bytes: Uint8Array): boolean;
 }
+
+/** The table of an application whose validator set is fixed. */
+export const NO_CANDIDATES: CandidateTable = {
+  fromHeight: undefined,
+  all: [],
+  convictions: [],
+  epochDigest: undefined,
+  encode: () => new Uint8Array(0),
+  restore: () => false,
+};
 
 /** What happened to one transaction: `code` 0 is success; otherwise the application's result code of the transaction. */
 export interface TransactionReceipt {
@@ -236,6 +246,35 @@ export interface TransactionFees {
   readonly offered: bigint;
 }
 
+/** What the engine may ask every application. One that lacks a feature gives the answer of `EMPTY_QUERIES`. */
+export interface Queries {
+  fees(transaction: ParsedTransaction): TransactionFees;
+  /** The most of the fee asset that a transaction takes from its sender beside the fee. It is 0 for a sealed one, whose content is unknown. */
+  spending(transaction: ParsedTransaction): bigint;
+  /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
+  builder(account: AccountId): Builder | undefined;
+  /** Runs the groups on the current state and rolls everything back. */
+  dryRun(simulation: Simulation): readonly SimulatedGroup[];
+  /** The table is valid until the next `restore` of the application. */
+  candidates(): CandidateTable;
+}
+
+export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
+
+export const EMPTY_QUERIES: Queries = {
+  fees: () => NO_FEES,
+  spending: () => 0n,
+  builder: () => undefined,
+  dryRun: () => [],
+  candidates: () => NO_CANDIDATES,
+};
+
+/** Builds `Application.query` from the answers that an application has at the time of the call. */
+export function createQuery(answers: () => Partial<Queries>): Application["query"] {
+  const query = (name: keyof Queries, input: never): unknown => (answers()[name] ?? EMPTY_QUERIES[name])(input);
+  return query as Application["query"];
+}
+
 export interface Application {
   readonly name: string;
   readonly chainId: ChainId;
@@ -244,25 +283,15 @@ export interface Application {
   readonly root: StateRoot;
   /** Does `parse` know sealed transactions? Where it does not, blocks have no sealed lane. */
   readonly takesSealed: boolean;
+  /** Can a proposer sell its block to a bidder? Where it cannot, no block is `built`. */
+  readonly takesBids: boolean;
   /** Decodes without touching state. Never throws. */
   parse(bytes: Uint8Array): ParseResult;
   /** Would it be worth ordering now, if its sender paid `promised` beside it (left out: 0)? Cheap; used at admission and again when a block is
    *  built. */
   check(transaction: ParsedTransaction, promised?: bigint): CheckResult;
-  /** Absent: ordering costs nothing. */
-  feesOf?: ((transaction: ParsedTransaction) => TransactionFees) | undefined;
-  /** The most of the fee asset that an open transaction takes from its sender beside the fee; of a sealed one nobody can say, and it is 0.
-   *  Present exactly when `feesOf` is. */
-  spendingOf?: ((transaction: ParsedTransaction) => bigint) | undefined;
-  /** `check` for a sealed transaction whose sender has promised `reservedFees` to others that wait: can it pay for all of them?
-   *  Present exactly when `takesSealed`. */
-  checkSealed?: ((transaction: ParsedTransaction, reservedFees: bigint) => CheckResult) | undefined;
-  /** The builder that this account is, after `height`. Absent: this chain takes no builders. */
-  builderOf?: ((account: AccountId) => Builder | undefined) | undefined;
-  /** Runs the groups on the state as it stands and takes everything back. Present exactly when `builderOf` is. */
-  simulate?: ((simulation: Simulation) => readonly SimulatedGroup[]) | undefined;
-  /** Present on a chain whose validator set can change. */
-  readonly members?: MembersTable | undefined;
+  /** Answers from the state after `height`, and leaves that state as it is. */
+  query<Name extends keyof Queries>(name: Name, ...input: Parameters<Queries[Name]>): ReturnType<Queries[Name]>;
   /** Executes the next height. Asserts that `block.height` follows `height`. */
   execute(block: ExecutableBlock): ExecutionResult;
   /** The name of a result code, for people and receipts. */

@@ -4,6 +4,7 @@ import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interfa
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { createRecentHashes } from "../../types/collections/hash_list.ts";
+import type { AccountId } from "../../types/ids.ts";
 import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
@@ -70,8 +71,8 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const sealing = sealingOf({ ...options, ...seating });
   for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
-  const { builderOf } = application;
-  const builders = builderOf === undefined ? undefined : createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
+  const builderOf = (account: AccountId) => application.query("builder", account);
+  const builders = application.takesBids ? createBuilders({ ...options, ...recovered, builderOf, head: finalHead }) : undefined;
   holdPending({ parse, bodies, sealing, builders }, recovered, seating.domain);
   const blocks = createBlocks(options, { place, epochs, parse, bodies, pool, sealing });
   const context: Context = {

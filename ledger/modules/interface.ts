@@ -4,6 +4,7 @@
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
+import type { LegacyState } from "./legacy.ts";
 
 export type * from "./context.ts";
 export type * from "./reader.ts";
@@ -13,6 +14,8 @@ export interface ModuleState {
   readonly api: ModuleApi;
   /** Builds the handlers. Runs at every activation of a plan and after a restore, and must not touch the tables: `rebuild` may. */
   readonly create?: ((context: ModuleContext) => Handlers) | undefined;
+  /** In place of `create`, for a module whose declaration has a `legacy` placement (L28). */
+  readonly legacy?: LegacyState | undefined;
 }
 
 /** MK7: the most work that one call may do. A unit is about one record read or written. */

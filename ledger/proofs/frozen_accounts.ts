@@ -3,7 +3,6 @@
  *
  *  An account is found by today's order of keys and read from the frozen chain of next keys, so whatever was opened or closed since does not count. */
 
-import { type FrozenMarkets, freezeMarkets } from "../../modules/markets/state/frozen_markets.ts";
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
@@ -14,11 +13,11 @@ import { rootOfMetaSide } from "./state_root.ts";
 
 export interface FrozenAccounts {
   readonly height: Height;
-  /** Records in the table. */
+  /** The records that are held for proofs, those of modules included. */
   readonly count: number;
   readonly root: StateRoot;
-  /** Undefined: the chain had no markets. */
-  readonly markets: FrozenMarkets | undefined;
+  /** What the `freeze` hook of the module with this name captured. Undefined: the module was not active. */
+  service(name: string): unknown;
   /** For `verifyAccountProof` against `root`; `record` undefined: not open, as the proof shows. */
   prove(query: { readonly account: AccountId; readonly asset: number }): {
     readonly record: AccountRecord | undefined;
@@ -32,7 +31,8 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
   // A simulation leaves records as they were, and their leaves to be hashed again.
   state.root();
   const table = accounts.table.freeze();
-  const hashPair = (left: Uint8Array, right: Uint8Array): Uint8Array => state.hashPair(left, right);
+  const { hashPair } = state;
+  const services = new Map(state.modules.map(({ api, store }) => [api.name, store.freeze?.()]));
   const { senders, pendings, assets } = state.fields;
   // The account table is the container's first field, so its siblings are all to the right.
   const stateSiblings = [senders, hashPair(pendings, assets), rootOfMetaSide(state.fields, hashPair)];
@@ -54,9 +54,9 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
 
   return {
     height: Height.of(state.meta.height),
-    count: table.count,
+    count: [...services.values()].reduce((sum, frozen) => sum + (frozen?.count ?? 0), table.count),
     root,
-    markets: freezeMarkets(state),
+    service: (name) => services.get(name),
     prove({ account, asset }) {
       const key = accountKey(account, asset);
       const before = predecessor(key);

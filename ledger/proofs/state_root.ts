@@ -33,6 +33,16 @@ export function rootOfMetaSide(
   return hashPair(hashPair(meta, builders), hashPair(markets, history));
 }
 
+/** The root of a module's field: that of its only table, or that of a container of six tables and a record. */
+export function rootOfModuleField(tables: readonly Uint8Array[], meta: Uint8Array | undefined, hashPair: HashPair): Uint8Array {
+  let level = meta === undefined ? tables : [...tables, recordRoot(meta, hashPair), ZERO_ROOTS[0] as Uint8Array];
+  while (level.length > 1) {
+    const below = level;
+    level = below.flatMap((node, index) => (index % 2 === 0 ? [hashPair(node, below[index + 1] as Uint8Array)] : []));
+  }
+  return level[0] as Uint8Array;
+}
+
 /** Root of one 128-byte record. */
 export function recordRoot(record: Uint8Array, hashPair: HashPair): Uint8Array {
   const low = hashPair(record.subarray(0, 32), record.subarray(32, 64));

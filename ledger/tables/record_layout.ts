@@ -50,19 +50,11 @@ export const PENDING_STATES = { pending: 1, posted: 2, voided: 3, expired: 4 } a
 /** A record that a closed asset left is zero (L24). */
 export const ASSET = { issuer: 0, asset: 8, decimals: 9, issuerSlot: 10 } as const;
 
-/** Key: account id. `ipv4` and `port` 0: no endpoint. `failures`: heights of the two latest since the last box, oldest first, 0 for none.
- *  Until `boxedUntil` and that height included, the builder may not build (L20). */
-export const BUILDER = {
-  account: 0,
-  recipient: 8,
-  bond: 16,
-  ipv4: 20,
-  port: 21,
-  unbondingHeight: 22,
-  failures: 24,
-  boxedUntil: 28,
-  keyWords: 8,
-} as const;
+/** Every record of a RecordStore ends with these two words. `nextFree` of a free record is the slot that was freed before it. */
+export const POOLED = { nextFree: 30, status: 31 } as const;
+
+/** An ended record is freed at the end of the block. A module may use higher values for records that are in use. */
+export const RECORD_STATUS = { free: 0, open: 1, ended: 2 } as const;
 
 /** The one record outside the tables: where the state stands, and the ends of the queue of resolved pending transfers. On a chain whose validator set can
  *  change, as well hashes over where the change of epochs stands and over the members, and a mark of how it got them (E38). */

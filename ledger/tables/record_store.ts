@@ -1,12 +1,11 @@
 /** Records that come and go (X5): found by key, taken from the chain of free ones, and freed at the end of the block in which they end, so that within a
  *  block a slot is one thing's alone. Decides nothing: what a record means stands with its layout. */
 
-import { POOLED, STATUS } from "../../modules/markets/state/market_layout.ts";
 import { copyWords, writeInteger } from "../bank/amounts.ts";
 import { type HashBatch, NodeList } from "./hash_batch.ts";
 import type { MetaRecord } from "./meta_record.ts";
 import { RecordIndex } from "./record_index.ts";
-import { RECORD_WORDS } from "./record_layout.ts";
+import { POOLED, RECORD_STATUS, RECORD_WORDS } from "./record_layout.ts";
 import { RecordTable, recordOffset } from "./record_table.ts";
 import type { Undoable, UndoLog } from "./undo_log.ts";
 
@@ -57,7 +56,7 @@ export class RecordStore implements Undoable {
   }
 
   /** A record for a key that has none; zero but for the key. */
-  add(key: Uint32Array, status: number = STATUS.open): number {
+  add(key: Uint32Array, status: number = RECORD_STATUS.open): number {
     const slot = this.#take();
     const words = this.table.prepare(slot);
     const at = recordOffset(slot);
@@ -73,7 +72,7 @@ export class RecordStore implements Undoable {
   end(slot: number): void {
     this.#index.remove(slot);
     this.#undo.saveAction(this, ACTION_UNINDEXED, slot);
-    this.set(slot, POOLED.status, STATUS.ended);
+    this.set(slot, POOLED.status, RECORD_STATUS.ended);
   }
 
   get(slot: number, word: number): number {
@@ -110,7 +109,7 @@ export class RecordStore implements Undoable {
     const ended = new NodeList();
     for (let index = 0; index < dirty.count; index++) {
       const slot = dirty.items[index] as number;
-      if (slot < this.table.count && this.get(slot, POOLED.status) === STATUS.ended) ended.push(slot);
+      if (slot < this.table.count && this.get(slot, POOLED.status) === RECORD_STATUS.ended) ended.push(slot);
     }
     const { freeHead, keptWords = 0 } = this.#layout;
     for (const slot of ended.items.subarray(0, ended.count).sort()) {
@@ -130,7 +129,7 @@ export class RecordStore implements Undoable {
     const key = new Uint32Array(keyWords);
     let free = 0;
     for (let slot = 1; slot < table.count; slot++) {
-      if (this.get(slot, POOLED.status) === STATUS.free) {
+      if (this.get(slot, POOLED.status) === RECORD_STATUS.free) {
         free++;
         continue;
       }
@@ -140,7 +139,7 @@ export class RecordStore implements Undoable {
       this.#index.insert(slot);
     }
     for (let slot = this.#meta.get(this.#layout.freeHead); slot !== 0; slot = this.get(slot, POOLED.nextFree)) {
-      if (slot >= table.count || free-- === 0 || this.get(slot, POOLED.status) !== STATUS.free) return false;
+      if (slot >= table.count || free-- === 0 || this.get(slot, POOLED.status) !== RECORD_STATUS.free) return false;
     }
     return free === 0;
   }

@@ -36,8 +36,9 @@ export class GroupExecutor {
     const { undo, meta } = this.#state;
     assert(height > meta.height, "L22: what is executed is not simulated");
     assert(!undo.isOpen, "L22: a simulation stands between blocks");
-    this.#executor.beginSimulation({ height, timeMs, rules }, payee);
     const key = accountKey(payee, this.#feeAsset);
+    this.#executor.begin({ height, timeMs, rules });
+    this.#executor.setRecipient(key);
     undo.open();
     let available = this.#availableOf(key);
     const results = groups.map(({ transactions, isAllOrNone }): SimulatedGroup => {

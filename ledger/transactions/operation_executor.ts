@@ -1,9 +1,6 @@
 /** Executes the operations of one transaction, in order (L5 codes, L6 linked chains, L7 funds, L8 pending transfers). Each operation
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
-import type { BuilderExecutor } from "../../modules/builders/state/builder_executor.ts";
-import type { MarketExecutor } from "../../modules/markets/state/market_executor.ts";
-import { isMarketKind } from "../../modules/markets/state/market_layout.ts";
 import { assert } from "../../types/assert.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
@@ -11,6 +8,7 @@ import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import type { Dispatch } from "../modules/dispatch.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "./result_codes.ts";
@@ -20,24 +18,16 @@ import type { TransactionReader } from "./transaction_reader.ts";
 /** Receipts of transactions whose operations all succeeded share one list per length. */
 const ALL_OK = new Array<readonly number[] | undefined>(TRANSACTION_OPERATIONS_MAX + 1).fill(undefined);
 
-/** The highest kind that blocks of these rules know. */
-const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.builderWithdraw, 2: OPERATION_KINDS.closeAsset };
-
-/** Who carries out what is neither transfer nor pending transfer. */
-interface OtherExecutors {
-  readonly builders: BuilderExecutor;
-  readonly storage: StorageExecutor;
-  /** Undefined: the chain has no markets, and their operations are unknown. */
-  readonly markets: MarketExecutor | undefined;
-}
+/** The highest of the kernel's own kinds that blocks of these rules know. */
+const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.void, 2: OPERATION_KINDS.closeAsset };
 
 export class OperationExecutor {
   readonly #state: LedgerState;
   readonly #reader: TransactionReader;
   readonly #words: Uint32Array;
-  readonly #builders: BuilderExecutor;
   readonly #storage: StorageExecutor;
-  readonly #markets: MarketExecutor | undefined;
+  readonly #dispatch: Dispatch;
+  readonly #handlers: Dispatch["operations"];
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
   #nowMs = 0;
@@ -49,13 +39,13 @@ export class OperationExecutor {
   #failedAt = 0;
   #failure = 0;
 
-  constructor(state: LedgerState, reader: TransactionReader, others: OtherExecutors) {
+  constructor(state: LedgerState, dispatch: Dispatch, storage: StorageExecutor) {
     this.#state = state;
-    this.#reader = reader;
-    this.#builders = others.builders;
-    this.#storage = others.storage;
-    this.#markets = others.markets;
-    this.#words = reader.words;
+    this.#reader = dispatch.reader;
+    this.#words = dispatch.reader.words;
+    this.#storage = storage;
+    this.#dispatch = dispatch;
+    this.#handlers = dispatch.operations;
   }
 
   /** Runs the operations of the transaction in the reader; one code for each. */
@@ -63,7 +53,7 @@ export class OperationExecutor {
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;
-    this.#markets?.forget();
+    this.#dispatch.forget();
     const count = this.#reader.operationCount;
     let codes: number[] | undefined;
     for (let index = 0; index < count; ) {
@@ -89,7 +79,7 @@ export class OperationExecutor {
       if (code === CODES.ok) continue;
       undo.rollBack();
       this.#payerAsset = -1;
-      this.#markets?.forget();
+      this.#dispatch.forget();
       this.#failedAt = index;
       this.#failure = code;
       return code;
@@ -121,15 +111,15 @@ export class OperationExecutor {
     const at = this.#at(operation);
     const head = this.#words[at] as number;
     const kind = head & 0xff;
-    const markets = isMarketKind(kind) ? this.#markets : undefined;
-    if (markets === undefined && (kind < OPERATION_KINDS.openAccount || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
-    if (((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0) return CODES.reservedFlag;
-    if (markets !== undefined) return markets.execute(kind, at);
-    if (kind === OPERATION_KINDS.transfer) return this.#transfer(at);
+    const hasReservedFlag = ((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0;
+    if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#transfer(at);
+    const handler = this.#handlers[kind];
+    if (handler === undefined && !isKernelKind(kind, this.#rules)) return CODES.unknownKind;
+    if (hasReservedFlag) return CODES.reservedFlag;
+    if (handler !== undefined) return handler.execute(kind, at);
     if (kind === OPERATION_KINDS.pend) return this.#pend(at, operation);
     if (kind === OPERATION_KINDS.post) return this.#post(at);
     if (kind === OPERATION_KINDS.void) return this.#void(at);
-    if (isBuildersKind(kind)) return this.#builders.execute(kind, at);
     // An account of the sender may come, go, or stand in another's slot.
     this.#payerAsset = -1;
     if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at);
@@ -277,7 +267,11 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
   pendings.resolve(slot, endState, undefined);
 }
 
-const isBuildersKind = (kind: number): boolean => kind >= OPERATION_KINDS.builderRegister && kind <= OPERATION_KINDS.builderWithdraw;
+/** The kinds between `void` and `closeAccount` are left to modules. */
+function isKernelKind(kind: number, rules: ProtocolRules): boolean {
+  if (kind < OPERATION_KINDS.openAccount || kind > KINDS_MAX[rules]) return false;
+  return kind <= OPERATION_KINDS.void || kind >= OPERATION_KINDS.closeAccount;
+}
 
 function allOk(count: number): readonly number[] {
   ALL_OK[count] ??= Object.freeze(new Array<number>(count).fill(CODES.ok));

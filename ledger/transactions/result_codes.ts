@@ -3,7 +3,7 @@
  *  L5 exact and ordered: when several conditions fail, the code with the lowest number is returned, so the order of these tables is
  *  the order of precedence. Operation codes stay below 100, transaction codes are above; 0 is success for both. */
 
-import { MARKET_CODES } from "../../modules/markets/state/market_codes.ts";
+import { MARKET_CODES } from "../../modules/markets/codes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";

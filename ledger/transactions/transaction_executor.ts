@@ -1,41 +1,28 @@
-/** Judges and executes whole transactions: chain, expiry, fee and nonce first (L2, L3, L4), then the operations. Takes fees to whom they
- *  belong (L19, L25). Sealed ones in two steps: all of a block are charged before any content runs (L14). Admission and execution use the
- *  same judgement, so what is refused here was refused there unless the state moved in between. */
+/** Validates and executes whole transactions: chain, expiry, fee and nonce first (L2, L3, L4), then the operations. Pays each fee to its
+ *  recipient (L19, L25). All sealed transactions of a block are charged before any content runs (L14). Admission and execution share the
+ *  validation, so execution refuses only what admission would refuse on the same state. */
 
-import { BuilderExecutor } from "../../modules/builders/state/builder_executor.ts";
-import { MarketExecutor } from "../../modules/markets/state/market_executor.ts";
-import type { MemberExecutor } from "../../modules/members/state/member_executor.ts";
-import type { ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
+import type { CheckResult, ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { AccountId, TransactionHash } from "../../types/ids.ts";
-import { MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
-import type { Report } from "../../types/members/member_report.ts";
-import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
-import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, subtractAmount, writeAmount, writeInteger } from "../bank/amounts.ts";
 import { StorageExecutor } from "../bank/storage_executor.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ACCOUNT, ID_WORDS, idWords, META } from "../tables/record_layout.ts";
+import type { Dispatch } from "../modules/dispatch.ts";
+import type { BlockContext, FeeEnvelope, TransactionHandler } from "../modules/hooks.ts";
+import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { isAllOk, OperationExecutor } from "./operation_executor.ts";
-import { TRANSACTION_CODES as CODES, type TransactionCodeName } from "./result_codes.ts";
+import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from "./result_codes.ts";
 import { PAYLOAD } from "./transaction_bytes.ts";
-import { TransactionReader } from "./transaction_reader.ts";
+import type { TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
-const MEMBER_BONDS_ID = idWords(MEMBER_BOND_ACCOUNT);
-const MARKETS_ID = idWords(MARKETS_ACCOUNT);
-
-/** Height and time that transactions run at, and the rules of the block. */
-export interface BlockContext {
-  readonly height: number;
-  readonly timeMs: number;
-  readonly rules: ProtocolRules;
-}
+const OK: CheckResult = { ok: true };
 
 const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
   fresh: "ok",
@@ -47,18 +34,16 @@ const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
 export class TransactionExecutor {
   readonly #state: LedgerState;
   readonly #parameters: Genesis["parameters"];
-  readonly #reader = new TransactionReader();
+  readonly #dispatch: Dispatch;
+  readonly #reader: TransactionReader;
   readonly #operations: OperationExecutor;
-  readonly #builders: BuilderExecutor;
   readonly #storage: StorageExecutor;
-  readonly #markets: MarketExecutor | undefined;
-  readonly #members: MemberExecutor | undefined;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
   readonly #fee = new Uint32Array(AMOUNT_WORDS);
   readonly #burnt = new Uint32Array(AMOUNT_WORDS);
   readonly #feeSlot: number;
   #payer = 0;
-  #place: BlockContext = { height: 0, timeMs: 0, rules: 1 };
+  #context: BlockContext = { height: 0, timeMs: 0, rules: 1 };
   /** L19: whose account takes the fees of bundle and tail, and its slot when the block began; 0: #feeSlot takes them. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
   #recipient = 0;
@@ -67,65 +52,41 @@ export class TransactionExecutor {
   /** `closings` of the accounts when the block began: while it is the same, every slot is whose it was. */
   #closingsBefore = 0;
 
-  /** `members`: on a chain whose validator set can change. */
-  constructor(state: LedgerState, parameters: Genesis["parameters"], members?: MemberExecutor | undefined) {
+  constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch) {
     this.#state = state;
-    this.#members = members;
     this.#parameters = parameters;
-    this.#builders = new BuilderExecutor(state, this.#reader, parameters);
+    this.#dispatch = dispatch;
+    this.#reader = dispatch.reader;
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
-    this.#markets = state.markets && new MarketExecutor({ ledger: state, state: state.markets, reader: this.#reader, parameters });
-    const others = { builders: this.#builders, storage: this.#storage, markets: this.#markets };
-    this.#operations = new OperationExecutor(state, this.#reader, others);
+    this.#operations = new OperationExecutor(state, dispatch, this.#storage);
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
 
-  /** What executing the transaction at `height` would say before its operations, when `reservedFees` must be paid beside its own;
-   *  changes nothing. */
-  judge(
-    transaction: ParsedTransaction,
-    { height, reservedFees }: { readonly height: number; readonly reservedFees: bigint },
-  ): TransactionCodeName {
-    const { report } = transaction;
-    if (report !== undefined) return this.#members?.conduct.isNew(report, this.#state.meta.timeMs) === true ? "ok" : "reportVoid";
-    this.#reader.load(transaction);
-    const envelope = this.#validateEnvelope(height);
-    if (envelope !== "ok") return envelope;
-    if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
-    return this.#validateFee(this.#feeSlot);
+  /** L16: would the transaction pass L4 in the next block if its sender paid `reservedFees` beside its own fee? Changes nothing. */
+  check(transaction: ParsedTransaction, reservedFees: bigint): CheckResult {
+    if (transaction.keygen !== undefined) return OK;
+    const handler = this.#handlerOf(transaction);
+    if (handler !== undefined && handler.envelopeOf === undefined) return handler.check?.(transaction) ?? OK;
+    this.#reader.load(transaction, handler?.envelopeOf?.(transaction));
+    let code = this.#validateEnvelope(this.#state.meta.height + 1);
+    if (code === "ok") {
+      if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
+      code = this.#validateFee(this.#feeSlot);
+    }
+    return code === "ok" ? OK : { ok: false, refusal: refusalOf(code) };
   }
 
-  /** Call before the first transaction of each block. `built` undefined: its proposer built it. */
-  beginBlock(place: BlockContext, built: BuiltBlock | undefined): void {
-    this.#begin(place);
-    if (built === undefined) this.#hasRecipient = false;
-    else this.#setRecipient(this.#builders.settle(built));
-  }
-
-  /** Call before the first transaction of each simulation: `payee` takes the fees if its account is open. */
-  beginSimulation(place: BlockContext, payee: AccountId): void {
-    this.#begin(place);
-    this.#setRecipient(accountKey(payee, this.#parameters.feeAsset));
-  }
-
-  /** L26: call behind the sealed lane of a built block, and behind its last transaction. Returns what the proposer was paid in all. */
-  beginOpen(): void {
-    this.#builders.beginOpen();
-  }
-
-  settleShare(): bigint {
-    return this.#builders.settleShare();
-  }
-
-  #begin(place: BlockContext): void {
-    this.#place = place;
+  /** Call before the first transaction of each block and of each dry run. */
+  begin(context: BlockContext): void {
+    this.#context = context;
     this.#closingsBefore = this.#state.accounts.closings;
-    this.#builders.beginBlock(place, { hasMembers: this.#members !== undefined });
-    this.#markets?.beginBlock(place);
+    this.#hasRecipient = false;
+    for (const hooks of this.#dispatch.hooks) hooks.setContext?.(context);
   }
 
-  #setRecipient(key: Uint32Array): void {
+  /** L19: until the next `begin`, the account with this key receives the fees of open transactions, if it is open now. */
+  setRecipient(key: Uint32Array): void {
     const { accounts } = this.#state;
     this.#recipientKey.set(key);
     this.#recipient = accounts.find(key);
@@ -137,16 +98,17 @@ export class TransactionExecutor {
     const { hash } = transaction;
     assert(transaction.sealed === undefined, "L14: every sealed transaction of a block was opened");
     if (transaction.keygen !== undefined) return { hash, code: CODES.ok, operationCodes: NO_CODES };
-    if (transaction.report !== undefined) return this.#runReport(hash, transaction.report);
-    const charged = this.charge(transaction);
+    const handler = this.#handlerOf(transaction);
+    const isFree = handler !== undefined && handler.envelopeOf === undefined;
+    const charged = isFree ? "ok" : this.charge(transaction, handler?.envelopeOf?.(transaction));
     if (charged !== "ok") return { hash, code: CODES[charged], operationCodes: NO_CODES };
-    return transaction.member === undefined ? this.#run(hash) : this.#runRequest(transaction);
+    return handler === undefined ? this.#run(hash) : { hash, ...handler.execute(transaction, this.#context) };
   }
 
   /** Uses the nonce and takes the fee. Anything but "ok" is the receipt: nothing of the transaction runs. */
-  charge(transaction: ParsedTransaction): TransactionCodeName {
-    this.#reader.load(transaction);
-    const envelope = this.#validateEnvelope(this.#place.height);
+  charge(transaction: ParsedTransaction, feeEnvelope?: FeeEnvelope): TransactionCodeName {
+    this.#reader.load(transaction, feeEnvelope);
+    const envelope = this.#validateEnvelope(this.#context.height);
     if (envelope !== "ok") return envelope;
     this.#useNonce();
     const payee = this.#payee();
@@ -168,20 +130,13 @@ export class TransactionExecutor {
     return this.#isSenderOpen() ? this.#run(hash) : { hash, code: CODES.senderClosed, operationCodes: NO_CODES };
   }
 
-  #runReport(hash: TransactionHash, report: Report): TransactionReceipt {
-    const isCounted = !this.#state.undo.isOpen && this.#members?.conduct.execute(report) === true;
-    return { hash, code: isCounted ? CODES.ok : CODES.reportVoid, operationCodes: NO_CODES };
-  }
-
-  #runRequest(transaction: ParsedTransaction): TransactionReceipt {
-    assert(this.#members !== undefined, "requests of members are parsed only where there are any");
-    // L22: the table of members cannot be taken back, so a simulation only takes the fee.
-    const code = this.#state.undo.isOpen ? CODES.ok : this.#members.execute(transaction, this.#place.timeMs);
-    return { hash: transaction.hash, code: isFailure(code) ? CODES.operationsFailed : CODES.ok, operationCodes: [code] };
+  /** Undefined for the kernel's own kinds. */
+  #handlerOf({ bytes }: ParsedTransaction): TransactionHandler | undefined {
+    return this.#dispatch.transactions[bytes[0] as number];
   }
 
   #run(hash: TransactionHash): TransactionReceipt {
-    const operationCodes = this.#operations.run(this.#place);
+    const operationCodes = this.#operations.run(this.#context);
     return { hash, code: isAllOk(operationCodes) ? CODES.ok : CODES.operationsFailed, operationCodes };
   }
 
@@ -199,12 +154,17 @@ export class TransactionExecutor {
     copyWords(this.#key, ACCOUNT.id, reader.words, PAYLOAD.sender, ID_WORDS);
     this.#key[ACCOUNT.asset] = this.#parameters.feeAsset;
     this.#payer = this.#state.accounts.find(this.#key);
-    const isVault = this.#markets !== undefined && reader.isSender(MARKETS_ID, 0);
-    if (this.#members !== undefined && reader.isSender(MEMBER_BONDS_ID, 0)) return "unknownSender";
-    const isReserved = isVault || this.#payer === this.#builders.bondSlot || this.#payer === this.#storage.depositSlot;
-    if (this.#payer === 0 || isReserved) return "unknownSender";
+    if (this.#payer === 0 || this.#payer === this.#storage.depositSlot || this.#isSenderReserved()) return "unknownSender";
     const { accounts, nonces } = this.#state;
     return NONCE_CODES[nonces.judge(accounts.senderOf(this.#payer), reader.nonce)];
+  }
+
+  #isSenderReserved(): boolean {
+    const { reservedAccounts } = this.#dispatch;
+    for (let index = 0; index < reservedAccounts.length; index++) {
+      if (this.#reader.isSender(reservedAccounts[index] as Uint32Array, 0)) return true;
+    }
+    return false;
   }
 
   #useNonce(): void {
@@ -253,5 +213,3 @@ export class TransactionExecutor {
     return accounts.canDebit(this.#payer, this.#fee, 0) && accounts.canCredit(payee, this.#fee, 0) ? "ok" : "feeOverflow";
   }
 }
-
-const isFailure = (code: number): boolean => code !== 0;

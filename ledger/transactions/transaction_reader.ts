@@ -5,10 +5,9 @@ import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
-import type { MemberRequest } from "../../types/members/member_request.ts";
-import type { SealedEnvelope } from "../../types/sealing/envelope.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import { isAmountZero, readInteger, writeInteger } from "../bank/amounts.ts";
+import type { FeeEnvelope } from "../modules/hooks.ts";
 import { ID_WORDS } from "../tables/record_layout.ts";
 import { CONTENT_AT, contentCountOf } from "./sealed_bytes.ts";
 import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
@@ -20,8 +19,8 @@ export class TransactionReader {
   operationCount = 0;
   isSealed = false;
 
-  /** Takes a transaction that the ledger parsed. */
-  load(transaction: ParsedTransaction): void {
+  /** Takes a transaction that the ledger parsed. Of a module's own kind, only its `envelope` is loaded. */
+  load(transaction: ParsedTransaction, envelope?: FeeEnvelope): void {
     const { bytes, operationCount, sealed } = transaction;
     this.operationCount = operationCount;
     this.isSealed = sealed !== undefined;
@@ -29,7 +28,7 @@ export class TransactionReader {
       this.#loadEnvelope(sealed);
       return;
     }
-    if (transaction.member !== undefined) return this.#loadRequest(transaction.member);
+    if (envelope !== undefined) return this.#loadEnvelope({ ...envelope, fee: Math.min(Number(envelope.feeMax), Number.MAX_SAFE_INTEGER) });
     assert(bytes.length === OPERATIONS_AT + operationCount * OPERATION_BYTES, "a transaction was parsed before it is read");
     this.#bytes.set(bytes.subarray(PAYLOAD_AT));
   }
@@ -82,12 +81,7 @@ export class TransactionReader {
     return true;
   }
 
-  /** Of a member's request there is no more than what is judged before anything runs. */
-  #loadRequest({ feeMax, ...request }: MemberRequest): void {
-    this.#loadEnvelope({ ...request, fee: Math.min(Number(feeMax), Number.MAX_SAFE_INTEGER) });
-  }
-
-  #loadEnvelope(envelope: Pick<SealedEnvelope, "chainId" | "sender" | "nonce" | "expiryHeight" | "fee">): void {
+  #loadEnvelope(envelope: Omit<FeeEnvelope, "feeMax"> & { readonly fee: number }): void {
     this.#bytes.set(fromHex(envelope.chainId), PAYLOAD.chainId * 4);
     this.#bytes.set(fromHex(envelope.sender), PAYLOAD.sender * 4);
     writeInteger(this.words, PAYLOAD.nonce, envelope.nonce);

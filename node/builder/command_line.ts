@@ -19,6 +19,7 @@ import { loadBlsSuite } from "../machine/bls_suite.ts";
 import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { loadStates } from "../modules/entry.ts";
 
 export const RUN_OPTIONS = {
   config: { type: "string", value: "FILE", about: "the builder's configuration (node/OPERATING.md)" },
@@ -108,16 +109,21 @@ async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEn
   const warnings: string[] = [];
   const config = await readBuilderConfig(configFile, (message) => warnings.push(message));
   const modules = await withApplication(builtIn, values.application);
-  if (values.check === true) return check(config, passphraseFile, warnings);
+  if (values.check === true) return check(config, { modules, passphraseFile }, warnings);
   // Loaded here: making keys needs no network stack.
   const [{ runValidator }, { PRODUCTION_PARTS }] = await Promise.all([import("../operator/validator_process.ts"), import("../node.ts")]);
   return runValidator({ modules, configFile, passphraseFile, acceptMissingCounter: false, resumeSigning: false, parts: PRODUCTION_PARTS });
 }
 
-async function check(config: BuilderNodeConfig, passphraseFile: string | undefined, warnings: string[]): Promise<number> {
+interface CheckOptions {
+  readonly modules: readonly NodeModuleEntry[];
+  readonly passphraseFile: string | undefined;
+}
+
+async function check(config: BuilderNodeConfig, { modules, passphraseFile }: CheckOptions, warnings: string[]): Promise<number> {
   const warn = (message: string): void => void warnings.push(message);
   const genesis = await readGenesis(config.genesis, warn);
-  requireStartable(genesis);
+  requireStartable(genesis, await loadStates(modules));
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { name, parameters } = genesis;
   const { strategy, endpoint } = config.builder;

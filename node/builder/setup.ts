@@ -48,8 +48,7 @@ export function createBuilderParts(options: {
   const { application } = machine.application;
   const { builder: account, keys, sealing } = identity;
   if (account === undefined || config === undefined) return undefined;
-  const { simulate } = application;
-  assert(simulate !== undefined, "a chain that takes builders can simulate");
+  assert(application.takesBids, "a builder runs on a chain that takes bids");
   const elapsedMs = (): number => performance.now();
   const builder = createBuilder({
     account,
@@ -63,7 +62,7 @@ export function createBuilderParts(options: {
     account,
     builder,
     replica,
-    simulate,
+    simulate: (simulation) => application.query("dryRun", simulation),
     send: (leader, offered) => network.send(leader, { type: "bid", ...offered }),
     isHeardBy: (leader) => network.peers.some(({ validator, isLinked }) => validator === leader && isLinked),
     now: options.now,
@@ -86,7 +85,7 @@ export function createBuilderParts(options: {
     get standing() {
       const { height } = application;
       const { isCatchingUp } = replica.status;
-      return standingOf({ record: application.builderOf?.(account), height, bondMin, isCatchingUp, ...linksOf(network), isOpen });
+      return standingOf({ record: application.query("builder", account), height, bondMin, isCatchingUp, ...linksOf(network), isOpen });
     },
     get status() {
       return builder.status;
@@ -140,7 +139,7 @@ export function lastingRefusal(application: Pick<Application, "check">, transact
 const LASTING: ReadonlySet<string> = new Set<TransactionCodeName>(["wrongChain", "feeTooLow", "nonceTooOld", "nonceReplayed"]);
 
 function registeredOf(application: Application, account: AccountId): BuilderCore["registered"] {
-  const record = application.builderOf?.(account);
+  const record = application.query("builder", account);
   if (record === undefined) return undefined;
   const { bond, feeRecipient, endpoint } = record;
   return { bond, feeRecipient, endpoint, isActive: record.isActiveAt(Height.next(application.height)) };
@@ -148,7 +147,7 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
 
 /** Has the account's link with us a purpose? Its bond is there, whether or not it may build the next block: one that sits in the penalty box, or has
  *  unbonded, keeps its link until the bond is gone. */
-export function createBuilderCheck(application: Pick<Application, "builderOf">, genesis: Genesis): (account: AccountId) => boolean {
+export function createBuilderCheck(application: Pick<Application, "query">, genesis: Genesis): (account: AccountId) => boolean {
   const { builderBondMin } = genesis.parameters;
-  return (account) => (application.builderOf?.(account)?.bond ?? -1n) >= builderBondMin;
+  return (account) => (application.query("builder", account)?.bond ?? -1n) >= builderBondMin;
 }

@@ -6,7 +6,7 @@ import { isIPv4, isIPv6 } from "node:net";
 import * as z from "zod";
 import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
-import type { MarketsSwitch } from "../../ledger/ledger.ts";
+import type { MarketsSwitch } from "../../modules/markets/state/index.ts";
 import type { MembersSwitch } from "../../modules/members/state/members_switch.ts";
 import type { BoundariesHash } from "../../types/blocks/boundary.ts";
 import type { BuilderEndpoint } from "../../types/blocks/builder.ts";

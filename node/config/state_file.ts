@@ -3,7 +3,7 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import type { Inheritance } from "../../ledger/inherited_state.ts";
+import type { Inheritance } from "../../ledger/modules/hooks.ts";
 import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";

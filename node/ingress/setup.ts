@@ -136,7 +136,7 @@ function submissionOf(application: Application, transaction: ParsedTransaction, 
   if (keygen !== undefined || seatAnswer !== undefined) return undefined;
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined) return { client: sender, work: workOf("sealed", size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const { fee, offered } = application.feesOf?.(transaction) ?? { fee: 0n, offered: 0n };
+  const { fee, offered } = application.query("fees", transaction);
   const isOutbidding = fee > 0n && offered >= 2n * fee && application.check(transaction, offered - fee).ok;
   return {
     client: sender === "" ? connection : sender,

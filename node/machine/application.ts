@@ -4,22 +4,17 @@ import { randomBytes } from "node:crypto";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
-import { findGenesisError, type GenesisError } from "../../ledger/genesis_state.ts";
-import { WrongInheritance } from "../../ledger/inherited_state.ts";
-import {
-  createLedger,
-  type Ledger,
-  type AccountAnswer as LedgerAccount,
-  type LedgerOptions,
-  type MarketsSwitch,
-  type MembersOptions,
-} from "../../ledger/ledger.ts";
+import { findGenesisError, genesisAdviceOf } from "../../ledger/genesis_state.ts";
+import { createLedger, type Ledger, type AccountAnswer as LedgerAccount, type LedgerOptions } from "../../ledger/ledger.ts";
+import { WrongInheritance } from "../../ledger/modules/hooks.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import type { FrozenMarkets } from "../../modules/markets/state/frozen_markets.ts";
 import { hashMarketParameters } from "../../modules/markets/state/genesis_markets.ts";
+import { frozenMarketsOf, type MarketsSwitch, marketsOf } from "../../modules/markets/state/index.ts";
 import { type MembersSwitch, markOfSwitch } from "../../modules/members/state/members_switch.ts";
 import type { Application, ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
@@ -35,6 +30,7 @@ import { withMembers } from "../config/chain_members.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { loadStates } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { AccountAnswer } from "../rpc/core.ts";
 import { type CertifiedState, createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
@@ -119,11 +115,12 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
     if (fromHeight !== undefined) log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
     else log.warn('this chain follows epoch rules 1; see "Epoch rules" in docs/operate/members.md for why and how to switch');
   }
+  const modules = await loadStates(chain.modules);
   switch (genesis.application) {
     case "ledger":
-      return ledgerApplication(chain, hasher, members && { ...members, bls: (await loadBlsSuite()).suite, verifyEd25519 });
+      return ledgerApplication(chain, { modules, hasher, suites: members && { bls: (await loadBlsSuite()).suite, verifyEd25519 } });
     case "null":
-      requireStartable(withMembers(genesis, membersSwitch));
+      requireStartable(withMembers(genesis, membersSwitch), modules);
       return {
         application: createNullApplication({ chainId }),
         isFailedContent: () => false,
@@ -139,30 +136,8 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
   }
 }
 
-/** What to change, for whoever writes the genesis. */
-const GENESIS_ERRORS: Readonly<Record<GenesisError, string>> = {
-  wrongApplication: 'set "application" to "ledger"',
-  duplicateAsset: "list each asset once",
-  tooManyDecimals: "give the asset fewer decimals",
-  feeAssetMissing: 'list the asset that "parameters.feeAsset" names under "assets"',
-  accountZero: "the all-zero account belongs to nobody; name another one",
-  unknownAsset: 'list every asset that a balance names under "assets"',
-  issuerBalance: "an issuer needs no balance in its own asset, since it issues by transfer; drop that balance or change the issuer",
-  zeroBalance: "drop balances of 0",
-  duplicateBalance: "list each account once for each asset",
-  reservedAccount:
-    "the account in which bonds of builders or deposits lie belongs to nobody; name another issuer, account or validator key",
-  supplyOverflow: "the balances of one asset add up to 2^128 or more; lower them",
-  depositTooHigh: 'lower "parameters.accountDeposit" and "parameters.assetDeposit" below 2^64',
-  marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
-  marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
-  marketsBand: 'set "markets.bandPpm" between 1 and 999999',
-  marketsFeeLevels:
-    'let "markets.feeLevels" begin at 0 units and ascend, with rates between 0 and 100 % for takers, none of them below what a maker gets',
-};
-
 /** Throws CommandFailure "usage" for a genesis that the application which it names refuses. */
-export function requireStartable(genesis: Genesis): void {
+export function requireStartable(genesis: Genesis, modules: readonly ModuleState[]): void {
   requireValidMembers(genesis);
   if (genesis.origin !== undefined && genesis.balances.length > 0) {
     throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
@@ -174,8 +149,9 @@ export function requireStartable(genesis: Genesis): void {
       'genesis: builders need the application "ledger"; set parameters.builderBondMin to "0" for another one',
     );
   }
-  const flaw = findGenesisError(genesis);
-  if (flaw !== undefined) throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${GENESIS_ERRORS[flaw]}`);
+  const flaw = findGenesisError(genesis, modules);
+  if (flaw !== undefined)
+    throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${flaw}): ${genesisAdviceOf(flaw, modules)}`);
 }
 
 /** E13: what a validator set that can change does not go with. */
@@ -198,20 +174,21 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 /** Throws CommandFailure "usage" for a switch that this chain cannot make. */
-function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: ApplicationChain): void {
-  if (membersSwitch !== undefined) requireStartable(withMembers(genesis, membersSwitch));
+function requireSwitchable({ genesis, marketsSwitch, membersSwitch }: ApplicationChain, modules: readonly ModuleState[]): void {
+  if (membersSwitch !== undefined) requireStartable(withMembers(genesis, membersSwitch), modules);
   if (marketsSwitch === undefined) return;
   if (genesis.markets !== undefined) {
     throw new CommandFailure("usage", 'configuration: this chain has had markets since its genesis; remove "markets"');
   }
-  requireStartable({ ...genesis, markets: marketsSwitch.parameters });
+  requireStartable({ ...genesis, markets: marketsSwitch.parameters }, modules);
 }
 
-function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members: MembersOptions | undefined): NodeApplication {
+function ledgerApplication(chain: ApplicationChain, parts: Pick<LedgerOptions, "modules" | "hasher" | "suites">): NodeApplication {
   const { genesis, chainId, marketsSwitch } = chain;
-  requireStartable(genesis);
-  requireSwitchable(chain);
-  const ledger = startLedger(chain.stateFile, { genesis, chainId, hasher, indexSeed: randomBytes(32), marketsSwitch, members });
+  requireStartable(genesis, parts.modules);
+  requireSwitchable(chain, parts.modules);
+  const switches = { markets: marketsSwitch, members: chain.membersSwitch };
+  const ledger = startLedger(chain.stateFile, { ...parts, genesis, chainId, switches, indexSeed: randomBytes(32) });
   const certified = createCertifiedAccounts(() => ledger.freezeAccounts());
   const showCertified = createCertifiedText();
   const { application, listen } = observed(ledger);
@@ -222,15 +199,16 @@ function ledgerApplication(chain: ApplicationChain, hasher: PairHasher, members:
     marketsPlan: marketsPlanOf(genesis, marketsSwitch),
     get markets() {
       const { latest } = certified;
-      const frozen = latest?.accounts.markets;
-      return ledger.markets && { reader: ledger.markets, certified: latest && frozen && { ...showCertified(latest), frozen } };
+      const frozen = latest && frozenMarketsOf(latest.accounts);
+      const reader = marketsOf(ledger);
+      return reader && { reader, certified: latest && frozen && { ...showCertified(latest), frozen } };
     },
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),
     account({ account, asset, waitingNonces = [] }) {
       const owner = account as AccountId;
       const asked = { account: owner, asset };
       const { record, nonces } = ledger.readAccount(asked);
-      const builder = builderJson(ledger.builderOf?.(owner));
+      const builder = builderJson(ledger.query("builder", owner));
       const proven = provenJson(certified.latest, asked, showCertified) ?? {
         root: ledger.root,
         height: ledger.height,
@@ -267,7 +245,7 @@ function observed(ledger: Ledger): { readonly application: Application; listen(l
     execute(block) {
       for (const listener of listeners) listener.beforeBlock(block.height, ledger.historyEdge);
       const result = ledger.execute(block);
-      for (const listener of listeners) listener.onExecuted(block, result, ledger.markets);
+      for (const listener of listeners) listener.onExecuted(block, result, marketsOf(ledger));
       return result;
     },
     snapshot() {

@@ -127,7 +127,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   store.releaseRecovered();
   // Not before: what a start executes again would look like a burst.
   application.listen(meters.execution);
-  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.members?.all ?? [] }, replica.status);
+  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({

@@ -1,5 +1,14 @@
 /** What a node needs of one entry of the module list. The programs in scripts/ pass the list in; node/ imports no module. */
 
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+
 export interface NodeModuleEntry {
-  readonly api: { readonly name: string };
+  readonly api: ModuleApi;
+  readonly state: () => Promise<{ readonly state: ModuleState }>;
+}
+
+/** The list as `createLedger` takes it. */
+export function loadStates(modules: readonly Pick<NodeModuleEntry, "state">[]): Promise<readonly ModuleState[]> {
+  return Promise.all(modules.map(async (entry) => (await entry.state()).state));
 }

@@ -44,11 +44,11 @@ export function followValidators(
   const { epochs } = machine;
   if (epochs === undefined) return undefined;
   let own = ownNumberOf(epochs);
-  let members = machine.application.application.members?.all;
+  let members = machine.application.application.query("candidates").all;
   return () => {
     // E13: an address counts at once. The table is the same object until it changes.
     const before = members;
-    members = machine.application.application.members?.all;
+    members = machine.application.application.query("candidates").all;
     if (!epochs.links.refresh() && members === before) return;
     const number = ownNumberOf(epochs);
     if (number === own) return network.renumber(peersOf(config, machine));
@@ -63,7 +63,9 @@ function peersOf(config: NodeConfig, { epochs, identity, application }: Machine)
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
   if (epochs === undefined) return config.peers.map(namedPeer);
   // A member tells its address while it is a full node, whose peer id does not last. The handshake proves who answers.
-  const reported = new Map(application.application.members?.all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]));
+  const reported = new Map(
+    application.application.query("candidates").all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]),
+  );
   const found = new Map<ValidatorIndex, readonly string[]>();
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);

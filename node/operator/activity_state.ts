@@ -22,7 +22,7 @@ export function activityState(parts: {
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
-  const members = epochs && { ...epochs, members: application.application.members?.all ?? [] };
+  const members = epochs && { ...epochs, members: application.application.query("candidates").all };
   const refusal = members && inactiveMessage(members, status);
   return {
     height: status.executedHeight,
@@ -51,7 +51,7 @@ export function standingOf({ keygen, epochs, application }: Pick<Machine, "keyge
       const validatorIndex = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
       return `epoch ${epoch} has ${validators.length} seats, and this node ${validatorIndex < 0 ? "has none" : `is v${validatorIndex}`}`;
     };
-    const members = application.application.members?.all ?? [];
+    const members = application.application.query("candidates").all;
     sentences.push(activeValidatorsOf(state.set), next && `the validators are about to change: ${activeValidatorsOf(next.set)}`);
     sentences.push(strangeKeyMessage({ members, own: epochs.own }));
   }

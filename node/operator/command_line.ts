@@ -34,6 +34,7 @@ import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { loadStates } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
@@ -228,7 +229,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   };
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
-  requireStartable(genesis);
+  requireStartable(genesis, await loadStates(modules));
   if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);

@@ -3,7 +3,7 @@
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
-import type { Inheritance } from "../../ledger/inherited_state.ts";
+import type { Inheritance } from "../../ledger/modules/hooks.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { readIdentity } from "../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
@@ -41,7 +41,8 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
     const application = await execute(store, old, config, modules);
-    const state = { ...application.snapshot(), members: application.members?.encode() };
+    const candidates = application.query("candidates");
+    const state = { ...application.snapshot(), members: candidates.fromHeight === undefined ? undefined : candidates.encode() };
     const { height, root: stateRoot } = state;
     const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
     const { members } = withMembers(old, config.members);

@@ -99,7 +99,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     isFailedContent: application.isFailedContent,
     sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),
     get builtBlocks() {
-      return application.application.builderOf === undefined ? undefined : parts.built.totals;
+      return application.application.takesBids ? parts.built.totals : undefined;
     },
     get replica() {
       return replica.status;
@@ -140,8 +140,8 @@ const membersCoreOf = (
   { machine, own }: NodeEpochs,
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
 ): MembersCore => ({
-  ...{ machine, own, members: application.application.members?.all ?? [] },
-  convictions: application.application.members?.convictions ?? [],
+  ...{ machine, own, members: application.application.query("candidates").all },
+  convictions: application.application.query("candidates").convictions,
   boundary: (epoch) => store.boundary(epoch),
 });
 

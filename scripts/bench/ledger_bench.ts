@@ -14,6 +14,7 @@ import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
+import { STATES } from "./states.ts";
 
 /** Microseconds of CPU unless the name says otherwise. `perHash64` is a figure divided by `hash64Us`. */
 export interface LedgerBenchReport {
@@ -128,7 +129,13 @@ export function createWorld(count: number, hasher: PairHasher): World {
     balances: accounts.slice(0, 65_536).map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 15n })),
   };
   const chainId = chainIdOf(genesis);
-  const world: World = { ledger: createLedger({ genesis, chainId, hasher }), genesis, chainId, accounts, nonces: new Map() };
+  const world: World = {
+    ledger: createLedger({ genesis, chainId, modules: STATES, hasher }),
+    genesis,
+    chainId,
+    accounts,
+    nonces: new Map(),
+  };
   for (let start = 65_536; start < count; start += 64 * 512) {
     const opened = accounts.slice(start, start + 64 * 512);
     const groups = Array.from({ length: Math.ceil(opened.length / 64) }, (_, group) => opened.slice(group * 64, group * 64 + 64));
@@ -254,7 +261,7 @@ function benchSimulation(world: World): number {
   });
   const height = Height.next(ledger.height);
   const simulation = { height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000_000 + height), payee: accounts[0] as AccountId, groups };
-  const rounds = Array.from({ length: 7 }, () => elapsedUs(() => ledger.simulate?.(simulation)));
+  const rounds = Array.from({ length: 7 }, () => elapsedUs(() => ledger.query("dryRun", simulation)));
   if (rounds[0]?.value?.every(({ result }) => result.isIncluded) !== true) throw new Error("bench simulation failed");
   return median(rounds.map(({ us }) => us)) / count;
 }
@@ -281,7 +288,7 @@ function benchSnapshot(world: World, hasher: PairHasher) {
   });
   const snapshot = ledger.snapshot();
   const mebibytes = snapshot.chunks.reduce((sum, chunk) => sum + chunk.length, 0) / 2 ** 20;
-  const target = createLedger({ genesis, chainId, hasher });
+  const target = createLedger({ genesis, chainId, modules: STATES, hasher });
   const restoring = elapsedUs(() => target.restore(snapshot));
   if (!restoring.value || target.root !== ledger.root) throw new Error("bench snapshot was not restored");
   const takenMs = median(rounds.map(({ taken }) => taken)) / 1_000;

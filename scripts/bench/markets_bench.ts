@@ -22,6 +22,7 @@ import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { buildTransaction, OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import { loadHasher, median, medianUs } from "./ledger_bench.ts";
+import { STATES } from "./states.ts";
 
 /** Microseconds of CPU for each operation; of a fill, for each fill. */
 export interface MarketsFigures {
@@ -81,7 +82,7 @@ class MarketsWorld {
     this.#nonces = this.#accounts.map(() => 0);
     const genesis = genesisOf(this.#accounts);
     const chainId = chainIdOf(genesis);
-    this.ledger = createLedger({ genesis, chainId, hasher });
+    this.ledger = createLedger({ genesis, chainId, modules: STATES, hasher });
     const payload = { chainId, sender: this.#accounts[0] as AccountId, nonce: 0, expiryHeight: Height.of(2 ** 40), feeMax: 10n ** 9n };
     const operations = Array.from(
       { length: OPERATIONS },

@@ -11,6 +11,7 @@ import { STORE_LIMITS } from "../../storage/limits.ts";
 import { Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
+import { STATES } from "./states.ts";
 
 /** Processor time, but for `wallMs`. */
 interface Cost {
@@ -80,7 +81,7 @@ async function benchLoading(accounts: number, open: (name: string) => Snapshots)
   const openStartMs = performance.now();
   const loaded = open("newcomer").load(() => true).snapshot;
   const openMs = performance.now() - openStartMs;
-  const target = createLedger({ genesis, chainId, hasher });
+  const target = createLedger({ genesis, chainId, modules: STATES, hasher });
   const restoreStartMs = performance.now();
   if (loaded === undefined || !target.restore(loaded)) throw new Error("what was loaded is not the state");
   const restoreMs = performance.now() - restoreStartMs;

@@ -4,7 +4,7 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
-import type { ParsedTransaction } from "../../types/application.ts";
+import type { ParsedTransaction, Simulation } from "../../types/application.ts";
 import type { BuildingMaterial, Opportunity } from "../../types/blocks/building.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -120,8 +120,9 @@ export function createBuilderDesk(parts: {
     const node = nodeOf();
     const opportunity = current;
     const material = opportunity === undefined ? undefined : node?.replica?.materialFor(account, opportunity);
-    const simulate = node?.application?.simulate;
-    if (opportunity === undefined || node === undefined || material === undefined || simulate === undefined) return;
+    const application = node?.application;
+    if (opportunity === undefined || node === undefined || material === undefined || application?.takesBids !== true) return;
+    const simulate = (simulation: Simulation) => application.query("dryRun", simulation);
     const request = { opportunity, material, simulate, nowMs: node.clock.now().wallMs, randomness: stream.bytes(RANDOMNESS_BYTES) };
     offer(opportunity, shipped?.consider(request));
   }

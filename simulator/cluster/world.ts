@@ -175,8 +175,15 @@ export function createWorld(scenario: Scenario, { modules, tier, change = (same)
       scenario.application === "null"
         ? createNullApplication({ chainId })
         : createLedger({
-            ...{ genesis, chainId, hasher: pairHasher, indexSeed: INDEX_SEED },
-            members: scenario.members && { ...scenario.members, bls, verifyEd25519: ed25519.verify },
+            genesis,
+            chainId,
+            modules: modules.map(({ state }) => state),
+            switches: {
+              members: scenario.members && { fromHeight: scenario.members.fromHeight ?? 0, parameters: scenario.members.parameters },
+            },
+            suites: { bls, verifyEd25519: ed25519.verify },
+            hasher: pairHasher,
+            indexSeed: INDEX_SEED,
           }),
     createEpochs(node, store, custody) {
       if (scenario.members === undefined) return undefined;

@@ -42,7 +42,10 @@ export const scripted =
       else goOn(step.value);
     }
     stage.after(300, () => goOn());
-    const convicted = () => ledgerOf(stage).members?.convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
+    const convicted = () =>
+      ledgerOf(stage)
+        .query("candidates")
+        .convictions.map(({ ed25519PublicKey }) => ed25519PublicKey);
     stage.expect("each traitor is convicted once, and nobody else.", () => convicted()?.join() === guilty.map(stage.accountOf).join());
     stage.expect("the story came to its end.", () => isOver);
   };
@@ -69,7 +72,9 @@ export const nodeOf = ({ cluster }: Stage, node: number): SimulatedValidator => 
 const ledgerOf = (stage: Stage): Ledger => nodeOf(stage, 0).application as Ledger;
 export const balanceOf = (stage: Stage, account: AccountId): bigint => ledgerOf(stage).feeBalanceOf(account);
 export const memberOf = (stage: Stage, node: number): Member | undefined =>
-  ledgerOf(stage).members?.all.find(({ id }) => id === stage.accountOf(node));
+  ledgerOf(stage)
+    .query("candidates")
+    .all.find(({ id }) => id === stage.accountOf(node));
 export const signsIn =
   ({ votes }: Seen, node: number, epoch: number) =>
   (): boolean =>

@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const LEDGER = "ledger/ledger.ts";
+const LEDGER = "ledger/block_executor.ts";
 const TRANSACTIONS = "ledger/transactions/transaction_executor.ts";
 const OPERATIONS = "ledger/transactions/operation_executor.ts";
 const STORAGE = "ledger/bank/storage_executor.ts";
@@ -75,7 +75,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     rule: "L8",
     class: "conservation",
     file: LEDGER,
-    find: "    expireDue(block.timeMs);\n",
+    find: "    this.#expireDue(block.timeMs);\n",
     replace: "",
     what: "Pending transfers whose time is over leave their funds reserved.",
     needs: "Pending transfers that are left to expire.",

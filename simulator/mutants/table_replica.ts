@@ -117,7 +117,7 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     rule: "M6",
     class: "pool",
     file: PROMISES,
-    find: " + (application.spendingOf?.(each) ?? 0n)",
+    find: ' + application.query("spending", each)',
     replace: "",
     what: "A block is built as if transfers in front of a transaction left its sender's money alone.",
     needs: "A sender that pays its balance away in front of others of its own.",

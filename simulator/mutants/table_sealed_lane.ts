@@ -7,7 +7,7 @@ const INCLUSION = "engine/sealing/inclusion_lists.ts";
 const LANE = "engine/sealing/lane.ts";
 const LANES = "engine/replica/sealing/lanes.ts";
 const KEYGEN = "engine/sealing/keygen/keygen.ts";
-const LEDGER = "ledger/ledger.ts";
+const LEDGER = "ledger/block_executor.ts";
 
 export const SEALED_LANE_MUTANTS: readonly Mutant[] = [
   {

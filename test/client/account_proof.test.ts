@@ -13,6 +13,7 @@ import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
+import { STATES } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
@@ -21,7 +22,7 @@ const names = Array.from({ length: 700 }, (_, index) => idOf(`holder ${index}`))
 const genesis = genesisWith(names);
 const chainId = chainIdOf(genesis);
 const trust = { chainId, validators: validatorsOf(genesis) };
-const ledger = createLedger({ genesis, chainId });
+const ledger = createLedger({ genesis, modules: STATES, chainId });
 const named = header({ executedRoot: ledger.root });
 const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
 

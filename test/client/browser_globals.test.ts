@@ -13,6 +13,7 @@ import { createLedger } from "../../ledger/ledger.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
+import { STATES } from "../support/modules.ts";
 import type { BareResult, BareTask } from "./bare_client.ts";
 import { certify, FEE_ASSET, genesisWith, header, keyProof } from "./fake_node.ts";
 
@@ -22,7 +23,7 @@ t.test("client: without the globals of Node it verifies, signs, seals and bundle
   if (account === undefined) throw new Error("the seed has 32 bytes");
   const genesis = genesisWith([account.id]);
   const chainId = chainIdOf(genesis);
-  const ledger = createLedger({ genesis, chainId });
+  const ledger = createLedger({ genesis, modules: STATES, chainId });
   const named = header({ executedRoot: ledger.root });
   const query = { account: account.id, asset: FEE_ASSET };
   const certified = {

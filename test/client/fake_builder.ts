@@ -98,7 +98,7 @@ export function createFakeBuilder(given: {
       }
     } else {
       const groups = [{ transactions: bundle.transactions, isAllOrNone: true }];
-      const [found] = ledger.simulate?.({ height, rules: LATEST_RULES, timeMs, payee: account.id, groups }) ?? [];
+      const [found] = ledger.query("dryRun", { height, rules: LATEST_RULES, timeMs, payee: account.id, groups }) ?? [];
       if (found === undefined) throw new Error("the chain takes builders");
       const { result, gain } = found;
       const hasFailed = status.type === "pending" && status.last !== undefined;
@@ -119,7 +119,7 @@ export function createFakeBuilder(given: {
   const core = {
     account: account.id,
     get registered() {
-      const found = ledger.builderOf?.(account.id);
+      const found = ledger.query("builder", account.id);
       return found === undefined ? undefined : { ...found, isActive: found.isActiveAt(next().height) };
     },
     get status() {

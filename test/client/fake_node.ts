@@ -35,6 +35,7 @@ import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import { Signers, type Validator, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { type Ballot, type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { freshKey, noble, sharesOf } from "../crypto/sealing/support.ts";
+import { STATES } from "../support/modules.ts";
 import { createFakeBuilder, type FakeBuilder } from "./fake_builder.ts";
 
 export const FEE_ASSET = 3;
@@ -172,7 +173,7 @@ export function createFakeNode(options: {
 }): FakeNode {
   const genesis = genesisWith(options.accounts, options.builder === undefined ? 0n : 50n);
   const chainId = chainIdOf(genesis);
-  const ledger = createLedger({ genesis, chainId });
+  const ledger = createLedger({ genesis, modules: STATES, chainId });
   const held = new Map<string, Held>();
   const asked: string[] = [];
   const overrides: (() => Response | Promise<Response>)[] = [];

@@ -7,12 +7,13 @@ import { createLedger } from "../../ledger/ledger.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
 import { type AccountId, type ChainId, Height, TimestampMs, type TransactionHash } from "../../types/ids.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
+import { STATES } from "../support/modules.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
 const HOLDER = "5a".repeat(32) as AccountId;
 const genesis = genesisWith([HOLDER]);
 const chainId = chainIdOf(genesis);
-const ledger = createLedger({ genesis, chainId });
+const ledger = createLedger({ genesis, modules: STATES, chainId });
 const transactions = ["01", "02", "03"].map((byte) => byte.repeat(32) as TransactionHash);
 const NOW_MS = 1_000_000;
 const SIGNERS = [0, 1, 2];

@@ -13,6 +13,7 @@ import { Height, type StateRoot, TimestampMs, View } from "../../types/ids.ts";
 import { CONTAINER_DEPTH, HISTORY_DEPTH, RECEIPTS_DEPTH, receiptProofCodec, STATE_FIELDS } from "../../types/markets/market_proof.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
+import { STATES } from "../support/modules.ts";
 import { certify, FEE_ASSET, genesisWith, header } from "./fake_node.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
@@ -21,7 +22,7 @@ export const NOW_MS = 1_000_000;
 export const payer = accountFromSeed(new Uint8Array(32).fill(9)) as Account;
 export const genesis = genesisWith([payer.id]);
 export const chainId = chainIdOf(genesis);
-const ledger = createLedger({ genesis, chainId });
+const ledger = createLedger({ genesis, modules: STATES, chainId });
 const operations = [transfer({ to: payer.id, asset: FEE_ASSET, amount: 77n })];
 const signed = signOpen({ account: payer, chainId, nonce: 5, expiryHeight: Height.of(99), feeMax: 9n, operations });
 if (!signed.ok) throw new Error("it can be signed");

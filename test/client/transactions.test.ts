@@ -29,6 +29,7 @@ import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { decodeContent, envelopeBytesOf } from "../../types/sealing/envelope.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
+import { STATES } from "../support/modules.ts";
 import { FEE_ASSET, genesisWith, openSealed, sealingKey, suite } from "./fake_node.ts";
 
 const seedOf = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);
@@ -41,7 +42,7 @@ const alice = accountOf(1);
 const bob = accountOf(2);
 const genesis = genesisWith([alice.id]);
 const chainId = chainIdOf(genesis);
-const ledger = createLedger({ genesis, chainId });
+const ledger = createLedger({ genesis, modules: STATES, chainId });
 const pay = transfer({ to: bob.id, asset: FEE_ASSET, amount: 7n });
 const all = [
   openAccount({ account: bob.id, asset: FEE_ASSET }),
@@ -71,7 +72,7 @@ function prepared(result: PrepareResult<string>): PreparedTransaction {
 t.test("L24: closeAccount, closeAsset: the ledger takes both, and the deposits come back", async (t) => {
   const deposits = { accountDeposit: 10n, assetDeposit: 100n };
   const costly: Genesis = { ...genesis, parameters: { ...genesis.parameters, ...deposits } };
-  const own = createLedger({ genesis: costly, chainId: chainIdOf(costly) });
+  const own = createLedger({ genesis: costly, modules: STATES, chainId: chainIdOf(costly) });
   const before = own.feeBalanceOf(alice.id);
   const steps = [
     [registerAsset({ asset: 9, decimals: 4 }), openAccount({ account: bob.id, asset: FEE_ASSET })],
@@ -116,7 +117,7 @@ t.test("signOpen: the ledger parses it, its signature holds, and it decodes to w
 
 t.test("builderRegister, builderUnbond, builderWithdraw: a ledger that takes builders does what they say", async (t) => {
   const building: Genesis = { ...genesis, parameters: { ...genesis.parameters, builderBondMin: 50n } };
-  const target = createLedger({ genesis: building, chainId: chainIdOf(building) });
+  const target = createLedger({ genesis: building, modules: STATES, chainId: chainIdOf(building) });
   const operations = [
     builderRegister({ feeRecipient: bob.id, bond: 50n }),
     builderRegister({ feeRecipient: alice.id, bond: 7n, endpoint: { ipv4: [192, 168, 1, 2], port: 8_080 } }),
@@ -128,12 +129,12 @@ t.test("builderRegister, builderUnbond, builderWithdraw: a ledger that takes bui
   if (!parsed.ok) return t.fail("it is not taken");
   const block = { height: Height.of(1), rules: LATEST_RULES, timeMs: genesis.timeMs, transactions: [parsed.transaction], opened: [] };
   t.strictSame(target.execute(block).receipts[0]?.operationCodes.map(target.describeCode), ["ok", "ok", "ok", "bondLocked"]);
-  t.match(target.builderOf?.(alice.id), { bond: 57n, feeRecipient: alice.id, endpoint: { address: "192.168.1.2", port: 8_080 } });
+  t.match(target.query("builder", alice.id), { bond: 57n, feeRecipient: alice.id, endpoint: { address: "192.168.1.2", port: 8_080 } });
   return undefined;
 });
 
 t.test("linked: all operations succeed or none does", async (t) => {
-  const target = createLedger({ genesis, chainId });
+  const target = createLedger({ genesis, modules: STATES, chainId });
   const tooMuch = transfer({ to: bob.id, asset: FEE_ASSET, amount: 1_000_000n });
   const open = openAccount({ account: bob.id, asset: FEE_ASSET });
   const rows = [

@@ -9,7 +9,7 @@ import { restoreState, takeSnapshot } from "../../ledger/snapshot.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import { RECORD_BYTES } from "../../ledger/tables/record_layout.ts";
 import { PAGE_RECORDS } from "../../ledger/tables/record_table.ts";
-import { cancel, MarketWorld, PARAMETERS, rests, takes } from "../../modules/markets/test/market_world.ts";
+import { cancel, MarketWorld, marketGenesis, rests, takes } from "../../modules/markets/test/market_world.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -20,6 +20,7 @@ import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { domain, header, validatorSet } from "../conformance/samples.ts";
 import { createNetwork, dueOf } from "../engine/sealing/keygen/network.ts";
 import { ALICE, BOB } from "../ledger/ledger_world.ts";
+import { STATES } from "../support/modules.ts";
 import { binaryTarget, roundTrip, type Sample, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
 
@@ -67,11 +68,12 @@ function ledgerTargets(): readonly Target[] {
 /** A page is put into a state by force, and the snapshot of that state has a root that fits. So the checks behind the root are reached. */
 function pagesBeneathRoot(world: MarketWorld, snapshot: StateSnapshot): readonly Sample[] {
   const { chainId } = world.ledger;
-  const markets = { fromHeight: 0, parameters: PARAMETERS };
-  const options = { chainId, limits: LEDGER_LIMITS, hasher: wasmPairHasher, indexSeed: new Uint8Array(32), markets };
+  const genesis = marketGenesis();
+  const options = { genesis, chainId, modules: STATES, limits: LEDGER_LIMITS, hasher: wasmPairHasher, indexSeed: new Uint8Array(32) };
   const valid = restoreState(snapshot, options);
-  assert(valid !== undefined && valid.markets !== undefined, "the sample snapshot is restored");
-  const [validMarkets, ledger] = [valid.markets, world.create()];
+  const [validMeta, validEdge] = [valid?.storeIn("markets")?.meta, valid?.history?.edge()];
+  assert(valid !== undefined && validMeta !== undefined && validEdge !== undefined, "the sample snapshot is restored");
+  const ledger = world.create();
   const pages = snapshot.chunks.map(bytesOfChunk);
   assert(pages.length === valid.tables.length, "each table of the sample has one page");
   return pages.map((bytes, replaced) => ({
@@ -81,9 +83,9 @@ function pagesBeneathRoot(world: MarketWorld, snapshot: StateSnapshot): readonly
       if (count === 0 || count > PAGE_RECORDS) return false;
       const state = new LedgerState(options);
       state.meta.words.set(valid.meta.words);
-      const started = state.startMarkets(PARAMETERS, 0);
-      started.meta.words.set(validMarkets.meta.words);
-      started.history.load(snapshot.height + 1, validMarkets.history.edge());
+      state.openModules(snapshot.height);
+      state.storeIn("markets")?.meta?.words.set(validMeta.words);
+      state.history?.load(snapshot.height + 1, validEdge);
       for (const [index, own] of pages.with(replaced, page.subarray(0, count * RECORD_BYTES)).entries())
         state.tables[index]?.load([own], own.length / RECORD_BYTES);
       return ledger.restore(takeSnapshot(state, toHex<StateRoot>(state.root())));

@@ -152,7 +152,7 @@ t.test("L10: freezeAccounts: a simulation before it leaves no trace", async (t) 
   const world = new LedgerWorld({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
   const paid = world.parse(world.payload(ALICE, [operation("transfer", { asset: FEE_ASSET, account: BOB, amount: 7n })]));
   const place = { height: Height.next(world.ledger.height), timeMs: TimestampMs.of(2_000_000), payee: BOB, rules: 2 } as const;
-  const simulated = world.ledger.simulate?.({ ...place, groups: [{ transactions: [paid], isAllOrNone: true }] });
+  const simulated = world.ledger.query("dryRun", { ...place, groups: [{ transactions: [paid], isAllOrNone: true }] });
   t.equal(simulated?.[0]?.result.isIncluded, true);
   const query = { account: BOB, asset: FEE_ASSET };
   const { record, proof } = world.ledger.freezeAccounts().prove(query);

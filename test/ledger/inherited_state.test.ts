@@ -2,13 +2,15 @@
 
 import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { WrongInheritance } from "../../ledger/inherited_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
+import { WrongInheritance } from "../../ledger/modules/hooks.ts";
+import { marketsOf } from "../../modules/markets/state/index.ts";
 import { CASH, describe, endsOf, MarketWorld, marketGenesis, order } from "../../modules/markets/test/market_world.ts";
 import { FUNDS, idOf, MemberChain } from "../../modules/members/test/member_chain.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { STATES } from "../support/modules.ts";
 import { ALICE, BOB, FEE_ASSET } from "./ledger_world.ts";
 
 const old = new MarketWorld().open();
@@ -17,14 +19,14 @@ const snapshot = old.ledger.snapshot();
 const origin = { chainId: old.ledger.chainId, height: snapshot.height, stateRoot: snapshot.root };
 const genesis = { ...marketGenesis(), timeMs: TimestampMs.of(old.timeMs), balances: [], origin };
 const inherit = (chunks = snapshot.chunks) =>
-  createLedger({ genesis, chainId: chainIdOf(genesis), readInheritance: () => ({ ...snapshot, chunks }) });
+  createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis), readInheritance: () => ({ ...snapshot, chunks }) });
 
 t.test("E16: createLedger: an origin, money, nonces and holdings are as they were, and old transactions are void", async (t) => {
   const ledger = inherit();
   const query = { account: ALICE, asset: FEE_ASSET };
   t.equal(ledger.height, 0);
   t.same({ ...ledger.queryAccount(query), proof: 0 }, { ...old.ledger.queryAccount(query), proof: 0 });
-  t.same(ledger.markets?.holding({ owner: ALICE, number: 0, asset: CASH }), old.holding(ALICE, CASH));
+  t.same(marketsOf(ledger)?.holding({ owner: ALICE, number: 0, asset: CASH }), old.holding(ALICE, CASH));
   const block = { ...old.block({ open: [[BOB, order(1, "sell", 100, 10)]] }), height: Height.of(1) };
   t.same(describe(ledger.execute(block)).codes, [["wrongChain"]]);
   t.ok(inherit().restore(ledger.snapshot()), "its own snapshots are those of any chain");
@@ -45,12 +47,13 @@ t.test("E16: createLedger: one bit of the state is another, is refused", async (
 
 t.test("E16: createLedger: old members had bonds, their owners get all back, by the table that the state names", async (t) => {
   const chain = new MemberChain({ bondMin: 1_000n });
-  const outdated = chain.ledger.members?.encode();
+  const outdated = chain.ledger.query("candidates").encode();
   chain.ask(1, { type: "unbond", amount: 1_000n });
   const last = chain.ledger.snapshot();
   const next = { ...chain.genesis, balances: [], origin: { chainId: chain.chainId, height: last.height, stateRoot: last.root } };
+  const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
   const begin = (members: Uint8Array | undefined) =>
-    createLedger({ genesis: next, chainId: chainIdOf(next), readInheritance: () => ({ ...last, members }) });
-  t.same([MEMBER_BOND_ACCOUNT, idOf(1), idOf(2)].map(begin(chain.ledger.members?.encode()).feeBalanceOf), [0n, FUNDS, FUNDS]);
+    createLedger({ genesis: next, modules: STATES, suites, chainId: chainIdOf(next), readInheritance: () => ({ ...last, members }) });
+  t.same([MEMBER_BOND_ACCOUNT, idOf(1), idOf(2)].map(begin(chain.ledger.query("candidates").encode()).feeBalanceOf), [0n, FUNDS, FUNDS]);
   for (const wrong of [outdated, undefined]) t.throws(() => begin(wrong), WrongInheritance);
 });

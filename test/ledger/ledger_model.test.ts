@@ -9,6 +9,7 @@ import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerWorld, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_world.ts";
@@ -196,7 +197,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
           afterMs,
         );
       const twin = createLedgerWithLimits(
-        { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(5) },
+        { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(5), modules: statesWith(TEST_LIMITS) },
         TEST_LIMITS,
       );
       const snapshot = world.ledger.snapshot();

@@ -2,10 +2,11 @@
 
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
-import type { LedgerLimits } from "../../ledger/limits.ts";
+import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
-import { MARKET_LIMITS } from "../../modules/markets/state/market_limits.ts";
+import { BUILDERS_MAX } from "../../modules/builders/api.ts";
+import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import type {
   ExecutableBlock,
   ExecutionResult,
@@ -30,6 +31,7 @@ import {
 } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { LedgerModel, type ModelSealed } from "../support/ledger_model.ts";
+import { type ModuleLimits, statesWith } from "../support/modules.ts";
 import { modules } from "../support/simulator.ts";
 
 export const ZERO_ACCOUNT = "0".repeat(64) as AccountId;
@@ -48,8 +50,13 @@ export const CAROL = account("carol");
 /** The account of the only validator. */
 export const VALIDATOR_ACCOUNT = "11".repeat(32) as AccountId;
 
+export type ChainLimits = LedgerLimits & ModuleLimits;
+
+/** The bounds of real chains. */
+export const FULL_LIMITS: ChainLimits = { ...LEDGER_LIMITS, markets: MARKET_LIMITS, buildersMax: BUILDERS_MAX };
+
 /** Small enough that tests reach every bound. */
-export const TEST_LIMITS: LedgerLimits = {
+export const TEST_LIMITS: ChainLimits = {
   accountsMax: 10,
   sendersMax: 100,
   assetsMax: 3,
@@ -177,14 +184,17 @@ export class LedgerWorld {
   readonly chainId: ChainId;
   readonly ledger: Ledger;
   readonly model: LedgerModel;
-  readonly limits: LedgerLimits;
+  readonly limits: ChainLimits;
   readonly #nonces = new Map<string, number>();
 
   constructor(options: { readonly genesis?: Genesis; readonly limits?: LedgerLimits; readonly hasher?: PairHasher } = {}) {
     this.genesis = options.genesis ?? testGenesis();
-    this.limits = options.limits ?? TEST_LIMITS;
+    this.limits = { ...FULL_LIMITS, ...(options.limits ?? TEST_LIMITS) };
     this.chainId = chainIdOf(this.genesis);
-    this.ledger = createLedgerWithLimits({ genesis: this.genesis, chainId: this.chainId, hasher: options.hasher }, this.limits);
+    this.ledger = createLedgerWithLimits(
+      { genesis: this.genesis, chainId: this.chainId, hasher: options.hasher, modules: statesWith(this.limits) },
+      this.limits,
+    );
     this.model = new LedgerModel({ genesis: this.genesis, chainId: this.chainId, limits: this.limits, modules });
   }
 
@@ -268,7 +278,10 @@ export class LedgerWorld {
   /** Another ledger of this chain, in the state of the snapshot; other seeds of its indices. */
   twin(snapshot: StateSnapshot = this.ledger.snapshot()): Ledger {
     const indexSeed = new Uint8Array(32).fill(7);
-    const twin = createLedgerWithLimits({ genesis: this.genesis, chainId: this.chainId, indexSeed }, this.limits);
+    const twin = createLedgerWithLimits(
+      { genesis: this.genesis, chainId: this.chainId, indexSeed, modules: statesWith(this.limits) },
+      this.limits,
+    );
     if (!twin.restore(snapshot)) throw new Error("the twin does not take the snapshot");
     return twin;
   }

@@ -1,15 +1,17 @@
 /** The rules one by one, where the random test against the model does not show what is meant. */
 
 import t from "tap";
-import { findGenesisError, type GenesisError } from "../../ledger/genesis_state.ts";
+import { findGenesisError, type GENESIS_ADVICE } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
+import type { MarketsError } from "../../modules/markets/state/genesis_markets.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
+import { STATES } from "../support/modules.ts";
 import {
   ALICE,
   BOB,
@@ -180,7 +182,7 @@ t.test("L8: resolved pending transfers: remembered until enough later ones are r
 
 const base = testGenesis();
 const MARKETS = { venue: ALICE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
-const FLAWS: Readonly<Record<GenesisError, Genesis>> = {
+const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_ADVICE, "moduleMissing"> | MarketsError, Genesis>> = {
   wrongApplication: testGenesis({ application: "null" }),
   duplicateAsset: testGenesis({ assets: [...base.assets, ...base.assets] }),
   tooManyDecimals: testGenesis({ assets: [{ asset: FEE_ASSET, decimals: 39, issuer: ISSUER }] }),
@@ -200,10 +202,10 @@ const FLAWS: Readonly<Record<GenesisError, Genesis>> = {
 };
 
 t.test("findGenesisError: every flaw is named, and createLedger refuses to start from it", async (t) => {
-  t.equal(findGenesisError(base), undefined);
+  t.equal(findGenesisError(base, STATES), undefined);
   for (const [error, genesis] of Object.entries(FLAWS)) {
-    t.equal(findGenesisError(genesis), error);
-    t.throws(() => createLedger({ genesis, chainId: new LedgerWorld().chainId }), { name: "AssertionError" });
+    t.equal(findGenesisError(genesis, STATES), error);
+    t.throws(() => createLedger({ genesis, modules: STATES, chainId: new LedgerWorld().chainId }), { name: "AssertionError" });
   }
 });
 
@@ -213,7 +215,7 @@ t.test("L17 L19: findGenesisError: a validator that would be a reserved account,
     return { ...base, validators: base.validators.map((each) => ({ ...each, ed25519PublicKey: key })) };
   };
   const flaws = [1_000n, 0n].map((least) =>
-    [BUILDER_BOND_ACCOUNT, ZERO_ACCOUNT, ISSUER].map((key) => findGenesisError(withKey(key, least))),
+    [BUILDER_BOND_ACCOUNT, ZERO_ACCOUNT, ISSUER].map((key) => findGenesisError(withKey(key, least), STATES)),
   );
   t.strictSame(flaws, [
     ["reservedAccount", "accountZero", undefined],

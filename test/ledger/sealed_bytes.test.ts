@@ -22,6 +22,7 @@ import {
 } from "../../types/sealing/envelope.ts";
 import { type KeyId, SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import { STATES } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, BOB, LedgerWorld, testGenesis, transfer } from "./ledger_world.ts";
 
@@ -103,7 +104,7 @@ t.test("L11: parse of a sealed transaction: each refusal has its code and says w
 t.test("L14: takesSealed: a chain without a sealing suite refuses envelopes at parsing", async (t) => {
   const given = testGenesis();
   const genesis = { ...given, parameters: { ...given.parameters, sealingSuite: 0 } };
-  const ledger = createLedger({ genesis, chainId: chainIdOf(genesis) });
+  const ledger = createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis) });
   const { bytes } = new LedgerWorld().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
   t.equal(ledger.takesSealed, false);
   t.match(ledger.parse(bytes), { ok: false, refusal: { code: "sealingOff", canRetry: false } });

@@ -9,6 +9,7 @@ import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/tra
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";
+import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import {
   ALICE,
@@ -193,7 +194,7 @@ t.test("L16: checkSealed: the fees that a sender promised already must be payabl
   const world = new LedgerWorld();
   const { transaction } = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], fee: 100 });
   const codeWith = (reserved: bigint): string => {
-    const result = world.ledger.checkSealed?.(transaction, reserved);
+    const result = world.ledger.check(transaction, reserved);
     return result === undefined ? "absent" : result.ok ? "ok" : result.refusal.code;
   };
   t.equal(codeWith(0n), "ok");
@@ -213,7 +214,7 @@ t.test("L12 L13: restore: a ledger with another index seed takes the same lane t
   const world = new LedgerWorld();
   world.run([], 10, [world.sealed({ sender: ALICE, content: [openCarol, transfer(CAROL, 70n)] })]);
   const twin = createLedgerWithLimits(
-    { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(7) },
+    { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(7), modules: statesWith(TEST_LIMITS) },
     TEST_LIMITS,
   );
   t.equal(twin.restore(world.ledger.snapshot()), true);

@@ -59,16 +59,19 @@ function simulate(
       isAllOrNone,
     })),
   };
-  return (world.ledger.simulate as NonNullable<Ledger["simulate"]>)(simulation);
+  return world.ledger.query("dryRun", simulation);
 }
 
 const allOrNone = (...payloads: readonly TransactionPayload[]) => ({ payloads, isAllOrNone: true });
 const each = (...payloads: readonly TransactionPayload[]) => ({ payloads, isAllOrNone: false });
 
-t.test("L22: simulate: is there exactly where builders are", async (t) => {
-  t.equal(new LedgerWorld().ledger.simulate, undefined);
-  t.type(bundleWorld().ledger.simulate, "function");
-  t.notOk("simulate" in createNullApplication({ chainId: bundleWorld().chainId }));
+t.test("L22: takesBids: true exactly where builders are; the null application's dry run is empty", async (t) => {
+  t.equal(new LedgerWorld().ledger.takesBids, false);
+  t.equal(bundleWorld().ledger.takesBids, true);
+  const application = createNullApplication({ chainId: bundleWorld().chainId });
+  t.equal(application.takesBids, false);
+  const groups = [{ transactions: [], isAllOrNone: true }];
+  t.same(application.query("dryRun", { height: Height.of(1), timeMs: TimestampMs.of(1), rules: 2, payee: ERIN, groups }), []);
 });
 
 t.test("L22: gain: fees of what is included, and what is paid to the payee; nothing of a group that fails", async (t) => {
@@ -244,7 +247,7 @@ for (const rules of [1, 2] as const) {
       const world = bundleWorld({ rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
       for (const plan of plans) {
         const before = copyOf(world.ledger);
-        const payee = world.ledger.builderOf?.(BOB)?.feeRecipient as AccountId;
+        const payee = world.ledger.query("builder", BOB)?.feeRecipient as AccountId;
         const groups = plan.groups.map((group, index) => ({
           payloads: group.map((transaction) => payloadOf(world, transaction)),
           isAllOrNone: plan.kinds[index] as boolean,

@@ -8,6 +8,7 @@ import type { StateSnapshot } from "../../types/application.ts";
 import { Height, type StateRoot } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { STATES } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { ALICE, account, BOB, FEE_ASSET, LedgerWorld, operation, testGenesis, transfer } from "./ledger_world.ts";
 
@@ -21,7 +22,7 @@ function busyWorld(holders: number): LedgerWorld {
   return world;
 }
 
-const fresh = (world: LedgerWorld): Ledger => createLedger({ genesis: world.genesis, chainId: world.chainId });
+const fresh = (world: LedgerWorld): Ledger => createLedger({ genesis: world.genesis, modules: STATES, chainId: world.chainId });
 
 t.test("L12: snapshot, two pages of accounts: restores root, height, records, proofs and pending expiries", async (t) => {
   const world = busyWorld(700);

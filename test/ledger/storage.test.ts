@@ -14,6 +14,7 @@ import { concatBytes } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { STATES } from "../support/modules.ts";
 import {
   ALICE,
   account,
@@ -239,9 +240,9 @@ t.test("L19 L24: a fee recipient or a proposer that closes its account: fees go 
   t.equal(funds(world, account("dave")), 0n, "whoever has the slot now gets nothing");
   t.equal(funds(world, FEE_ACCOUNT) - fees, 2n * FEE);
   t.equal(run(world, VALIDATOR_ACCOUNT, [close(BOB)]), TX.ok);
-  const bond = world.ledger.builderOf?.(BOB)?.bond;
+  const bond = world.ledger.query("builder", BOB)?.bond;
   world.run([], 10, [], builtBy(BOB, { value: 70n }));
-  t.equal(world.ledger.builderOf?.(BOB)?.bond, bond);
+  t.equal(world.ledger.query("builder", BOB)?.bond, bond);
   t.equal(world.ledger.root, world.model.root());
 });
 
@@ -271,7 +272,7 @@ t.test(
     const genesis = testGenesis({ ...DEPOSITS, builderBondMin: 1_000n, feeBurnPercent: 50, balances: [own] });
     const world = new LedgerWorld({ genesis, limits: LEDGER_LIMITS });
     world.run([world.payload(VALIDATOR_ACCOUNT, [register(VALIDATOR_ACCOUNT)])]);
-    const worth = (): bigint => funds(world, VALIDATOR_ACCOUNT) + (world.ledger.builderOf?.(VALIDATOR_ACCOUNT)?.bond ?? 0n);
+    const worth = (): bigint => funds(world, VALIDATOR_ACCOUNT) + (world.ledger.query("builder", VALIDATOR_ACCOUNT)?.bond ?? 0n);
     const before = worth();
     const opening = Array.from({ length: 1_000 }, (_, index) => open(account(`filler ${index}`)));
     const block = world.block({ payloads: [world.payload(VALIDATOR_ACCOUNT, opening)], built: builtBy(VALIDATOR_ACCOUNT) });
@@ -282,11 +283,11 @@ t.test(
 );
 
 t.test("L23: findGenesisError: a deposit that no balance could hold, and the account of deposits as an owner", async (t) => {
-  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, accountDeposit: 2n ** 64n })), "depositTooHigh");
-  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, assetDeposit: 2n ** 64n })), "depositTooHigh");
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, accountDeposit: 2n ** 64n }), STATES), "depositTooHigh");
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, assetDeposit: 2n ** 64n }), STATES), "depositTooHigh");
   const balances = [{ account: STORAGE_DEPOSIT_ACCOUNT, asset: FEE_ASSET, amount: 1n }];
-  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, balances })), "reservedAccount");
-  t.equal(findGenesisError(testGenesis({ balances })), undefined, "where none are taken it is an account like any other");
+  t.equal(findGenesisError(testGenesis({ ...DEPOSITS, balances }), STATES), "reservedAccount");
+  t.equal(findGenesisError(testGenesis({ balances }), STATES), undefined, "where none are taken it is an account like any other");
   const world = newWorld();
   t.equal(run(world, STORAGE_DEPOSIT_ACCOUNT, [transfer(BOB, 1n)]), TX.unknownSender);
 });

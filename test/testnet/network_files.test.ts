@@ -19,6 +19,7 @@ import type { ApplicationName } from "../../testnet/options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
+import { STATES } from "../support/modules.ts";
 
 const { suite: bls } = await loadBlsSuite();
 const sealing = await loadSealingSuite();
@@ -58,7 +59,7 @@ t.test("writeNetworkFiles: genesis reads back, validators prove their keys, acco
       issuer: { account: genesis.assets[0]?.issuer, seed: toHex(files.issuer.seed) },
       accounts: files.accounts.map(({ account, seed }) => ({ account, seed: toHex(seed) })),
     });
-    t.equal(createLedger({ genesis, chainId: chainIdOf(genesis) }).height, 0, "the ledger starts from it");
+    t.equal(createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis) }).height, 0, "the ledger starts from it");
   });
 });
 

@@ -20,6 +20,7 @@ import {
   transactionPayloadCodec,
 } from "../../types/transactions/transaction.ts";
 import { transactionSigningBytes } from "../../types/votes/signing.ts";
+import { STATES } from "../support/modules.ts";
 
 const CHAIN_ID = "5a".repeat(32) as ChainId;
 
@@ -88,7 +89,7 @@ t.test("createTransferSource: what it makes, the ledger admits and executes with
     balances: accounts.map(({ account }) => ({ account, asset: FEE_ASSET, amount: PREFUNDED_AMOUNT })),
   };
   const chainId = chainIdOf(genesis);
-  const ledger = createLedger({ genesis, chainId });
+  const ledger = createLedger({ genesis, modules: STATES, chainId });
   const source = createTransferSource({ chainId, accounts, lanes: 2, operationsPerTransaction: 3 });
   // As many per sender as may be unfinished at once, in one block, and then some more.
   for (const height of [1, 2]) {

@@ -5,6 +5,7 @@ import type { Shape } from "../schema/index.ts";
 import { encodeUtf8 } from "../schema/utf8.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
+import type { LegacyPlacement } from "./legacy.ts";
 import { ERROR_CODE_FIRST, TABLE_DEPTH_DEFAULT } from "./limits.ts";
 
 export { DeclarationError } from "./declaration_check.ts";
@@ -46,7 +47,7 @@ export interface ModuleDeclaration {
   readonly errors?: Named<string>;
   readonly queries?: Named<QueryDeclaration>;
   /** Only for modules that are older than the module tree: the root fields and operation kinds that they keep. */
-  readonly legacy?: object;
+  readonly legacy?: LegacyPlacement;
 }
 
 export interface TableApi<T extends TableDeclaration = TableDeclaration> {
@@ -94,7 +95,7 @@ export interface ModuleApi {
   readonly events: Named<Layout>;
   readonly errors: Named<ErrorApi>;
   readonly queries: Named<QueryApi>;
-  readonly legacy: object | undefined;
+  readonly legacy: LegacyPlacement | undefined;
   /** What validators must agree on, for the declaration's hash. Queries and the wording of errors are not part of it. */
   readonly bytes: Uint8Array;
 }
@@ -111,7 +112,7 @@ export interface ApiOf<D extends ModuleDeclaration> {
   readonly events: Layouts<SectionOf<D, "events">>;
   readonly errors: { readonly [K in keyof SectionOf<D, "errors">]: ErrorApi };
   readonly queries: QueryApis<SectionOf<D, "queries">>;
-  readonly legacy: D extends { readonly legacy: infer L extends object } ? L : undefined;
+  readonly legacy: D extends { readonly legacy: infer L extends LegacyPlacement } ? L : undefined;
   readonly bytes: Uint8Array;
 }
 

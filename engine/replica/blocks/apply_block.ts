@@ -129,7 +129,7 @@ function applyToEpochs(
   const answers = transactions.flatMap(({ seatAnswer }) => seatAnswer ?? []);
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
-  const { verdicts, seated } = epochs.apply({ header, answers, members: application.members?.all ?? [] });
+  const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
     news: {
@@ -168,7 +168,7 @@ function builtOf(
   const { builder, value, share } = bid;
   // L19: keys are rotated and lost, so the owner is paid.
   const { member } = validatorIndexOf(proposer);
-  const payee = application.members?.all.find(({ id }) => id === member)?.owner ?? member;
+  const payee = application.query("candidates").all.find(({ id }) => id === member)?.owner ?? member;
   return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
 }
 

@@ -60,8 +60,8 @@ export interface ExecutableFinalBlock {
 
 /** What the replica itself derives from the chain, for snapshots. */
 function derivedPartOf({ keygen, epochs, application }: ExecutionParts): Uint8Array {
-  const { members } = application;
-  if (epochs !== undefined && members?.epochDigest !== undefined) return encodeEpochPart(epochs, members);
+  const candidates = application.query("candidates");
+  if (epochs !== undefined && candidates.epochDigest !== undefined) return encodeEpochPart(epochs, candidates);
   return keygen?.encode() ?? NO_KEYGEN;
 }
 

@@ -163,9 +163,9 @@ function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
     }
   }
   leavePools(context, transactions);
-  if (sealing === undefined || application.checkSealed === undefined) return finalized;
+  if (sealing === undefined) return finalized;
   const height = Height.next(next.header.height);
-  sealing.listed.advance({ height, transactions, checkPayable: application.checkSealed });
+  sealing.listed.advance({ height, transactions, checkPayable: (transaction, promised) => application.check(transaction, promised) });
   return finalized;
 }
 

@@ -17,12 +17,12 @@ const FOREIGN_MESSAGE: Refusal = {
 
 /** `keygen` undefined: a chain without sealed transactions, whose application sees all bytes. */
 export function createParser(options: {
-  readonly application: Pick<Application, "parse" | "members" | "chainId">;
+  readonly application: Pick<Application, "parse" | "query" | "chainId">;
   readonly keygen: Pick<Keygen, "signatureCheckOf"> | undefined;
 }): ParseTransaction {
   const { application, keygen } = options;
   const { chainId } = application;
-  const hasMembers = application.members !== undefined;
+  const hasMembers = application.query("candidates").fromHeight !== undefined;
   return (bytes) => {
     const kind = bytes[0];
     if (hasMembers && kind === TRANSACTION_KINDS.seatAnswer) return parseReadinessProof(bytes, chainId);

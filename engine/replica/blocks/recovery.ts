@@ -124,8 +124,8 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
 }
 
 function restoreDerived({ application, sealing, epochs }: RecoveryOptions, snapshot: ReplicaSnapshot): boolean {
-  if (epochs !== undefined && application.members?.epochDigest !== undefined)
-    return restoreEpochPart(snapshot, epochs, application.members);
+  const candidates = application.query("candidates");
+  if (epochs !== undefined && candidates.epochDigest !== undefined) return restoreEpochPart(snapshot, epochs, candidates);
   return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
 }
 

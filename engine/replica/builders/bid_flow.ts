@@ -101,7 +101,7 @@ function isSoonLeader(context: Context, self: ValidatorIndex): boolean {
 
 /** As far as our own state knows; B2 is judged again when the block is built. */
 function isAffordable({ application }: Context, bid: Bid): boolean {
-  const known = application.builderOf?.(bid.builder);
+  const known = application.query("builder", bid.builder);
   return known?.isActiveAt(bid.height) === true && promiseOf(bid) <= known.bond;
 }
 

@@ -18,11 +18,11 @@ const PROMISED_MAX = 1n << 127n;
 /** What places in the open pool cost. Fee classes are powers of two of what the chain takes. */
 export function openPoolFees(application: Application, sealedPool: () => SealedPool | undefined): PoolFees {
   return {
-    feeOf: (transaction) => application.feesOf?.(transaction).fee ?? 0n,
-    offerOf: (transaction) => application.feesOf?.(transaction).offered ?? 0n,
+    feeOf: (transaction) => application.query("fees", transaction).fee,
+    offerOf: (transaction) => application.query("fees", transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
-      const fee = application.feesOf?.(transaction).fee ?? 0n;
+      const fee = application.query("fees", transaction).fee;
       const multiple = fee > 1n ? promised / fee : promised;
       // Most promise just what is taken.
       if (multiple <= 1n) return Number(multiple);
@@ -101,7 +101,7 @@ export function createPurses(
     let sum = spent.get(sender) ?? 0n;
     const waiting = ahead.get(sender);
     if (waiting === undefined) return sum;
-    for (const each of waiting) sum += (application.feesOf?.(each).fee ?? 0n) + (application.spendingOf?.(each) ?? 0n);
+    for (const each of waiting) sum += application.query("fees", each).fee + application.query("spending", each);
     if (sum > PROMISED_MAX) sum = PROMISED_MAX;
     spent.set(sender, sum);
     ahead.delete(sender);

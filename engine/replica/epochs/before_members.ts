@@ -3,7 +3,7 @@
 
 import { type Application, type ParsedTransaction, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
 
-type Chain = Pick<Application, "members">;
+type Chain = Pick<Application, "query">;
 
 export const MEMBERS_NOT_YET: Refusal = {
   code: "membersNotYet",
@@ -12,7 +12,7 @@ export const MEMBERS_NOT_YET: Refusal = {
 };
 
 /** Is this a height of a chain that gets its members later? */
-export const isBeforeMembers = ({ members }: Chain, height: number): boolean => members !== undefined && height < members.fromHeight;
+export const isBeforeMembers = (chain: Chain, height: number): boolean => height < (chain.query("candidates").fromHeight ?? 0);
 
 /** Is one of them of a kind that comes with members, at a height before those? */
 export function isAnyTooEarly(chain: Chain, transactions: readonly (ParsedTransaction | undefined)[], height: number): boolean {

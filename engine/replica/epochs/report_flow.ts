@@ -91,7 +91,9 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
   for (const [hash, waiting] of answers) if (waiting.report !== undefined && !application.check(waiting).ok) answers.delete(hash);
   for (const accusation of reports.found.values()) send(context, accusation);
   reports.found.clear();
-  const member = application.members?.all.find(({ keys, absentMs }) => absentMs > 0 && keys.ed25519PublicKey === own?.ed25519PublicKey);
+  const member = application
+    .query("candidates")
+    .all.find(({ keys, absentMs }) => absentMs > 0 && keys.ed25519PublicKey === own?.ed25519PublicKey);
   if (member === undefined || member.isSeated || !isInStep || context.consensus.status.hasStoppedSigning) return;
   if (member.store === ANY_STORE || member.store === own?.store) send(context, { type: "back", absentMs: member.absentMs });
 }

@@ -2,7 +2,7 @@
  *  are named by the state itself, so whoever has a state root can check them. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import type { EpochDigests, MembersTable } from "../../../types/application.ts";
+import type { CandidateTable, EpochDigests } from "../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { ReplicaSnapshot } from "../interface.ts";
@@ -11,7 +11,7 @@ import { epochStateCodec } from "./epoch_state.ts";
 
 const LENGTH_BYTES = 4;
 
-export function encodeEpochPart(machine: EpochMachine, members: MembersTable): Uint8Array {
+export function encodeEpochPart(machine: EpochMachine, members: CandidateTable): Uint8Array {
   const state = machine.encode();
   const length = new Uint8Array(LENGTH_BYTES);
   new DataView(length.buffer).setUint32(0, state.length, true);
@@ -41,7 +41,7 @@ export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): Valida
 export function restoreEpochPart(
   { keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">,
   machine: EpochMachine,
-  members: MembersTable,
+  members: CandidateTable,
 ): boolean {
   // A snapshot of before there were members.
   if (members.epochDigest === undefined) return bytes.length === 0;

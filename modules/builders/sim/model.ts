@@ -1,6 +1,7 @@
 /** Builders in the ledger model: registration, bonds and payments, written from rules L17 to L20 and L26. Like the rest of the model it
  *  collects all conditions that fail. Shares only result codes with the implementation. */
 
+import type { LedgerLimits } from "../../../ledger/limits.ts";
 import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { isFunded, type ModelAccount } from "../../../simulator/workload/ledger_model_records.ts";
@@ -9,6 +10,7 @@ import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "..
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { BUILDER_BOND_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
+import { BUILDERS_MAX } from "../api.ts";
 
 const RANGE = 2n ** 128n;
 const ZERO = "0".repeat(64);
@@ -141,7 +143,9 @@ export class BuildersModel implements ModuleModel {
     if ((asset === 0 && index !== 0) || (asset !== 0 && index === 0)) failing.push(OP.endpointIncomplete);
     if ((known?.bond ?? 0n) + amount < this.#bondMin) failing.push(OP.bondTooLow);
     const registered = this.slots.filter((each) => each !== undefined).length;
-    if (known === undefined && registered >= this.#model.limits.buildersMax) failing.push(OP.builderTableFull);
+    // Tests that fill the table add a lower limit to the ledger's.
+    const { buildersMax = BUILDERS_MAX }: LedgerLimits & { readonly buildersMax?: number } = this.#model.limits;
+    if (known === undefined && registered >= buildersMax) failing.push(OP.builderTableFull);
     if (failing.length > 0) return failing;
     const free = this.slots.indexOf(undefined);
     const slot = known !== undefined ? this.slots.indexOf(known) : free >= 0 ? free : this.slots.length;

@@ -4,17 +4,20 @@
 import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
-import { ACCOUNT, BUILDER, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
+import type { BlockContext, FeeHandler, OperationHandler } from "../../../ledger/modules/hooks.ts";
+import { ACCOUNT, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import { amountAt } from "../../../ledger/transactions/transaction_cost.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
+import type { BuilderChange, ExecutableBlock } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
-import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { BUILDER, type BuilderStore } from "./builder_store.ts";
 
 interface Owing {
   readonly built: BuiltBlock;
@@ -24,7 +27,17 @@ interface Owing {
   readonly paid: bigint;
 }
 
-export class BuilderExecutor {
+interface BuilderExecutorOptions {
+  readonly state: LedgerState;
+  readonly builders: BuilderStore;
+  readonly buildersMax: number;
+  readonly reader: TransactionReader;
+  readonly parameters: ChainParameters;
+}
+
+export class BuilderExecutor implements OperationHandler, FeeHandler {
+  readonly #builders: BuilderStore;
+  readonly #buildersMax: number;
   readonly #state: LedgerState;
   readonly #words: Uint32Array;
   readonly #feeAsset: number;
@@ -40,7 +53,9 @@ export class BuilderExecutor {
   /** L26: of the built block that is executed. */
   #owing: Owing | undefined;
 
-  constructor(state: LedgerState, reader: TransactionReader, parameters: ChainParameters) {
+  constructor({ state, builders, buildersMax, reader, parameters }: BuilderExecutorOptions) {
+    this.#builders = builders;
+    this.#buildersMax = buildersMax;
     this.#state = state;
     this.#words = reader.words;
     this.#feeAsset = parameters.feeAsset;
@@ -50,16 +65,18 @@ export class BuilderExecutor {
     assert(!takesBuilders || this.#bondSlot !== 0, "the bond account is open since genesis");
   }
 
-  /** Slot of the account that is nobody's to send from; 0: there is none. */
-  get bondSlot(): number {
-    return this.#bondSlot;
+  /** Call before anything of a block or a dry run is executed. */
+  setContext({ height }: BlockContext): void {
+    this.#height = height;
+    this.#builders.beginBlock();
   }
 
-  /** Call before anything of a block or a simulation runs. */
-  beginBlock({ height, rules }: { readonly height: number; readonly rules: ProtocolRules }, chain: { readonly hasMembers: boolean }): void {
-    this.#height = height;
-    this.#mayLackPayee = rules > 1 || chain.hasMembers;
-    this.#state.builders.beginBlock();
+  changes(): readonly BuilderChange[] {
+    return this.#builders.changes(readAmount(this.#bondMin, 0));
+  }
+
+  spendingOf(view: DataView, at: number): bigint {
+    return view.getUint8(at) === OPERATION_KINDS.builderRegister ? amountAt(view, at) : 0n;
   }
 
   /** Executes the operation at this word of the reader; its kind is one of the three and its flags are good. */
@@ -73,9 +90,9 @@ export class BuilderExecutor {
 
   /** L19, L20: pays the proposer and counts a failure, before anything of the block runs. Returns the key of the account that takes the fees of
    *  bundle and tail if it is open. */
-  settle(built: BuiltBlock): Uint32Array {
-    const { builders } = this.#state;
-    assert(this.#bondSlot !== 0, "L19: only a chain that takes builders has built blocks");
+  beginBuilt(built: BuiltBlock, { rules, epoch }: ExecutableBlock): Uint32Array {
+    this.#mayLackPayee = rules > 1 || epoch !== undefined;
+    const builders = this.#builders;
     const slot = builders.find(idWords(built.builder));
     assert(slot !== 0, "L19: who built a block is registered until all its blocks are executed");
     const recipient = new Uint32Array(ACCOUNT.keyWords);
@@ -92,7 +109,7 @@ export class BuilderExecutor {
   }
 
   /** L26: pays the proposer its share of that. Returns what it was paid in all. */
-  settleShare(): bigint {
+  endBuilt(): bigint {
     const owing = this.#owing;
     assert(owing !== undefined, "L26: a share is settled once, in a built block");
     this.#owing = undefined;
@@ -105,7 +122,8 @@ export class BuilderExecutor {
 
   /** From the bond to the proposer. What finds no room there, or no account, stays in the bond. Returns what moved. */
   #pay({ builder, proposer }: BuiltBlock, value: bigint): bigint {
-    const { accounts, builders } = this.#state;
+    const { accounts } = this.#state;
+    const builders = this.#builders;
     const slot = builders.find(idWords(builder));
     const payee = accounts.find(accountKey(proposer, this.#feeAsset));
     writeAmount(this.#amount, 0, value);
@@ -129,7 +147,8 @@ export class BuilderExecutor {
     const amount = at + OPERATION.amount;
     if ((words[at + OPERATION.reference] as number) !== 0 || words[at + OPERATION.reference + 1] !== 0) return CODES.reservedField;
     if (this.#isZeroId(at + OPERATION.account)) return CODES.accountZero;
-    const { accounts, builders, limits } = this.#state;
+    const { accounts } = this.#state;
+    const builders = this.#builders;
     const payer = this.#sender();
     if (!accounts.hasFunds(payer, words, amount)) return CODES.insufficientFunds;
     if (!accounts.canDebit(payer, words, amount)) return CODES.debitsOverflow;
@@ -139,7 +158,7 @@ export class BuilderExecutor {
     if ((ipv4 === 0) !== (port === 0)) return CODES.endpointIncomplete;
     const found = builders.find(this.#key);
     if (this.#isBelowMin(found, amount)) return CODES.bondTooLow;
-    if (found === 0 && builders.count >= limits.buildersMax) return CODES.builderTableFull;
+    if (found === 0 && builders.count >= this.#buildersMax) return CODES.builderTableFull;
     const slot = found === 0 ? builders.add(this.#key) : found;
     builders.setTerms(slot, { words, recipientAt: at + OPERATION.account, ipv4, port });
     builders.addBond(slot, words, amount);
@@ -149,7 +168,7 @@ export class BuilderExecutor {
   }
 
   #unbond(): number {
-    const { builders } = this.#state;
+    const builders = this.#builders;
     this.#sender();
     const slot = builders.find(this.#key);
     if (slot === 0) return CODES.builderNotFound;
@@ -159,7 +178,8 @@ export class BuilderExecutor {
   }
 
   #withdraw(): number {
-    const { accounts, builders } = this.#state;
+    const { accounts } = this.#state;
+    const builders = this.#builders;
     const payee = this.#sender();
     const slot = builders.find(this.#key);
     if (slot === 0) return CODES.builderNotFound;
@@ -190,7 +210,7 @@ export class BuilderExecutor {
   #isBelowMin(slot: number, amount: number): boolean {
     const bond = this.#amount;
     bond.fill(0);
-    if (slot !== 0) copyWords(bond, 0, this.#state.builders.table.words(slot), recordOffset(slot) + BUILDER.bond, AMOUNT_WORDS);
+    if (slot !== 0) copyWords(bond, 0, this.#builders.table.words(slot), recordOffset(slot) + BUILDER.bond, AMOUNT_WORDS);
     const carry = addAmount(bond, 0, this.#words, amount);
     assert(carry === 0, "L17: a bond is no more than what lies in the bond account");
     return compareAmounts(bond, 0, this.#bondMin, 0) < 0;

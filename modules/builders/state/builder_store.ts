@@ -2,10 +2,9 @@
  *  may build when and who failed lately (L18, L20), and which builders a block changed (L18). Moves no money: bonds lie in BUILDER_BOND_ACCOUNT, and here stands whose they are. */
 
 import { addAmount, copyWords, readAmount, readInteger, subtractAmount, writeInteger } from "../../../ledger/bank/amounts.ts";
-import { TABLE_DEPTHS } from "../../../ledger/limits.ts";
 import type { HashBatch } from "../../../ledger/tables/hash_batch.ts";
 import { RecordIndex } from "../../../ledger/tables/record_index.ts";
-import { BUILDER, ID_WORDS, idText, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
+import { ID_WORDS, idText, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { BuilderChange } from "../../../types/application.ts";
@@ -13,6 +12,21 @@ import { assert } from "../../../types/assert.ts";
 import type { Builder } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, ZERO_HASH } from "../../../types/ids.ts";
 import { BUILDER_BOX_HEIGHTS, BUILDER_FAILURES_HEIGHTS, BUILDER_FAILURES_MAX } from "../../../types/limits.ts";
+import { FIELD_DEPTHS } from "../../../types/modules/legacy.ts";
+
+/** The record's layout in words. Key: account id. `ipv4` and `port` are 0 without an endpoint. `failures` holds the heights of the two latest
+ *  failures since the last suspension, oldest first, 0 for none. The builder is suspended up to and including `boxedUntil` (L20). */
+export const BUILDER = {
+  account: 0,
+  recipient: 8,
+  bond: 16,
+  ipv4: 20,
+  port: 21,
+  unbondingHeight: 22,
+  failures: 24,
+  boxedUntil: 28,
+  keyWords: 8,
+} as const;
 
 const ACTION_APPENDED = 1;
 const ACTION_INDEXED = 2;
@@ -35,7 +49,7 @@ export class BuilderStore implements Undoable {
   #count = 0;
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
-    this.table = new RecordTable({ depth: TABLE_DEPTHS.builders, batch: options.batch, keepsBefore: false });
+    this.table = new RecordTable({ depth: FIELD_DEPTHS.builders[0], batch: options.batch, keepsBefore: false });
     this.#index = new RecordIndex({ table: this.table, keyWords: BUILDER.keyWords, seed: options.seed });
     this.#undo = options.undo;
   }
@@ -135,6 +149,16 @@ export class BuilderStore implements Undoable {
     return [...before]
       .sort(([left], [right]) => (left < right ? -1 : 1))
       .map(([account, record]) => ({ account, before: record === undefined ? undefined : describeRecord(record, bondMin) }));
+  }
+
+  /** On a successor chain, a suspension lasts for the heights that were left of it, an unbonding starts again, and failures are forgotten. */
+  rebaseHeights(lastHeight: number): void {
+    for (let slot = 1; slot < this.table.count; slot++) {
+      const [words, at] = [this.table.prepare(slot), recordOffset(slot)];
+      writeInteger(words, at + BUILDER.unbondingHeight, Math.min(1, readInteger(words, at + BUILDER.unbondingHeight)));
+      writeInteger(words, at + BUILDER.boxedUntil, Math.max(0, readInteger(words, at + BUILDER.boxedUntil) - lastHeight));
+      words.fill(0, at + BUILDER.failures, at + BUILDER.boxedUntil);
+    }
   }
 
   undo(action: number, slot: number): void {

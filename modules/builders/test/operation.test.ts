@@ -45,7 +45,7 @@ function createWorld(
     },
     async account(query) {
       const answer = await plain.account(query);
-      const builder = change.tellsBuilders === false ? undefined : (ledger.builderOf?.(query.account) ?? "none");
+      const builder = change.tellsBuilders === false ? undefined : (ledger.query("builder", query.account) ?? "none");
       const reported = builder === undefined || builder === "none" ? builder : { ...builder, unbondingHeight: builder.unbondingHeight };
       return answer.ok ? { ok: true, value: { ...answer.value, builder: reported, ...change.record } } : answer;
     },
@@ -78,7 +78,7 @@ function createWorld(
         ledger.execute({ height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000 + height), transactions: [], opened: [] });
       }
     },
-    builderOf: (account) => ledger.builderOf?.(account.id),
+    builderOf: (account) => ledger.query("builder", account.id),
   };
 }
 

@@ -5,7 +5,7 @@ import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../ledg
 import { describeFailure } from "../../../node/cli/node_option.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
-import { MARKET_CODE_DESCRIPTIONS } from "../state/market_codes.ts";
+import { MARKET_CODE_DESCRIPTIONS } from "../codes.ts";
 
 /** Explains the minimum order value. */
 export function leastOrderIn({ market, quote, tickValue, orderValueMin }: ListedMarket): string {

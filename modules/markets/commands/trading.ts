@@ -29,7 +29,7 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf, integerOf, printResult } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type SubaccountId } from "../../../types/markets/markets.ts";
-import { PRICE_MAX } from "../state/market_limits.ts";
+import { PRICE_MAX } from "../limits.ts";
 import {
   adviceOn,
   describeBook,

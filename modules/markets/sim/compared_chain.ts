@@ -1,13 +1,14 @@
 /** The chain on which the ledger's markets are compared with their model: who takes part, and what they do before anybody trades. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { LEDGER_LIMITS, type LedgerLimits } from "../../../ledger/limits.ts";
+import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
+import { MARKET_LIMITS } from "../limits.ts";
 
 const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 export const VENUE = personOf("venue");
@@ -35,9 +36,11 @@ export function marketFiguresOf(venue: AccountId): MarketParameters {
   };
 }
 
+export const FULL_LIMITS = { ...LEDGER_LIMITS, markets: MARKET_LIMITS };
+
 /** So low that random traders reach all of them. */
-export const NARROW_LIMITS: LedgerLimits = {
-  ...LEDGER_LIMITS,
+export const NARROW_LIMITS: typeof FULL_LIMITS = {
+  ...FULL_LIMITS,
   markets: {
     ...{ assetsMax: 3, marketsMax: 3, subaccountsMax: 17, holdingsMax: 48 },
     ...{ ordersMax: 60, ordersCrowded: 45, subaccountOrdersMax: 12, subaccountAgentsMax: 1, undoableCancelsMax: 6, looksMax: 8 },

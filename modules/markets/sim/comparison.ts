@@ -3,7 +3,6 @@
 
 import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
-import { LEDGER_LIMITS, type LedgerLimits } from "../../../ledger/limits.ts";
 import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
@@ -20,8 +19,19 @@ import type { Side } from "../../../types/markets/markets.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation, TransactionPayload } from "../../../types/transactions/transaction.ts";
+import { marketsOf, marketsWithLimits } from "../state/index.ts";
 import { findMarketsError } from "./checks.ts";
-import { ASSETS, beginningOfTrade, comparedGenesis, ISSUER, NARROW_LIMITS, PROPOSER, TRADERS, VENUE } from "./compared_chain.ts";
+import {
+  ASSETS,
+  beginningOfTrade,
+  comparedGenesis,
+  FULL_LIMITS,
+  ISSUER,
+  NARROW_LIMITS,
+  PROPOSER,
+  TRADERS,
+  VENUE,
+} from "./compared_chain.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelOrder } from "./model_records.ts";
 import { marketsModelOf } from "./module_model.ts";
@@ -76,7 +86,8 @@ const KEY_ID = "5a".repeat(32) as KeyId;
 
 class ComparedRun {
   readonly #genesis: Genesis;
-  readonly #limits: LedgerLimits;
+  readonly #modules: readonly SimulatedModule[];
+  readonly #limits: typeof FULL_LIMITS;
   readonly #chainId: ChainId;
   readonly #model: LedgerModel;
   readonly #markets: MarketsModel;
@@ -93,9 +104,10 @@ class ComparedRun {
   difference: string | undefined;
 
   constructor(seed: number, modules: readonly SimulatedModule[]) {
+    this.#modules = modules;
     this.#genesis = comparedGenesis({ hasDeposits: seed % 2 === 1 });
     this.#chainId = chainIdOf(this.#genesis);
-    this.#limits = seed % 3 === 0 ? NARROW_LIMITS : LEDGER_LIMITS;
+    this.#limits = seed % 3 === 0 ? NARROW_LIMITS : FULL_LIMITS;
     this.#model = new LedgerModel({ genesis: this.#genesis, chainId: this.#chainId, limits: this.#limits, modules });
     this.#markets = marketsModelOf(this.#model);
     this.#stream = createStream(seed, "markets");
@@ -175,7 +187,7 @@ class ComparedRun {
   #simulate({ height, timeMs, rules, transactions, opened }: ExecutableBlock): void {
     const open = transactions.slice(opened.length);
     const groups = [true, false].map((isAllOrNone) => ({ transactions: open, isAllOrNone }));
-    if (open.length > 0) this.#ledger.simulate?.({ height, timeMs, rules, payee: PROPOSER, groups });
+    if (open.length > 0) this.#ledger.query("dryRun", { height, timeMs, rules, payee: PROPOSER, groups });
   }
 
   /** Goes on with another ledger, in the state of this one. */
@@ -186,7 +198,9 @@ class ComparedRun {
   }
 
   #createLedger(indexSeed?: Uint8Array): Ledger {
-    return createLedgerWithLimits({ genesis: this.#genesis, chainId: this.#chainId, indexSeed }, this.#limits);
+    const bounded = marketsWithLimits(this.#limits.markets);
+    const modules = this.#modules.map(({ state }) => (state.api === bounded.api ? bounded : state));
+    return createLedgerWithLimits({ genesis: this.#genesis, chainId: this.#chainId, modules, indexSeed }, this.#limits);
   }
 
   #compare({ lane = [], groups = [], payloads }: Plan, result: ExecutionResult, block: ExecutableBlock): void {
@@ -227,7 +241,7 @@ class ComparedRun {
       const own = this.#markets.orders.all().filter((order) => order.market === market);
       const sideOf = (wanted: Side): readonly ModelOrder[] => own.filter(({ side }) => side === wanted);
       const expected = JSON.stringify({ market, bids: levelsOf(sideOf("buy"), -1), asks: levelsOf(sideOf("sell"), 1) });
-      const got = JSON.stringify(this.#ledger.markets?.book({ market, depth: 1_000 }));
+      const got = JSON.stringify(marketsOf(this.#ledger)?.book({ market, depth: 1_000 }));
       if (got !== expected) return `the book is ${got}; the model has ${expected}`;
     }
     return undefined;

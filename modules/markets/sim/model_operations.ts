@@ -4,7 +4,7 @@
 import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import { MARKET_CODES as CODES } from "../state/market_codes.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
 import { ModelOrderOperations } from "./model_orders.ts";

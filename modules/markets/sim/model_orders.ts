@@ -1,7 +1,7 @@
 /** Orders and quotes in the model: placing, cancelling, silence (X14 to X18), for the sender's own subaccounts or for the one that it serves (X10). */
 
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
-import { MARKET_CODES as CODES } from "../state/market_codes.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
 import type { ModelFields } from "./model_fields.ts";
 import { assetPaid } from "./model_money.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";

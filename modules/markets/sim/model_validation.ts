@@ -1,6 +1,6 @@
 /** What judging an operation on markets begins with: conditions are collected, all that fail. */
 
-import { MARKET_CODES as CODES } from "../state/market_codes.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelFields } from "./model_fields.ts";
 import type { ModelMarket, ModelSubaccount } from "./model_records.ts";

@@ -1,5 +1,6 @@
 /** Connects the markets' model to the ledger model: block hooks, operations, events, the root, and access to accounts. */
 
+import type { LedgerLimits } from "../../../ledger/limits.ts";
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { isFunded, type Parties } from "../../../simulator/workload/ledger_model_records.ts";
 import type { RootParts } from "../../../simulator/workload/ledger_model_root.ts";
@@ -8,6 +9,7 @@ import { assert } from "../../../types/assert.ts";
 import { encodeMarketEvent } from "../../../types/markets/market_event.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import { findMarketsError } from "./checks.ts";
 import { MarketsModel } from "./model.ts";
 import { ModelMarketOperations } from "./model_operations.ts";
@@ -22,7 +24,9 @@ export class MarketsModuleModel implements ModuleModel {
   readonly #storage: ModelContext["storage"];
 
   constructor(parameters: MarketParameters, context: ModelContext) {
-    this.model = new MarketsModel({ parameters, limits: context.limits.markets }, context.onUndo);
+    // Tests that fill the tables add lower limits of the markets to the ledger's.
+    const { markets: limits = MARKET_LIMITS }: LedgerLimits & { readonly markets?: MarketLimits } = context.limits;
+    this.model = new MarketsModel({ parameters, limits }, context.onUndo);
     this.#operations = new ModelMarketOperations(this.model, ledgerFor(context));
     this.#storage = context.storage;
   }

@@ -14,11 +14,11 @@ import type { ChainParameters } from "../../../types/genesis.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
+import { GRAINS_MAX } from "../limits.ts";
 import { writeGrains } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";
-import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
-import { GRAINS_MAX } from "./market_limits.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { MarketParty } from "./party.ts";
 
@@ -54,7 +54,7 @@ export class AccountExecutor {
     this.#party = options.party;
     this.#feeAsset = feeAsset;
     this.#isDeposit = accountDeposit > 0n;
-    writeAmount(this.#cost, 0, options.state.costsOf(options.parameters).subaccount);
+    writeAmount(this.#cost, 0, options.state.subaccountCost(options.parameters));
   }
 
   beginBlock({ timeMs }: MarketBlockContext): void {

@@ -20,6 +20,7 @@ import {
 } from "../../../types/markets/market_proof.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
 
 export interface FrozenMarkets {
   readonly height: Height;
@@ -33,11 +34,8 @@ export interface FrozenMarkets {
   proveOrder(name: SubaccountId & { readonly id: number }): OrderProof | undefined;
 }
 
-/** Call between blocks, when the state's tree is up to date. Undefined: the chain has no markets. */
-export function freezeMarkets(state: LedgerState): FrozenMarkets | undefined {
-  const { markets, fields, meta } = state;
-  if (markets === undefined) return undefined;
-  const hashPair: HashPair = (left, right) => state.hashPair(left, right);
+/** Call between blocks, when the state's tree is up to date. */
+export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: MarketsState): FrozenMarkets {
   const subaccounts = markets.subaccounts.table.freeze();
   const holdings = markets.holdings.records.table.freeze();
   const orders = markets.orders.records.table.freeze();
@@ -52,7 +50,7 @@ export function freezeMarkets(state: LedgerState): FrozenMarkets | undefined {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(owner));
     key[SUBACCOUNT.number] = number;
-    const slot = markets?.subaccounts.find(key) ?? 0;
+    const slot = markets.subaccounts.find(key);
     if (slot === 0 || slot >= subaccounts.count) return 0;
     const record = subaccounts.record(slot);
     const isSame = key.every((word, at) => record[at] === word);

@@ -4,10 +4,19 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
+import { GRAINS_MAX } from "../limits.ts";
 import { PPM } from "./integers.ts";
-import { GRAINS_MAX } from "./market_limits.ts";
 
-export type MarketsError = "marketsFee" | "marketsOrderMin" | "marketsBand" | "marketsFeeLevels";
+/** By error, what the author of the parameters should change. */
+export const MARKETS_GENESIS_ADVICE = {
+  marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
+  marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
+  marketsBand: 'set "markets.bandPpm" between 1 and 999999',
+  marketsFeeLevels:
+    'let "markets.feeLevels" begin at 0 units and ascend, with rates between 0 and 100 % for takers, none of them below what a maker gets',
+} as const;
+
+export type MarketsError = keyof typeof MARKETS_GENESIS_ADVICE;
 
 /** As for deposits: no number of subaccounts outgrows an account's 128 bits. */
 const SUBACCOUNT_FEE_MAX = 2n ** 64n - 1n;

@@ -4,8 +4,8 @@
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import { MARKET_DEPTHS } from "../limits.ts";
 import { HOLDING, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
-import { MARKET_DEPTHS } from "./market_limits.ts";
 
 export class HoldingStore {
   readonly records: RecordStore;

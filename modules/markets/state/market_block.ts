@@ -2,19 +2,16 @@
  *  all that changed, and what ended is freed. The book is rebuilt from the records on restore, so it is never part of the state. */
 
 import { ExpiryQueue } from "../../../ledger/bank/expiry_queue.ts";
+import type { BlockContext } from "../../../ledger/modules/hooks.ts";
 import { NodeList } from "../../../ledger/tables/hash_batch.ts";
-import { receiptPairs, rootOfPairs } from "../../../ledger/tables/merkle_list.ts";
-import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
-import { RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
+import { POOLED, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../ledger/tables/record_table.ts";
-import type { BlockEvents, TransactionReceipt } from "../../../types/application.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../../types/markets/market_proof.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { checkMarkets } from "./market_checks.ts";
-import { MARKET, ORDER, POOLED, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { MARKET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
@@ -22,10 +19,7 @@ import { MarketTrading, type MarketWork } from "./trading.ts";
 /** Where a word of a record stands in what a table keeps of it, counted from the record's place there. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 
-export interface MarketBlockContext {
-  readonly height: number;
-  readonly timeMs: number;
-}
+export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
 interface Work extends MarketWork {
   /** Opened in this block, or in another state than before it. */
@@ -35,7 +29,6 @@ interface Work extends MarketWork {
 export class MarketBlock {
   readonly book: OrderBook;
   readonly #state: MarketsState;
-  readonly #hasher: PairHasher;
   readonly #log: EventLog;
   readonly #trading: MarketTrading;
   /** Orders by their time, and subaccounts by the height of their silence. Times here may be earlier than the records': those count. */
@@ -45,10 +38,9 @@ export class MarketBlock {
   readonly #work: Work[] = [];
   #place: MarketBlockContext = { height: 0, timeMs: 0 };
 
-  constructor(state: MarketsState, hasher: PairHasher) {
+  constructor(state: MarketsState) {
     this.book = state.book;
     this.#state = state;
-    this.#hasher = hasher;
     this.#log = new EventLog(state.orders.records.table);
     this.#trading = new MarketTrading(state, { book: this.book, log: this.#log });
     this.#rebuild();
@@ -99,9 +91,9 @@ export class MarketBlock {
     return count;
   }
 
-  /** After the last transaction. `receipts`: of all that ran, in that order. */
-  finish(receipts: readonly TransactionReceipt[]): BlockEvents {
-    const { markets, history } = this.#state;
+  /** Runs after the last transaction. */
+  finish(): void {
+    const { markets } = this.#state;
     this.#learnMarkets();
     this.#learnOrders();
     this.#learnTakers();
@@ -110,11 +102,11 @@ export class MarketBlock {
     this.#learnEnds();
     checkMarkets(this.#state);
     this.#release();
-    const bytes = this.#log.take();
-    const eventsRoot = rootOfPairs(bytes, { depth: EVENTS_DEPTH, hasher: this.#hasher });
-    const receiptsRoot = rootOfPairs(receiptPairs(receipts), { depth: RECEIPTS_DEPTH, hasher: this.#hasher });
-    history.appendPair(eventsRoot, receiptsRoot);
-    return { bytes, eventsRoot, receiptsRoot };
+  }
+
+  /** Returns the events of the block that has just finished (X58). */
+  takeEvents(): Uint8Array {
+    return this.#log.take();
   }
 
   #runMarket(market: number): void {

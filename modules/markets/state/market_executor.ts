@@ -1,13 +1,14 @@
 /** Hands each operation on markets to whoever carries it out, while transactions run (X7). What all kinds share is judged here: fields that a kind does not use are zero. */
 
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { OperationHandler } from "../../../ledger/modules/hooks.ts";
 import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
-import { FIELD } from "./market_layout.ts";
+import { FIELD, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
@@ -60,7 +61,9 @@ function hasReservedBits(words: Uint32Array, at: number, kind: number): boolean 
   return bits !== 0;
 }
 
-export class MarketExecutor {
+export class MarketExecutor implements OperationHandler {
+  readonly #state: MarketsState;
+  readonly #parameters: ChainParameters;
   readonly #words: Uint32Array;
   readonly #party: MarketParty;
   readonly #accounts: AccountExecutor;
@@ -74,6 +77,8 @@ export class MarketExecutor {
     readonly parameters: ChainParameters;
   }) {
     const { ledger, state, reader, parameters } = options;
+    this.#state = state;
+    this.#parameters = parameters;
     this.#words = reader.words;
     this.#party = new MarketParty(state, reader.words);
     this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
@@ -82,7 +87,7 @@ export class MarketExecutor {
   }
 
   /** Call before anything of a block or a simulation runs. */
-  beginBlock(place: MarketBlockContext): void {
+  setContext(place: MarketBlockContext): void {
     this.#accounts.beginBlock(place);
     this.#orders.beginBlock(place);
   }
@@ -91,6 +96,16 @@ export class MarketExecutor {
   forget(): void {
     this.#party.forget();
     this.#orders.forget();
+  }
+
+  spendingOf(view: DataView, at: number): bigint {
+    const { feeAsset } = this.#parameters;
+    const { assets } = this.#state;
+    const kind = view.getUint8(at);
+    if (kind === KINDS.subaccountOpen) return this.#state.subaccountCost(this.#parameters);
+    if (kind !== KINDS.deposit || view.getUint32(at + 4 * subject, true) !== feeAsset) return 0n;
+    const slot = assets.find(Uint32Array.of(feeAsset));
+    return slot === 0 ? 0n : 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits)) * view.getBigUint64(at + 4 * last, true);
   }
 
   /** Executes the operation at this word of the reader; its kind is one of the markets', and its flags are good. */

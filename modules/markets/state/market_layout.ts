@@ -2,9 +2,7 @@
  *  `nextFree` stand at the same place in every table whose records are freed. A free record is zero but for `nextFree`, the one that was freed before it; of a
  *  subaccount, owner and number stay until the record is taken again. */
 
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
-
-export const POOLED = { nextFree: 30, status: 31 } as const;
+import { POOLED, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 
 /** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings. */
 export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, ...POOLED, keyWords: 1 } as const;
@@ -59,11 +57,8 @@ export const ORDER = {
 export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, tillMs: 20, ...POOLED, keyWords: 8 } as const;
 
 export const STATUS = {
-  free: 0,
-  /** Of an order: it stands in the book. */
-  open: 1,
-  /** Freed at the end of the block. */
-  ended: 2,
+  /** An `open` order rests in the book. */
+  ...RECORD_STATUS,
   /** Orders that this block accepted, until they meet the book: to rest only, or to take as well. Never in the state after a block. */
   entering: 3,
   taking: 4,
@@ -103,5 +98,3 @@ export const FIELD = {
   last: 14,
   words: 16,
 } as const;
-
-export const isMarketKind = (kind: number): boolean => kind >= KINDS.subaccountOpen && kind <= KINDS.marketOpen;

@@ -1,24 +1,20 @@
-/** The state of the markets: six tables, a record beside them, and the history of all heights (X5, X59). Its root is hash_tree_root of Container { assets, markets,
- *  subaccounts, holdings, orders, agents, meta }; all but meta are lists of ByteVector[128], with the depths of MARKET_DEPTHS. */
+/** The state of the markets: six tables and a meta record (X5). Its root is hash_tree_root of Container { assets, markets, subaccounts, holdings,
+ *  orders, agents, meta }. All but meta are lists of ByteVector[128], with the depths of MARKET_DEPTHS. */
 
-import { type HashPair, recordRoot } from "../../../ledger/proofs/state_root.ts";
 import type { HashBatch } from "../../../ledger/tables/hash_batch.ts";
-import { HistoryList } from "../../../ledger/tables/merkle_list.ts";
 import { MetaRecord } from "../../../ledger/tables/meta_record.ts";
-import { ZERO_ROOTS } from "../../../ledger/tables/pair_hasher.ts";
 import { ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { RecordStore } from "../../../ledger/tables/record_store.ts";
 import { type RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
+import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
-import type { MarketCosts } from "../../../ledger/transactions/transaction_cost.ts";
-import type { ChainParameters } from "../../../types/genesis.ts";
 import type { MarketParameters } from "../../../types/markets/markets.ts";
+import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { Arrivals } from "./arrivals.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
 import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
-import { MARKET_DEPTHS, type MarketLimits } from "./market_limits.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
 
@@ -28,8 +24,6 @@ export interface MarketsOptions {
   readonly batch: HashBatch;
   readonly undo: UndoLog;
   readonly seed: Uint8Array;
-  /** Heights that ended before there were markets. */
-  readonly heightsBefore: number;
 }
 
 export class MarketsState {
@@ -46,10 +40,8 @@ export class MarketsState {
   readonly arrivals: Arrivals;
   /** X6: as it was before the block, while transactions run. */
   readonly book = new OrderBook();
-  readonly history: HistoryList;
-  readonly #hashPair: HashPair;
 
-  constructor({ parameters, limits, batch, undo, seed, heightsBefore }: MarketsOptions) {
+  constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
     this.parameters = parameters;
     this.limits = limits;
     this.fees = new FeeSchedule(parameters.feeLevels);
@@ -71,8 +63,6 @@ export class MarketsState {
     this.orders = new OrderStore(options, { markets: this.markets, holdings: this.holdings, feePpmMax: this.fees.ppmMax });
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.arrivals = new Arrivals(undo);
-    this.#hashPair = (left, right) => batch.hashPair(left, right);
-    this.history = new HistoryList(heightsBefore, this.#hashPair);
   }
 
   get tables(): readonly RecordTable[] {
@@ -85,20 +75,35 @@ export class MarketsState {
     return 1;
   }
 
-  /** Call once, for markets that begin: opens the venue's subaccount. */
-  begin(): void {
+  /** Opens the venue's subaccount. Call once, when the markets are activated. */
+  openVenue(): void {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(this.parameters.venue));
     this.subaccounts.add(key);
   }
 
-  /** X12: a deposit that comes back, where accounts cost one; else a fee. */
-  costsOf({ accountDeposit, feeAsset }: Pick<ChainParameters, "accountDeposit" | "feeAsset">): MarketCosts {
-    const slot = this.assets.find(Uint32Array.of(feeAsset));
-    return {
-      subaccount: accountDeposit > 0n ? accountDeposit : this.parameters.subaccountFee,
-      grain: slot === 0 ? 0n : 10n ** BigInt(this.assets.get(slot, MARKET_ASSET.grainDigits)),
-    };
+  /** X12: a subaccount costs a refundable deposit where accounts cost one, and a fee otherwise. */
+  subaccountCost({ accountDeposit }: { readonly accountDeposit: bigint }): bigint {
+    return accountDeposit > 0n ? accountDeposit : this.parameters.subaccountFee;
+  }
+
+  /** X26: on a successor chain, a dead man's switch fires after the heights that were left of it. */
+  rebaseHeights(lastHeight: number): void {
+    const { subaccounts } = this;
+    for (let slot = 1; slot < subaccounts.table.count; slot++) {
+      const height = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
+      if (height !== 0) subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, Math.max(1, height - lastHeight));
+    }
+  }
+
+  tableSizes(): readonly TableSize[] {
+    const { markets, subaccounts, holdings, orders, limits } = this;
+    return [
+      { table: "markets", count: markets.count, countMax: limits.marketsMax },
+      { table: "subaccounts", count: subaccounts.count, countMax: limits.subaccountsMax },
+      { table: "holdings", count: holdings.records.count, countMax: limits.holdingsMax },
+      { table: "orders", count: orders.records.count, countMax: limits.ordersMax },
+    ];
   }
 
   isVenue(words: Uint32Array, at: number): boolean {
@@ -108,27 +113,9 @@ export class MarketsState {
     return true;
   }
 
-  /** Hashes what changed. */
-  root(): Uint8Array {
-    return rootOfMarkets(
-      this.tables.map((table) => table.root()),
-      recordRoot(this.meta.bytes, this.#hashPair),
-      this.#hashPair,
-    );
-  }
-
   /** Builds what stands beside loaded tables; false when they are not sound. */
   rebuild(): boolean {
     const { assets, markets, subaccounts, holdings, orders, agents } = this;
     return [assets, markets, subaccounts, holdings.records, agents].every((store) => store.rebuild()) && orders.rebuild();
   }
-}
-
-/** Of the container, from the roots of its six tables and of the record beside them. */
-export function rootOfMarkets(tables: readonly Uint8Array[], meta: Uint8Array, hashPair: HashPair): Uint8Array {
-  let level = [...tables, meta, ZERO_ROOTS[0] as Uint8Array];
-  while (level.length > 1) {
-    level = level.flatMap((node, index) => (index % 2 === 0 ? [hashPair(node, level[index + 1] as Uint8Array)] : []));
-  }
-  return level[0] as Uint8Array;
 }

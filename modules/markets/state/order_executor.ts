@@ -8,11 +8,11 @@ import type { TransactionReader } from "../../../ledger/transactions/transaction
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../../types/markets/markets.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
+import { GRAINS_MAX, PRICE_MAX } from "../limits.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";
-import { MARKET_CODES as CODES } from "./market_codes.ts";
 import { FIELD, MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
-import { GRAINS_MAX, PRICE_MAX } from "./market_limits.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { MarketParty } from "./party.ts";
 

@@ -5,10 +5,10 @@ import { writeInteger } from "../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { MARKET_DEPTHS } from "../limits.ts";
 import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
 import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
-import { MARKET_DEPTHS } from "./market_limits.ts";
 import { OrderLists } from "./order_lists.ts";
 
 /** An order as it is accepted. */

@@ -9,11 +9,11 @@ import { assert } from "../../../types/assert.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { PRICE_MAX } from "../limits.ts";
 import type { EventLog, Fill } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
-import { PRICE_MAX } from "./market_limits.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 

@@ -8,9 +8,9 @@ import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { assert } from "../../../types/assert.ts";
 import { MARKET_STATES, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
-import { MARKET_CODES as CODES } from "./market_codes.ts";
+import { MARKET_CODES as CODES } from "../codes.ts";
+import { GRAINS_MAX } from "../limits.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
-import { GRAINS_MAX } from "./market_limits.ts";
 import type { MarketsState } from "./markets_state.ts";
 
 const { ok } = OPERATION_CODES;

@@ -156,7 +156,7 @@ t.test(
   async (t) => {
     const world = new MarketWorld().open();
     const spent = (...operations: readonly MarketOperation[]): bigint | undefined =>
-      world.block({ open: [[ALICE, ...operations]] }).transactions.map((each) => world.ledger.spendingOf?.(each))[0];
+      world.block({ open: [[ALICE, ...operations]] }).transactions.map((each) => world.ledger.query("spending", each))[0];
     t.equal(spent({ type: "subaccountOpen", subaccount: 5 }, money("deposit", 7, FEE_ASSET)), 50n, "the fee asset is not admitted yet");
     world.mustRun({ open: [[VENUE, { type: "assetAdmit", asset: FEE_ASSET, grainDigits: 2, unit: 0 }]] });
     t.equal(spent(money("deposit", 7, FEE_ASSET), money("deposit", 7), money("withdraw", 7, FEE_ASSET)), 700n);

@@ -5,8 +5,8 @@ import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, operation } from "../../
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../state/market_codes.ts";
-import type { MarketLimits } from "../state/market_limits.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../codes.ts";
+import type { MarketLimits } from "../limits.ts";
 import {
   CASH,
   COIN,

@@ -1,6 +1,6 @@
 /** What tests of the markets share: a chain with one market, traders with money in subaccount 0, and blocks whose sealed and open transactions are chosen one by one. */
 
-import type { Ledger, MarketsSwitch } from "../../../ledger/ledger.ts";
+import type { Ledger } from "../../../ledger/ledger.ts";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
 import { describeCode } from "../../../ledger/transactions/result_codes.ts";
@@ -15,6 +15,7 @@ import {
   LedgerWorld,
   testGenesis,
 } from "../../../test/ledger/ledger_world.ts";
+import { statesWith } from "../../../test/support/modules.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
@@ -28,7 +29,8 @@ import {
   type MarketsReader,
 } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import type { MarketLimits } from "../state/market_limits.ts";
+import type { MarketLimits } from "../limits.ts";
+import { type MarketsSwitch, marketsOf } from "../state/index.ts";
 
 export const VENUE = account("venue");
 export const DAVE = account("dave");
@@ -81,9 +83,12 @@ export class MarketWorld {
 
   /** Another ledger of this chain, at its beginning. */
   create(indexSeed?: Uint8Array): Ledger {
-    const limits = { ...LEDGER_LIMITS, markets: { ...LEDGER_LIMITS.markets, ...this.#limits } };
+    const limits = { ...this.#world.limits, markets: { ...this.#world.limits.markets, ...this.#limits } };
     const { genesis, chainId } = this.#world;
-    return createLedgerWithLimits({ genesis, chainId, indexSeed, marketsSwitch: this.#switch }, limits);
+    return createLedgerWithLimits(
+      { genesis, chainId, indexSeed, switches: { markets: this.#switch }, modules: statesWith(limits) },
+      limits,
+    );
   }
 
   twin(snapshot: StateSnapshot = this.ledger.snapshot()): Ledger {
@@ -93,7 +98,7 @@ export class MarketWorld {
   }
 
   get markets(): MarketsReader {
-    const { markets } = this.ledger;
+    const markets = marketsOf(this.ledger);
     if (markets === undefined) throw new Error("the chain has no markets yet");
     return markets;
   }

@@ -1,14 +1,13 @@
 /** What must hold in the markets after every block: each rule is noticed when it is broken. */
 
 import t from "tap";
-import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { findMarketsError } from "../sim/checks.ts";
-import { beginningOfTrade, comparedGenesis, TRADERS } from "../sim/compared_chain.ts";
+import { beginningOfTrade, comparedGenesis, FULL_LIMITS, TRADERS } from "../sim/compared_chain.ts";
 import type { MarketsModel } from "../sim/model.ts";
 import { marketsModelOf } from "../sim/module_model.ts";
 
@@ -17,7 +16,7 @@ const [BUYER, SELLER] = TRADERS as [(typeof TRADERS)[0], (typeof TRADERS)[0]];
 
 /** Two orders rest, 10 ticks apart. */
 function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: MarketsModel } {
-  const ledger = new LedgerModel({ genesis: comparedGenesis({ hasDeposits: false }), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules });
+  const ledger = new LedgerModel({ genesis: comparedGenesis({ hasDeposits: false }), chainId: CHAIN_ID, limits: FULL_LIMITS, modules });
   const order = (side: "buy" | "sell", price: number): readonly Operation[] => [
     encodeMarketOperation({ type: "place", subaccount: 0, market: 1, side, mode: "limit", price, size: 20, tillMs: 0, id: 1 }),
   ];

@@ -16,6 +16,7 @@ import { type MarketBlock, MarketEvents } from "../node/event_store.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
 import { startMarkets } from "../node/setup.ts";
+import { marketsOf } from "../state/index.ts";
 import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "./market_world.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
@@ -186,7 +187,7 @@ t.test("createMarketRecorder: a file that cannot be written holds up no block, a
     while (world.ledger.height < height) {
       const block = world.block({});
       recorder.prepare(block.height, world.ledger.historyEdge);
-      recorder.note(block, world.ledger.execute(block), world.ledger.markets);
+      recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
     }
     recorder.flush();
   };
@@ -222,7 +223,7 @@ t.test(
       while (world.ledger.height < height) {
         const block = world.block({ open: [[BOB, place("sell", { id: world.ledger.height })]] });
         recorder.prepare(block.height, world.ledger.historyEdge);
-        recorder.note(block, world.ledger.execute(block), world.ledger.markets);
+        recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
       }
     };
     runTo(5);
@@ -288,7 +289,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
   const first = start(5);
   const block = world.block({ open: [[BOB, place("sell", { id: 1 })]] });
   first.listener.beforeBlock(block.height, world.ledger.historyEdge);
-  first.listener.onExecuted(block, world.ledger.execute(block), world.ledger.markets);
+  first.listener.onExecuted(block, world.ledger.execute(block), marketsOf(world.ledger));
   first.stop();
   for (const [bandPpm, count] of [
     [5, 1],

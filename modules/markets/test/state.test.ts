@@ -11,7 +11,8 @@ import type { BlockEvents, StateSnapshot, TransactionReceipt } from "../../../ty
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { bytesOfChunk } from "../../../types/sync/chunk.ts";
-import { MARKET_DEPTHS } from "../state/market_limits.ts";
+import { MARKET_DEPTHS } from "../limits.ts";
+import { marketsOf } from "../state/index.ts";
 import {
   COIN,
   cancel,
@@ -127,7 +128,7 @@ t.test("X6 X7: restored at any block, with other seeds and simulations in betwee
     const next = world.block({ sealed: plans(), open: plans() });
     const groups = [{ transactions: next.transactions.slice(next.opened.length), isAllOrNone: prng.below(2) === 0 }];
     const simulation = { height: next.height, timeMs: next.timeMs, rules: next.rules, payee: ALICE, groups };
-    if (prng.below(2) === 0) twin.simulate?.(simulation);
+    if (prng.below(2) === 0) twin.query("dryRun", simulation);
     const [result, again] = [world.ledger.execute(next), twin.execute(next)];
     if (toHex(result.events?.bytes ?? new Uint8Array()) !== toHex(again.events?.bytes ?? new Uint8Array())) {
       t.fail(`events differ at block ${block} of seed ${seed}`);
@@ -156,7 +157,7 @@ t.test(
       t.strictSame(outcome.codes, [["ok", "unknownKind"]]);
       t.strictSame(outcome.result, expected.result, "the same root, and no events");
     }
-    t.equal(world.ledger.markets, undefined);
+    t.equal(marketsOf(world.ledger), undefined);
     const early = world.ledger.snapshot();
     t.ok(plain.create().restore(early), "an older snapshot is as it ever was");
     const restored = world.twin(early);

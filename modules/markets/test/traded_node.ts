@@ -15,6 +15,7 @@ import { MarketEvents } from "../node/event_store.ts";
 import { createMarketHistory, type MarketHistory } from "../node/market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "../node/order_index.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
+import { frozenMarketsOf, marketsOf } from "../state/index.ts";
 import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "./market_world.ts";
 
 const { validators, epoch } = genesisWith([]);
@@ -54,7 +55,7 @@ export class TradedNode {
     const block = { ...this.world.block(plan), built };
     this.#recorder.prepare(block.height, this.world.ledger.historyEdge);
     const result = this.world.ledger.execute(block);
-    this.#recorder.note(block, result, this.world.ledger.markets);
+    this.#recorder.note(block, result, marketsOf(this.world.ledger));
     this.world.results.push(result);
     this.#index.noteFinal();
     return block.height;
@@ -75,7 +76,7 @@ export class TradedNode {
   core(): MarketsCore {
     const { ledger } = this.world;
     const { markets: reader } = ledger;
-    const frozen = ledger.freezeAccounts().markets;
+    const frozen = frozenMarketsOf(ledger.freezeAccounts());
     if (reader === undefined || frozen === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = toHex(certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })));

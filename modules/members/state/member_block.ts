@@ -7,26 +7,29 @@ import type { AccountId } from "../../../types/ids.ts";
 import { isBarred, type Member, sharesKey } from "../../../types/members/members.ts";
 import { validatorIndexOf } from "../../../types/votes/validator_set.ts";
 import { MemberBonds } from "./member_bonds.ts";
-import { MemberExecutor, type MemberRules } from "./member_executor.ts";
-import { activeValidatorsIn, MemberSlashing, PRESENT } from "./member_slashing.ts";
-import { MemberStore } from "./member_store.ts";
+import { MemberExecutor } from "./member_executor.ts";
+import { activeValidatorsIn, type MemberRules, MemberSlashing, PRESENT } from "./member_slashing.ts";
+import type { MemberStore } from "./member_store.ts";
 
 export interface Members {
-  readonly store: MemberStore;
   readonly executor: MemberExecutor;
+  readonly slashing: MemberSlashing;
   /** Before and after the transactions of a block. */
   readonly begin: (block: ExecutableBlock) => void;
   readonly end: (block: ExecutableBlock) => void;
 }
 
-export function createMembers(
-  { genesis, fromHeight = 0, ...rules }: MemberRules & { readonly genesis: Genesis; readonly fromHeight?: number | undefined },
-  state: () => LedgerState,
-): Members {
-  const store = new MemberStore(() => state().meta, fromHeight);
-  const bonds = new MemberBonds({ store, state, parameters: rules.parameters, chain: genesis.parameters });
-  const conduct = new MemberSlashing(store, bonds, rules);
-  const executor = new MemberExecutor(store, { bonds, conduct }, rules);
+interface MembersOptions {
+  readonly ledger: LedgerState;
+  readonly store: MemberStore;
+  readonly genesis: Genesis;
+  readonly rules: MemberRules;
+}
+
+export function createMembers({ ledger, store, genesis, rules }: MembersOptions): Members {
+  const bonds = new MemberBonds({ store, state: ledger, parameters: rules.parameters, chain: genesis.parameters });
+  const slashing = new MemberSlashing(store, bonds, rules);
+  const executor = new MemberExecutor(store, { bonds, slashing }, rules);
 
   /** The voices that brought a member to its seat, or took it away, have done their part. */
   function reseat(seated: readonly AccountId[]): void {
@@ -53,12 +56,12 @@ export function createMembers(
   }
 
   return {
-    store,
     executor,
+    slashing,
     begin({ epoch, height, timeMs }) {
       if (epoch === undefined) return;
       if (store.count === 0) executor.begin(genesis, timeMs);
-      conduct.beginBlock({ height, timeMs, seats: epoch.seats });
+      slashing.beginBlock({ height, timeMs, seats: epoch.seats });
     },
     end({ epoch, timeMs }) {
       if (epoch === undefined) return;

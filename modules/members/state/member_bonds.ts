@@ -1,8 +1,9 @@
 /** The money of members (E14, E22): bonds, their way back, and fines. All of it lies in MEMBER_BOND_ACCOUNT; the table says whose it is. */
 
 import { AMOUNT_WORDS, writeAmount } from "../../../ledger/bank/amounts.ts";
-import { accountKey } from "../../../ledger/genesis_state.ts";
+import { accountKey, ensureAccount } from "../../../ledger/genesis_state.ts";
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import { WrongInheritance } from "../../../ledger/modules/hooks.ts";
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
@@ -10,13 +11,13 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { Member, MembersParameters } from "../../../types/members/members.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import type { MemberStore } from "./member_store.ts";
+import { MemberStore } from "./member_store.ts";
 
 const BOND_WEIGHT_MAX = 16n;
 
 interface BondParts {
   readonly store: MemberStore;
-  readonly state: () => LedgerState;
+  readonly state: LedgerState;
   readonly parameters: MembersParameters;
   readonly chain: Pick<ChainParameters, "feeAsset" | "sealingSuite">;
 }
@@ -33,7 +34,7 @@ export class MemberBonds {
     const { store, state, parameters, chain } = this.#parts;
     if (parameters.bondMin === undefined) return;
     const key = accountKey(MEMBER_BOND_ACCOUNT, chain.feeAsset);
-    if (state().accounts.find(key) === 0) state().openAccount(key, { isIssuer: false });
+    if (state.accounts.find(key) === 0) state.openAccount(key, { isIssuer: false });
     for (const member of store.all) this.bond(member, parameters.bondMin);
   }
 
@@ -110,11 +111,28 @@ export class MemberBonds {
   }
 
   #read({ from, to, amount }: Payment) {
-    const { accounts } = this.#parts.state();
+    const { accounts } = this.#parts.state;
     const { feeAsset } = this.#parts.chain;
     const words = new Uint32Array(AMOUNT_WORDS);
     writeAmount(words, 0, amount);
     return { accounts, payer: accounts.find(accountKey(from, feeAsset)), payee: accounts.find(accountKey(to, feeAsset)), words };
+  }
+}
+
+/** E16: pays the bonds of the origin chain back to their owners, since no evidence can reach its members any more. An amount that would
+ *  overflow the owner's account stays in the bond account. Throws WrongInheritance. */
+export function returnInheritedBonds(state: LedgerState, encoded: Uint8Array | undefined, feeAsset: number): void {
+  const members = new MemberStore(state.meta, 0);
+  if (members.epochDigest === undefined) return;
+  if (encoded === undefined || !members.restore(encoded)) throw new WrongInheritance("its members are not those that the state names");
+  const { accounts } = state;
+  const payer = accounts.find(accountKey(MEMBER_BOND_ACCOUNT, feeAsset));
+  const amount = new Uint32Array(AMOUNT_WORDS);
+  for (const { owner, bond, unbonding } of members.all) {
+    if (bond + unbonding === 0n) continue;
+    const payee = ensureAccount(state, accountKey(owner, feeAsset));
+    writeAmount(amount, 0, bond + unbonding);
+    if (accounts.canCredit(payee, amount, 0)) accounts.move(payer, payee, amount, 0);
   }
 }
 

@@ -2,37 +2,15 @@
  *  here changes the present set: it says what the next cut will find. */
 
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
-import type { ParsedTransaction } from "../../../types/application.ts";
-import { assert } from "../../../types/assert.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
-import { type AccountId, type ChainId, TimestampMs } from "../../../types/ids.ts";
+import { type AccountId, TimestampMs } from "../../../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
-import {
-  type AdmissionVote,
-  ANY_STORE,
-  FIRST_STANDING,
-  MEMBERS_MAX,
-  type Member,
-  type MembersParameters,
-  sharesKey,
-} from "../../../types/members/members.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../../types/suites.ts";
+import { type AdmissionVote, ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
 import { isQuorum, type Validator } from "../../../types/votes/validator_set.ts";
 import type { MemberBonds } from "./member_bonds.ts";
-import { type MemberSlashing, PRESENT } from "./member_slashing.ts";
+import { type MemberRules, type MemberSlashing, PRESENT } from "./member_slashing.ts";
 import type { MemberStore } from "./member_store.ts";
-
-/** How the keys of members are checked. */
-export interface MemberSuites {
-  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession">;
-  readonly verifyEd25519: VerifyEd25519;
-}
-
-export interface MemberRules extends MemberSuites {
-  readonly chainId: ChainId;
-  readonly parameters: MembersParameters;
-}
 
 type OperationOf<Type extends MemberRequest["operation"]["type"]> = Extract<MemberRequest["operation"], { readonly type: Type }>;
 
@@ -40,11 +18,11 @@ export class MemberExecutor {
   readonly #members: MemberStore;
   readonly #rules: MemberRules;
   readonly #bonds: MemberBonds;
-  readonly conduct: MemberSlashing;
+  readonly #slashing: MemberSlashing;
 
-  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly conduct: MemberSlashing }, rules: MemberRules) {
+  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly slashing: MemberSlashing }, rules: MemberRules) {
     this.#bonds = parts.bonds;
-    this.conduct = parts.conduct;
+    this.#slashing = parts.slashing;
     this.#members = members;
     this.#rules = rules;
   }
@@ -61,9 +39,7 @@ export class MemberExecutor {
     this.#bonds.begin();
   }
 
-  execute({ member: request }: ParsedTransaction, timeMs: number): number {
-    assert(request !== undefined, "only requests of members are executed here");
-    const { sender, operation } = request;
+  execute({ sender, operation }: MemberRequest, timeMs: number): number {
     if (operation.type === "register") return this.#register(sender, operation, timeMs);
     const own = this.#members.ownedBy(sender);
     if (own === undefined) return CODES.memberNotFound;
@@ -157,7 +133,7 @@ export class MemberExecutor {
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
     // A seat without a member could never be taken away.
-    const oldest = waiting.find(({ id }) => !this.conduct.isInSet(id));
+    const oldest = waiting.find(({ id }) => !this.#slashing.isInSet(id));
     if (oldest !== undefined) this.#members.remove(oldest.id);
     return oldest !== undefined;
   }

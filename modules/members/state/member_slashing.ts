@@ -2,24 +2,29 @@
 
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
+import type { Suites } from "../../../ledger/modules/legacy.ts";
 import type { ValidatorSetUpdate } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
-import type { AccountId } from "../../../types/ids.ts";
+import type { AccountId, ChainId } from "../../../types/ids.ts";
 import type { Accusation, Report } from "../../../types/members/member_report.ts";
 import type { LiableSet } from "../../../types/members/member_table.ts";
-import { type Member, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
+import { type Member, type MembersParameters, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
 import type { MemberBonds } from "./member_bonds.ts";
-import type { MemberRules } from "./member_executor.ts";
 import type { MemberStore } from "./member_store.ts";
 
 /** E23. */
 const LOST_TURNS_MAX = 8;
 
 export const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
+
+export interface MemberRules extends Suites {
+  readonly chainId: ChainId;
+  readonly parameters: MembersParameters;
+}
 
 interface CheckedBlock {
   readonly height: number;

@@ -4,7 +4,7 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { MetaRecord } from "../../../ledger/tables/meta_record.ts";
 import { META } from "../../../ledger/tables/record_layout.ts";
-import type { MembersTable } from "../../../types/application.ts";
+import type { CandidateTable } from "../../../types/application.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import {
@@ -18,9 +18,9 @@ import { type Member, type SigningKeys, sharesKey } from "../../../types/members
 
 const HASH_WORDS = 8;
 
-export class MemberStore implements MembersTable {
+export class MemberStore implements CandidateTable {
   readonly fromHeight: number;
-  readonly #meta: () => MetaRecord;
+  readonly #meta: MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
   #convictions: readonly SlashRecord[] = [];
@@ -28,7 +28,7 @@ export class MemberStore implements MembersTable {
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
 
-  constructor(meta: () => MetaRecord, fromHeight: number) {
+  constructor(meta: MetaRecord, fromHeight: number) {
     this.fromHeight = fromHeight;
     this.#meta = meta;
   }
@@ -92,8 +92,8 @@ export class MemberStore implements MembersTable {
   /** Puts the table and what the block brought of epochs into the state. */
   write(epochDigest: Uint8Array): void {
     this.#root ??= sha256(this.encode());
-    this.#meta().words.set(new Uint32Array(epochDigest.slice().buffer), META.epochs);
-    this.#meta().words.set(new Uint32Array(this.#root.slice().buffer), META.members);
+    this.#meta.words.set(new Uint32Array(epochDigest.slice().buffer), META.epochs);
+    this.#meta.words.set(new Uint32Array(this.#root.slice().buffer), META.members);
   }
 
   encode(): Uint8Array {
@@ -111,7 +111,7 @@ export class MemberStore implements MembersTable {
   }
 
   #read(word: number): Uint8Array {
-    return new Uint8Array(this.#meta().words.slice(word, word + HASH_WORDS).buffer);
+    return new Uint8Array(this.#meta.words.slice(word, word + HASH_WORDS).buffer);
   }
 
   #forget(): void {

@@ -19,12 +19,8 @@ export function markOfSwitch(genesis: Genesis, { fromHeight, parameters }: Membe
 }
 
 /** What the state holds after each height; 0 without a switch, and before it. */
-export function createSwitchMarks(
-  genesis: Genesis,
-  members: { readonly parameters: MembersParameters; readonly fromHeight?: number | undefined } | undefined,
-): (height: number) => number {
-  if (members?.fromHeight === undefined) return () => 0;
-  const { fromHeight, parameters } = members;
-  const mark = markOfSwitch(genesis, { fromHeight, parameters });
-  return (height) => (height < fromHeight ? 0 : mark);
+export function createSwitchMarks(genesis: Genesis, configured: MembersSwitch | undefined): (height: number) => number {
+  if (configured === undefined || configured.fromHeight === 0) return () => 0;
+  const mark = markOfSwitch(genesis, configured);
+  return (height) => (height < configured.fromHeight ? 0 : mark);
 }

@@ -76,6 +76,6 @@ t.test("E14: money for an owner without an account waits", async (t) => {
 t.test("L22: a simulated request leaves the table of members as it was", async (t) => {
   const chain = new MemberChain({ bondMin });
   const groups = [{ transactions: [chain.request(1, bond(5n))], isAllOrNone: false }];
-  const results = chain.ledger.simulate?.({ height: Height.of(9), timeMs: TimestampMs.of(9), rules: 1, payee: idOf(6), groups });
+  const results = chain.ledger.query("dryRun", { height: Height.of(9), timeMs: TimestampMs.of(9), rules: 1, payee: idOf(6), groups });
   t.same([results?.length, chain.member(1)?.bond], [1, bondMin]);
 });

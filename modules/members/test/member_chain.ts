@@ -4,6 +4,7 @@ import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../../cry
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import * as samples from "../../../test/conformance/samples.ts";
 import { FEE_ASSET, GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { STATES } from "../../../test/support/modules.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
@@ -64,13 +65,14 @@ export class MemberChain {
     const { genesis, chainId } = this;
     return createLedger({
       genesis,
+      modules: STATES,
       chainId,
-      members: { parameters: genesis.members, bls: { verify, verifyPossession: () => true }, verifyEd25519: verify },
+      suites: { bls: { verify, verifyPossession: () => true }, verifyEd25519: verify },
     });
   }
 
   member(number: number): Member | undefined {
-    return this.ledger.members?.all.find(({ id }) => id === idOf(number));
+    return this.ledger.query("candidates").all.find(({ id }) => id === idOf(number));
   }
 
   /** For the next epoch, with the keys that they have asked for. */

@@ -24,9 +24,11 @@ for (const type of ["doubleVote", "doubleProposal"] as const) {
     t.equal(chain.ledger.feeBalanceOf(FEE_ACCOUNT), 150n);
     t.same(convicted(chain), [2]);
     const twin = chain.twin();
-    t.ok(twin.restore(chain.ledger.snapshot()) && twin.members?.restore(chain.ledger.members?.encode() as Uint8Array));
-    t.match(twin.members?.convictions, [{ member: idOf(2), epoch: 0, height: 4, fine: 150n }]);
-    t.same(twin.members?.encode(), chain.ledger.members?.encode());
+    t.ok(
+      twin.restore(chain.ledger.snapshot()) && twin.query("candidates").restore(chain.ledger.query("candidates").encode() as Uint8Array),
+    );
+    t.match(twin.query("candidates").convictions, [{ member: idOf(2), epoch: 0, height: 4, fine: 150n }]);
+    t.same(twin.query("candidates").encode(), chain.ledger.query("candidates").encode());
   });
 }
 

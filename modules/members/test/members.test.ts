@@ -14,6 +14,7 @@ import {
   testGenesis,
   VALIDATOR_ACCOUNT,
 } from "../../../test/ledger/ledger_world.ts";
+import { STATES } from "../../../test/support/modules.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
@@ -47,7 +48,13 @@ class MembersWorld {
       bls: { verify: (_key: Uint8Array, _message: Uint8Array, signature: Uint8Array) => isRight(signature), verifyPossession: () => true },
       verifyEd25519: (_key: Uint8Array, _message: Uint8Array, signature: Uint8Array) => isRight(signature),
     };
-    return createLedger({ genesis: this.genesis, chainId: this.chainId, members: { parameters: PARAMETERS, ...suites } });
+    return createLedger({
+      genesis: this.genesis,
+      modules: STATES,
+      chainId: this.chainId,
+      switches: { members: { fromHeight: 0, parameters: PARAMETERS } },
+      suites,
+    });
   }
 
   /** A block with these requests. */
@@ -81,9 +88,7 @@ class MembersWorld {
   }
 
   get members() {
-    const { members } = this.ledger;
-    if (members === undefined) throw new Error("this chain has members");
-    return members;
+    return this.ledger.query("candidates");
   }
 }
 
@@ -173,7 +178,7 @@ t.test("E13: the state names the table: another one has another root, and a snap
   t.not(world.ledger.root, other.ledger.root);
   const twin = world.twin();
   t.ok(twin.restore(world.ledger.snapshot()));
-  t.notOk(twin.members?.restore(other.members.encode()));
-  t.ok(twin.members?.restore(world.members.encode()));
-  t.same(twin.members?.all, world.members.all);
+  t.notOk(twin.query("candidates").restore(other.members.encode()));
+  t.ok(twin.query("candidates").restore(world.members.encode()));
+  t.same(twin.query("candidates").all, world.members.all);
 });

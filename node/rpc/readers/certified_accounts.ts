@@ -46,7 +46,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts): Certified
       }
       if (candidate !== undefined || nowMs < restsUntilMs) return;
       candidate = freeze();
-      restsUntilMs = nowMs + REST_MS_PER_PAGE * Math.ceil((candidate.count + (candidate.markets?.count ?? 0)) / PAGE_RECORDS);
+      restsUntilMs = nowMs + REST_MS_PER_PAGE * Math.ceil(candidate.count / PAGE_RECORDS);
     },
   };
 }

@@ -21,6 +21,7 @@ import {
   transfer,
   VALIDATOR_ACCOUNT,
 } from "../../ledger/ledger_world.ts";
+import { STATES } from "../../support/modules.ts";
 import { holds } from "../../support/property.ts";
 
 const USERS = ["alice", "bob", "carol", "dave"].map(account);
@@ -46,7 +47,7 @@ interface Plan {
 }
 
 function createWorld() {
-  const ledger: Ledger = createLedger({ genesis: GENESIS, chainId: CHAIN_ID });
+  const ledger: Ledger = createLedger({ genesis: GENESIS, modules: STATES, chainId: CHAIN_ID });
   const parse = ({ sender, nonce, operations }: Plan): ParsedTransaction => {
     const payload = { chainId: CHAIN_ID, sender, nonce, expiryHeight: Height.of(50), feeMax: 1_000n, operations };
     const parsed = ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
@@ -75,7 +76,7 @@ function createWorld() {
       change: Partial<typeof TAIL_LIMITS> = {},
     ): Packed {
       const simulate = (groups: Simulation["groups"]) =>
-        ledger.simulate?.({ height: HEIGHT, rules: LATEST_RULES, timeMs, payee: RECIPIENT, groups }) ?? [];
+        ledger.query("dryRun", { height: HEIGHT, rules: LATEST_RULES, timeMs, payee: RECIPIENT, groups }) ?? [];
       return pack({ height: HEIGHT, transactions, bundles, canSeal: true, limits: { ...TAIL_LIMITS, ...change }, simulate });
     },
     /** Executes the block; by how much it raised the recipient's balance, and whether everything in it ran. */

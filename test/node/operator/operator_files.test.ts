@@ -21,6 +21,7 @@ import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { BUILDER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { STATES } from "../../support/modules.ts";
 
 const bls = createNobleSuite();
 const keysOf = (fill: number) => ({
@@ -223,10 +224,10 @@ t.test("readGenesis: a mistake, is named by its path", async (t) => {
 t.test(
   "requireStartable: a genesis with builders, the ledger takes it, and the reserved account or another application is refused",
   async (t) => {
-    t.doesNotThrow(() => requireStartable(genesis));
-    t.throws(() => requireStartable({ ...genesis, application: "null" }), /builders need the application "ledger"/);
+    t.doesNotThrow(() => requireStartable(genesis, STATES));
+    t.throws(() => requireStartable({ ...genesis, application: "null" }, STATES), /builders need the application "ledger"/);
     const reserved = { ...genesis, balances: [{ account: BUILDER_BOND_ACCOUNT, asset: 0, amount: 1n }] };
-    t.throws(() => requireStartable(reserved), /reservedAccount.*belongs to nobody/);
+    t.throws(() => requireStartable(reserved, STATES), /reservedAccount.*belongs to nobody/);
   },
 );
 
@@ -234,10 +235,10 @@ t.test("E13: requireStartable: members, with equal weights with or without seali
   const parameters = { ...genesis.parameters, sealingSuite: 0, builderBondMin: 0n };
   const validators = genesis.validators.map((validator) => ({ ...validator, weight: 1 }));
   const seated = { ...genesis, parameters, validators, members: DEFAULT_MEMBERS_PARAMETERS };
-  t.doesNotThrow(() => requireStartable(seated));
-  t.doesNotThrow(() => requireStartable({ ...seated, parameters: { ...parameters, sealingSuite: 1, builderBondMin: 1n } }));
-  t.throws(() => requireStartable({ ...seated, validators: validators.map((each) => ({ ...each, weight: 2 })) }), /the weight 1/);
-  t.throws(() => requireStartable({ ...seated, application: "null" }), /kept by the application "ledger"/);
+  t.doesNotThrow(() => requireStartable(seated, STATES));
+  t.doesNotThrow(() => requireStartable({ ...seated, parameters: { ...parameters, sealingSuite: 1, builderBondMin: 1n } }, STATES));
+  t.throws(() => requireStartable({ ...seated, validators: validators.map((each) => ({ ...each, weight: 2 })) }, STATES), /the weight 1/);
+  t.throws(() => requireStartable({ ...seated, application: "null" }, STATES), /kept by the application "ledger"/);
   const file = join(await directory(t), "genesis.json");
   await writeGenesis(file, seated);
   t.same((await readGenesis(file)).members, DEFAULT_MEMBERS_PARAMETERS);

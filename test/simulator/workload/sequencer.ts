@@ -30,6 +30,7 @@ import {
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { createFastBls, createFastEd25519 } from "../../support/fast_bls.ts";
+import { STATES } from "../../support/modules.ts";
 import { modules } from "../../support/simulator.ts";
 
 const STEP_US = 10_000;
@@ -109,7 +110,8 @@ export class Sequencer {
     const chainId = chainIdOf(this.genesis);
     this.#parent = { blockHash: genesisBlockHash(chainId), header: undefined };
     const { genesis } = this;
-    this.application = scenario.application === "null" ? createNullApplication({ chainId }) : createLedger({ genesis, chainId });
+    this.application =
+      scenario.application === "null" ? createNullApplication({ chainId }) : createLedger({ genesis, modules: STATES, chainId });
     this.cluster = {
       weights: scenario.weights,
       domain: { chainId, epoch: Epoch.ZERO, validatorSetHash: "0".repeat(64) as ValidatorSetHash },

@@ -22,6 +22,8 @@ function withNonces(inner: Application): Application {
       return inner.root;
     },
     takesSealed: false,
+    takesBids: false,
+    query: inner.query,
     parse(bytes) {
       const parsed = inner.parse(bytes);
       if (!parsed.ok) return parsed;

@@ -8,6 +8,7 @@ import type { Builders } from "../../../../engine/replica/builders/builders.ts";
 import type { Context } from "../../../../engine/replica/context.ts";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
 import type { ParsedTransaction } from "../../../../types/application.ts";
+import { createQuery } from "../../../../types/application.ts";
 import { NO_BID } from "../../../../types/blocks/bid.ts";
 import { asciiBytes, toHex } from "../../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, type ValidatorSetHash, View } from "../../../../types/ids.ts";
@@ -154,7 +155,8 @@ function registerTwo(cluster: BuiltCluster): void {
   for (const user of [6, 7]) {
     cluster.submit(0, cluster.sign(user, { nonce: 9, operations: [registrationOf(userOf(user))] }));
   }
-  const isKnown = ({ application }: ClusterNode): boolean => [6, 7].every((user) => application.builderOf?.(userOf(user)) !== undefined);
+  const isKnown = ({ application }: ClusterNode): boolean =>
+    [6, 7].every((user) => application.query("builder", userOf(user)) !== undefined);
   if (!cluster.run({ forMs: 5_000, until: () => cluster.nodes.every(isKnown) })) throw new Error("the two are registered");
 }
 
@@ -280,7 +282,7 @@ function leaderAtFive() {
     builders: { auction, domain: DOMAIN, verifyEd25519: () => true } as unknown as Builders,
     place: { self: 0 },
     config: { takesBids: true },
-    application: { builderOf: () => builder },
+    application: { query: createQuery(() => ({ builder: () => builder })) },
     consensus: { view: View.of(7), leaderOf: () => 0 },
     blocks: {
       execution: { final: { height: Height.of(2), blockHash: named<BlockHash>("final") } },

@@ -1,7 +1,7 @@
 /** Every outcome of an operation on markets, beside those that all operations share. X19: what is wrong with the operation itself comes first, then market, subaccount and
  *  rights, ids and quotes, money, room; of several the lowest number is returned (L5). No two mistakes that need different advice share a code. */
 
-import type { CodeDescription } from "../../../ledger/transactions/result_codes.ts";
+import type { CodeDescription } from "../../ledger/transactions/result_codes.ts";
 
 export const MARKET_CODES = {
   optionUnknown: 50,

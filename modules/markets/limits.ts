@@ -1,7 +1,8 @@
 /** Bounds of the markets. Validators must agree on them: they decide result codes, what trades in a block, and the shape of the tree. */
 
-import { assert } from "../../../types/assert.ts";
-import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { assert } from "../../types/assert.ts";
+import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
+import { FIELD_DEPTHS } from "../../types/modules/legacy.ts";
 
 export interface MarketLimits {
   readonly assetsMax: number;
@@ -49,8 +50,10 @@ export const MARKET_LIMITS: MarketLimits = {
   expiriesMax: 65_536,
 };
 
+const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.markets;
+
 /** Depths of the tables' trees, in the order of the container. Agents are accounts that have sent something, so there is room for all of these. */
-export const MARKET_DEPTHS = { assets: 16, markets: 16, subaccounts: 26, holdings: 28, orders: 22, agents: 28 } as const;
+export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, agents } as const;
 
 /** X1: balances and sums in grains are below this, and so exact in a double, with room for a rate in millionths (X3). */
 export const GRAINS_MAX = 2 ** 52;

@@ -1,0 +1,58 @@
+/** The hooks of the running modules, arranged for execution: finding the handler of an operation or a transaction is one array lookup (L27). */
+
+import type { Queries } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import type { OpenModule } from "../ledger_state.ts";
+import { idWords } from "../tables/record_layout.ts";
+import { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { FeeHandler, ModuleHooks, OperationHandler, TransactionHandler } from "./hooks.ts";
+
+const KIND_COUNT = 256;
+
+export class Dispatch {
+  readonly reader = new TransactionReader();
+  /** In the order of the module list. */
+  readonly hooks: ModuleHooks[] = [];
+  /** By operation kind. */
+  readonly operations = new Array<OperationHandler | undefined>(KIND_COUNT).fill(undefined);
+  /** By the first byte of a transaction. */
+  readonly transactions = new Array<TransactionHandler | undefined>(KIND_COUNT).fill(undefined);
+  /** The ids of the accounts that cannot send, as words. */
+  readonly reservedAccounts: Uint32Array[] = [];
+  readonly queries: Partial<Queries> = {};
+  fees: FeeHandler | undefined;
+  readonly #caching: OperationHandler[] = [];
+  readonly #byName = new Map<string, ModuleHooks>();
+
+  /** Starts those of the state's open modules that do not run yet. */
+  start(modules: readonly OpenModule[]): void {
+    for (const [position, { api, store }] of modules.entries()) {
+      if (this.#byName.has(api.name)) continue;
+      const hooks = store.start(this.reader);
+      this.#byName.set(api.name, hooks);
+      this.hooks.splice(position, 0, hooks);
+      for (const kind of api.legacy?.operationKinds ?? []) claim(this.operations, kind, hooks.operations);
+      for (const kind of api.legacy?.transactionKinds ?? []) claim(this.transactions, kind, hooks.transactions?.get(kind));
+      if (hooks.operations?.forget !== undefined) this.#caching.push(hooks.operations);
+      if (hooks.reservedAccount !== undefined) this.reservedAccounts.push(idWords(hooks.reservedAccount));
+      assert(this.fees === undefined || hooks.fees === undefined, "L27: one module takes part in the fee step");
+      this.fees ??= hooks.fees;
+      Object.assign(this.queries, hooks.queries);
+    }
+  }
+
+  /** Undefined: no module of this name runs, or it has no read interface. */
+  service(name: string): unknown {
+    return this.#byName.get(name)?.service;
+  }
+
+  /** Tells the operation handlers that their cached lookups are stale. */
+  forget(): void {
+    for (let index = 0; index < this.#caching.length; index++) (this.#caching[index] as OperationHandler).forget?.();
+  }
+}
+
+function claim<Handler>(handlers: (Handler | undefined)[], kind: number, handler: Handler | undefined): void {
+  assert(handlers[kind] === undefined, "L27: a kind belongs to one module");
+  handlers[kind] = handler;
+}

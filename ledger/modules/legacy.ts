@@ -1,0 +1,55 @@
+/** The state side of a module with a `legacy` placement (L28): one that the released genesis, root and wire formats already have a place for.
+ *  Such a module lays out its own tables, and a node's configuration may activate it. */
+
+import type { Genesis } from "../../types/genesis.ts";
+import type { AccountId } from "../../types/ids.ts";
+import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import type { ModuleStore } from "./hooks.ts";
+
+export interface Activation<Parameters = unknown> {
+  /** The first height with the module; 0 is genesis. */
+  readonly fromHeight: number;
+  readonly parameters: Parameters;
+}
+
+/** Activations from a node's configuration, by module name. All nodes of a chain must configure the same. */
+export type Switches = Readonly<Record<string, Activation | undefined>>;
+
+/** Signature checks for modules that verify keys. */
+export interface Suites {
+  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession">;
+  readonly verifyEd25519: VerifyEd25519;
+}
+
+export interface LegacyContext<Parameters> {
+  readonly state: LedgerState;
+  readonly genesis: Genesis;
+  /** Undefined: nothing activates the module on this chain. Only a resident module is opened without one. */
+  readonly activation: Activation<Parameters> | undefined;
+  readonly suites: Suites | undefined;
+}
+
+/** The accounts in the fee asset that a module needs at genesis. */
+export interface GenesisAccounts {
+  /** Genesis may not give this account a balance or a role. */
+  readonly reserved?: AccountId | undefined;
+  /** Genesis opens this account, and every snapshot must contain it (L12). */
+  readonly system?: AccountId | undefined;
+  /** Genesis opens an account for the Ed25519 key of each validator. */
+  readonly opensValidators?: boolean;
+}
+
+export interface LegacyState<Parameters = unknown> {
+  /** A resident module is open on every chain and at every height, so that it can refuse its own kinds while it is inactive. */
+  readonly isResident: boolean;
+  /** Undefined: the chain does not begin with the module. */
+  parametersIn(genesis: Genesis): Parameters | undefined;
+  accountsIn(genesis: Genesis): GenesisAccounts;
+  /** Returns a key of `genesisAdvice`, or what `findReservedError` returned for one of the module's accounts. */
+  findGenesisError?(genesis: Genesis, findReservedError: (account: string) => string | undefined): string | undefined;
+  /** By error, what the author of the genesis should change. */
+  readonly genesisAdvice?: Readonly<Record<string, string>>;
+  /** Creates empty tables. It must not read the state, which may not be loaded yet. */
+  open(context: LegacyContext<Parameters>): ModuleStore;
+}

@@ -1,0 +1,16 @@
+/** The declaration of the builders module: the registry and bonds of those who bid for blocks (SPEC.md). */
+
+import { defineModule } from "../../types/modules/declaration.ts";
+import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+
+const { builderRegister, builderUnbond, builderWithdraw } = OPERATION_KINDS;
+
+export const builders = defineModule({
+  id: 3,
+  name: "builders",
+  version: 1,
+  legacy: { field: "builders", operationKinds: [builderRegister, builderUnbond, builderWithdraw], transactionKinds: [] },
+});
+
+/** The most builders that a chain holds. */
+export const BUILDERS_MAX = 4_096;

@@ -1,0 +1,12 @@
+/** The declaration of the members module: the candidates for the validator set, their bonds and their slashing (SPEC.md). Its wire types
+ *  are in types/members/. It has no table in the root: the meta record holds the hash of the member table. */
+
+import { TRANSACTION_KINDS } from "../../types/application.ts";
+import { defineModule } from "../../types/modules/declaration.ts";
+
+export const members = defineModule({
+  id: 2,
+  name: "members",
+  version: 1,
+  legacy: { operationKinds: [], transactionKinds: [TRANSACTION_KINDS.member, TRANSACTION_KINDS.report] },
+});

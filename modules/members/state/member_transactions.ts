@@ -1,0 +1,97 @@
+/** The two transaction kinds of members: requests of owners (E13), which pay a fee, and reports of validators (E21, E23), which are free.
+ *  Parsing never throws and never reads the state (L11). The caller verifies the signatures. */
+
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
+import { OPERATION_CODES, refusalOf, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { fromHex, plainBytes } from "../../../types/bytes.ts";
+import { type ChainId, Height } from "../../../types/ids.ts";
+import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
+import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
+import type { MemberExecutor } from "./member_executor.ts";
+import type { MemberSlashing } from "./member_slashing.ts";
+
+export function requestHandler({ undo }: LedgerState, executor: MemberExecutor): TransactionHandler {
+  return {
+    parse: parseMemberRequest,
+    envelopeOf: requestOf,
+    spendingOf(transaction) {
+      const { operation } = requestOf(transaction);
+      return operation.type === "bond" ? operation.amount : 0n;
+    },
+    execute(transaction, { timeMs }) {
+      // L22: the member table is not under the undo log, so a dry run only takes the fee.
+      const code = undo.isOpen ? OPERATION_CODES.ok : executor.execute(requestOf(transaction), timeMs);
+      return { code: code === OPERATION_CODES.ok ? TRANSACTION_CODES.ok : TRANSACTION_CODES.operationsFailed, operationCodes: [code] };
+    },
+  };
+}
+
+export function reportHandler({ undo, meta }: LedgerState, slashing: MemberSlashing, chainId: ChainId): TransactionHandler {
+  return {
+    parse: (bytes) => parseReport(bytes, chainId),
+    check: (transaction) =>
+      slashing.isNew(reportOf(transaction), meta.timeMs) ? { ok: true } : { ok: false, refusal: refusalOf("reportVoid") },
+    execute(transaction) {
+      const isCounted = !undo.isOpen && slashing.execute(reportOf(transaction));
+      return { code: isCounted ? TRANSACTION_CODES.ok : TRANSACTION_CODES.reportVoid, operationCodes: [] };
+    },
+  };
+}
+
+/** Requests on a chain whose validator set is fixed. */
+export const REQUESTS_OFF: TransactionHandler = {
+  parse: () => MEMBERS_OFF,
+  execute() {
+    assert(false, "E13: a request that does not parse is never executed");
+  },
+};
+
+function requestOf({ member }: ParsedTransaction): MemberRequest {
+  assert(member !== undefined, "the transaction was parsed as a request");
+  return member;
+}
+
+function reportOf({ report }: ParsedTransaction): Report {
+  assert(report !== undefined, "the transaction was parsed as a report");
+  return report;
+}
+
+function parseMemberRequest(given: Uint8Array): ParseResult {
+  const bytes = plainBytes(given).slice();
+  const decoded = signedMemberRequestCodec.decode(bytes);
+  if (!decoded.ok) return MALFORMED;
+  const { request, signature } = decoded.value;
+  const { sender, nonce, expiryHeight } = request;
+  return {
+    ok: true,
+    transaction: { hash: hashTransaction(bytes), bytes, sender, nonce, expiryHeight, operationCount: 1, member: request },
+    signature: { publicKey: fromHex(sender), message: memberRequestSigningBytes(request), signature },
+  };
+}
+
+function parseReport(given: Uint8Array, chainId: ChainId): ParseResult {
+  const bytes = plainBytes(given).slice();
+  const decoded = reportCodec.decode(bytes);
+  if (!decoded.ok || decoded.value.chainId !== chainId) return NO_REPORT;
+  const report = decoded.value;
+  // It counts or not by the table of members, never by height.
+  const expiryHeight = Height.of(Number.MAX_SAFE_INTEGER);
+  return {
+    ok: true,
+    transaction: { hash: hashTransaction(bytes), bytes, sender: "", nonce: 0, expiryHeight, operationCount: 1, report },
+    signature: { publicKey: fromHex(report.key), message: reportSigningBytes(report), signature: report.signature },
+  };
+}
+
+const refuse = (code: string, advice: string): ParseResult => {
+  const refusal: Refusal = { code, canRetry: false, advice };
+  return { ok: false, refusal };
+};
+
+const MALFORMED = refuse("malformedMemberRequest", "The bytes are no request of a member. Encode with the codec of this version.");
+const NO_REPORT = refuse("malformedReport", "The bytes are no report for this chain. Validators make reports by themselves.");
+const MEMBERS_OFF = refuse("membersOff", "This chain has one validator set for good; its members cannot change.");
