@@ -1,5 +1,5 @@
-/** What comes to be ordered: from clients and peers, judged cheaply, pooled, passed on. Signatures and seals were checked by the driver.
- *  Nothing is refused without a reason, and nothing that is refused is kept or passed on. */
+/** Admission of transactions from clients and peers: cheap checks, then the pool, then gossip. The driver has checked signatures and
+ *  seals. Every refusal has a reason, and a refused transaction is neither kept nor forwarded. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
@@ -41,7 +41,7 @@ export function acceptTransactions(context: Context, input: Extract<ReplicaInput
   armTimer(context, "republish", context.config.republishMs);
 }
 
-/** D8: the author of this batch may have more waiting than its share. */
+/** D8: enforces the batch author's share of the pool. */
 function keepToShare({ authors, pool, outbox }: Context, batch: AuthorBatch): void {
   for (const transaction of authors.excessOf(batch)) {
     if (pool.get(transaction.hash) !== transaction) continue;
@@ -81,12 +81,12 @@ function addSealed(context: Context, transaction: ParsedTransaction): AddResult 
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return { ok: false, refusal: SEALING_OFF };
   const added = context.sealing.pool.add(transaction, admission);
-  // What others list counts whatever our open pool holds of its sender.
+  // A transaction that an inclusion list names is kept even if the pool refuses it.
   if (!added.ok) keepListed(context.sealing, transaction, { ...admission, checkPayable: context.application.check });
   return added;
 }
 
-/** How sealed transactions are judged at our head; undefined where there are none. */
+/** The admission rules for sealed transactions at our head; undefined on a chain without sealing. */
 function admissionOf(context: Context): SealedAdmission | undefined {
   const {
     sealing,

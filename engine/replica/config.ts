@@ -5,7 +5,7 @@ import type { Height } from "../../types/ids.ts";
 import type { OpenPoolLimits } from "../mempool/open_pool.ts";
 import type { Checkpoint } from "./state_sync/interface.ts";
 
-/** Bounds and paces of one replica. Times in ms, sizes in bytes. */
+/** Limits and delays of one replica. Times in ms, sizes in bytes. */
 export interface ReplicaConfig {
   readonly consensus: ConsensusConfig;
   readonly pool: OpenPoolLimits;
@@ -14,18 +14,19 @@ export interface ReplicaConfig {
   readonly blockTransactionsMax: number;
   readonly snapshotBlocks: number;
   readonly requestDeadlineMs: number;
-  /** A lead of a peer that is still there after this long is not news in flight: catch up. */
+  /** Catch-up starts when a peer is still ahead after this long. */
   readonly syncDelayMs: number;
   /** Gossip gets this long before missing transactions of a proposal are asked for. */
   readonly bodyGraceMs: number;
   readonly bodyRetryMs: number;
-  /** Both of these for an observer: no vote waits for its bodies, and on a busy machine signatures are checked long after the proposal has come. */
+  /** Replaces both delays for an observer: no vote waits for its bodies, and on a busy machine signatures are checked long after the
+   *  proposal arrives. */
   readonly observerGraceMs: number;
   /** A client's transaction that is still not final after this long is published again. */
   readonly republishMs: number;
   /** SL6: sealed lanes of these heights are executed unopened; both ends included. */
   readonly returnedLanes?: { readonly fromHeight: Height; readonly toHeight: Height } | undefined;
-  /** E25: a final block that the operator trusts. "genesis": the ends of all epochs are believed, however old. */
+  /** E25: a final block that the operator trusts. "genesis": all epoch ends are trusted, however old. */
   readonly checkpoint?: Checkpoint | "genesis" | undefined;
   /** Do we let builders build our blocks? */
   readonly takesBids: boolean;

@@ -1,5 +1,5 @@
-/** What the flows of the replica share: the parts, the step under way, and the inputs that consensus still has to see.
- *  Flows never call the consensus core themselves; they `feed` it, and the replica drains the feed in order. */
+/** The state that the replica's flows share: its components, the current step, and the inputs queued for consensus. Flows never call the
+ *  consensus core; they `feed` it, and the replica drains the queue in order. */
 
 import type { Consensus, ConsensusInput } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
@@ -27,9 +27,9 @@ import type { Sealing } from "./sealing/sealing.ts";
 export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
 
 export interface Context {
-  /** Of the present epoch. `config`, `authors`, `consensus` and what judges certificates are its: see `moveTo`. */
+  /** The current epoch. `config`, `authors`, `consensus` and the certificate checks belong to it: see `moveTo`. */
   readonly place: EpochContext;
-  /** Undefined on a chain with one validator set for good. */
+  /** Undefined on a chain with a fixed validator set. */
   readonly epochs: Epochs | undefined;
   readonly config: ReplicaConfig;
   /** It follows the chain and never signs. */
@@ -46,12 +46,12 @@ export interface Context {
   readonly republisher: Republisher;
   readonly consensus: Consensus;
   readonly isCertificateValid: (certificate: Certificate) => boolean;
-  /** Signature, parent's certificate and shape of what justifies the block, none of which its hash covers. */
+  /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
   readonly requests: Map<number, PendingRequest>;
   readonly armed: Set<ReplicaTimer>;
   nextRequestId: number;
-  /** The step under way. */
+  /** The output of the current step. */
   outbox: Outbox;
   nowMs: MonotonicMs;
   wallMs: TimestampMs;
@@ -67,7 +67,7 @@ export function moveTo(context: Writable<Context>, place: EpochContext): void {
   context.consensus = place.consensus;
 }
 
-/** Counts again what the blocks under way carry. */
+/** Recounts the contents of the blocks in flight. */
 export function recountWork(context: Context): void {
   context.blocks.work.recount({ executedHeight: context.blocks.execution.final.height, finalHeight: finalHeadOf(context).height });
 }
@@ -78,16 +78,17 @@ export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): Fin
   return last === undefined ? execution.final : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
 }
 
-/** E25: there a certificate proves nothing by itself. */
+/** E25: below the checkpoint a certificate alone proves nothing. */
 export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);
 
-/** Do the claims of peers put us below this height? Anybody may claim heights, under many names, so claims count only where our last block is not of this moment. */
+/** True if peers claim to be beyond this height. Anybody can claim heights under many identities, so claims count only when our last
+ *  block is not recent. */
 export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }: Context, height: Height): boolean {
   const isFresh = finalHeader !== undefined && Math.abs(wallMs - finalHeader.timeMs) <= BLOCK_TIME_DRIFT_MS_MAX;
   return !isFresh && syncPeers.isPassed(height);
 }
 
-/** Asks for something once; the answer or the failure comes back under the request's number. */
+/** Sends a request; the response or failure comes back under its id. */
 export function sendRequest(
   context: Context,
   query: { readonly request: SyncRequest; readonly candidates: readonly PeerKey[]; readonly blockHash: BlockHash | undefined },

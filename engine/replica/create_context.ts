@@ -1,4 +1,4 @@
-/** Puts the machine's parts together as its store left them. */
+/** Assembles the replica's components from recovered state. */
 
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
@@ -43,17 +43,17 @@ export interface ReplicaOptions {
   readonly application: Application;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: SealingOptions | undefined;
-  /** On a chain whose validator set can change. What is above says where the first epoch stands, this where the machine does. */
+  /** Set on a chain whose validator set can change. The fields above describe the first epoch, this one the current epoch. */
   readonly epochs?: EpochOptions | undefined;
   readonly config: ReplicaConfig;
   readonly recovered: RecoveredReplica;
-  /** R17: an operator vouches that nobody else uses our key now, and wants it to sign again. */
+  /** R17: the operator confirms that no other process uses our key, and asks to resume signing. */
   readonly resumesSigning?: boolean;
 }
 
 export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
   const { application, recovered, domain, validators } = options;
-  /** R17: an operator vouches for one start. What stopped us since then stays, until the chain names this store (E24). */
+  /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
   const nextPlace: Epochs["placeOf"] = (seating, before) =>
     createEpochContext({ ...options, resumesSigning: before.consensus.status.isResuming }, seating, recoveredAt(context, before, seating));
   const epochs = options.epochs && createEpochs(options.epochs, nextPlace, createReports(options, options.epochs.accusations ?? []));
@@ -155,7 +155,8 @@ function createBlocks(
   };
 }
 
-/** E8: what the core of the next epoch starts from. It has signed nothing yet as far as this store knows; what others know it hears (R16). */
+/** E8: the starting state of the next epoch's core. This store has no signatures for it; the startup double-sign check asks the peers
+ *  (R16). */
 function recoveredAt({ blocks, application }: Context, { consensus }: EpochContext, seating: EpochMembership): RecoveredConsensus {
   const { finalHeader, execution } = blocks;
   assert(finalHeader !== undefined && finalHeader.height === application.height, "the closing block was executed last");
@@ -170,7 +171,7 @@ function sealingOf(options: ReplicaOptions): Sealing | undefined {
   return createSealing({ ...options, ...options.sealing, shares, executed, head: consensus.finalHead.blockHash });
 }
 
-/** Stored blocks that are not final: those that we voted for are not judged again, yet what their children may be depends on them. */
+/** Loads stored unfinalized blocks. Those that we voted for are not validated again, but validating their children needs them. */
 function holdPending(
   { parse, bodies, sealing, builders }: Pick<Context, "parse" | "sealing" | "builders"> & Pick<Blocks, "bodies">,
   { pendingBlocks }: RecoveredReplica,

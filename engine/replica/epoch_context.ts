@@ -1,5 +1,5 @@
-/** What the machine is in one epoch: the validator set, its own seat, and the consensus core, which knows this epoch alone. With the next epoch all of it is
- *  replaced (E8); whatever the machine keeps of blocks, transactions and peers stays. */
+/** The replica's state for one epoch: the validator set, our index, and the consensus core, which knows only this epoch. The next epoch
+ *  replaces all of it (E8); blocks, transactions and peers are kept. */
 
 import { isBlockJustified, isCertificateValid } from "../../consensus/certificate_check.ts";
 import { createConsensus } from "../../consensus/core.ts";
@@ -17,7 +17,7 @@ import type { ReplicaConfig } from "./config.ts";
 export interface EpochMembership {
   readonly domain: SigningDomain;
   readonly validators: ValidatorSetContext;
-  /** Undefined: it follows the chain and never signs. */
+  /** Our validator index; undefined for an observer. */
   readonly self: ValidatorIndex | undefined;
   /** Undefined: the epoch begins with genesis. */
   readonly start: EpochStart | undefined;
@@ -28,7 +28,7 @@ export interface EpochContext extends EpochMembership {
   readonly consensus: Consensus;
   readonly authors: AuthorShares;
   readonly isCertificateValid: (certificate: Certificate) => boolean;
-  /** Signature, parent's certificate and shape of what justifies the block, none of which its hash covers. */
+  /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
 }
 
@@ -60,7 +60,7 @@ export function createEpochContext(
   };
 }
 
-/** What came before the epoch is nothing to its core but the block that it begins with. */
+/** Restricts recovered state to this epoch: of earlier ones the core sees only the block that it starts from. */
 function ofEpoch(recovered: RecoveredConsensus, { epoch }: SigningDomain): RecoveredConsensus {
   const { finalCertificate, recentFinalHeaders } = recovered;
   return {

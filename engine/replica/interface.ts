@@ -54,7 +54,7 @@ export type ReplicaInput =
   | { readonly type: "proposal"; readonly from: Sender; readonly proposal: Proposal }
   | { readonly type: "vote"; readonly from: Sender; readonly vote: SignedVote }
   | { readonly type: "certificate"; readonly from: Sender; readonly certificate: Certificate }
-  /** R16: what a validator holds of our signatures; undefined: its release cannot tell. */
+  /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
   | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
   /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
   | { readonly type: "signaturesAsked"; readonly by: ValidatorIndex }
@@ -78,7 +78,7 @@ export type ReplicaInput =
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer };
 
-/** Who was asked for the same before, and did not answer or had nothing. */
+/** Peers that already failed this request. */
 export interface Unhelpful {
   readonly unhelpful?: readonly PeerKey[];
 }
@@ -166,13 +166,13 @@ export type ReplicaEffect =
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate }
   /** Over the direct link to validator `to`, or to all validators when undefined; nobody else needs it, and nothing is lost if it is. */
   | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage }
-  /** R17: we stopped signing, or begin again. For people. */
+  /** R17: signing stopped or resumed; for the operator's log. */
   | { readonly type: "signingStop"; readonly change: StopChange }
   /** R16: over the direct links, to all validators. Old releases do not know the question. */
   | { readonly type: "askSignatures" }
   /** R16: over the direct link to validator `to`. */
   | { readonly type: "tellSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
-  /** E8: what is signed from here on is of this epoch, for this set. Before anything is. `self`: our seat; undefined: we have none. */
+  /** E8: everything signed from here on is for this epoch and set. `self`: our validator index; undefined outside the set. */
   | {
       readonly type: "epochBegan";
       readonly domain: SigningDomain;
@@ -181,7 +181,7 @@ export type ReplicaEffect =
     }
   /** E10: to all validators of the epoch that ended and of the one that begins. */
   | { readonly type: "spreadBoundary"; readonly proof: BoundaryProof }
-  /** E10: over the direct link to validator `to`: how this epoch ended. The driver has the proof in its store. */
+  /** E10: sends this epoch's boundary proof, from the driver's store, to validator `to`. */
   | { readonly type: "notifyBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
   /** These blocks have a CC: their order is final, and what is open in them. Each once, before `finalized`, which follows at once unless
    *  a body or an opening is awaited. */
@@ -207,9 +207,9 @@ export type ReplicaEffect =
   | { readonly type: "finalized"; readonly blocks: readonly FinalizedBlock[] }
   /** The state after `height`, taken inside the step; the driver stores it out of the path of votes. */
   | { readonly type: "snapshotDue"; readonly height: Height; readonly snapshot: ReplicaSnapshot }
-  /** R14 and the divergence drill: our root differs from a certified one. Nothing more is signed. */
+  /** R14: our state root differs from a certified one. Nothing more is signed. */
   | { readonly type: "diverged"; readonly height: Height; readonly ours: StateRoot; readonly certified: StateRoot }
-  /** For builders: only observers of a chain that takes them are told. */
+  /** For builders; emitted only by observers of a chain with builders. */
   | { readonly type: "buildable"; readonly opportunity: Opportunity }
   | { readonly type: "certified"; readonly blockHash: BlockHash; readonly view: View }
   | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC"; readonly leader: ValidatorIndex }
@@ -241,13 +241,13 @@ export interface ReplicaStatus {
   readonly isCatchingUp: boolean;
   /** E25: pages of headers that have led down from the checkpoint. Catching up may be busy with them for long before any block is executed. */
   readonly checkpointPages: number;
-  /** E25: why it is, where a checkpoint has a part in it. */
+  /** E25: how the checkpoint blocks progress, if it does. */
   readonly obstacle?: CheckpointObstacle;
   readonly hasDiverged: boolean;
   /** Our key signed something that our records do not know (failure 10): nothing more is signed. */
   readonly hasStoppedSigning: boolean;
-  /** R17: why, and the view above which the chain has to be final before we sign again; undefined: no operator asked for it, or too few
-   *  validators have told where they stand. */
+  /** R17: why signing stopped. It resumes once the chain is final beyond the view below, which is undefined if no operator asked for it
+   *  or too few validators have reported. */
   readonly stop: SigningStop | undefined;
   readonly resumesAbove: View | undefined;
   /** An operator asked for it. */
@@ -294,19 +294,19 @@ export interface SealingStatus {
 export interface Replica {
   step(input: ReplicaInput, moment: Moment): Step;
   readonly status: ReplicaStatus;
-  /** The delay of messages that consensus reckons with; the same as in `status`, and cheap, as the next one. */
+  /** The message delay Δ that consensus assumes. This and the next field are cheaper than `status`. */
   readonly deltaMs: number;
   /** Open transactions that are held and not executed yet. */
   readonly waiting: { readonly count: number; readonly bytes: number };
   /** The same of sealed ones. */
   readonly waitingSealed: { readonly count: number; readonly bytes: number };
-  /** Answers what only the machine holds: pool and proposed transactions, TCs. */
+  /** Serves requests for data that only the replica holds: pooled and proposed transactions, and TCs. */
   answer(request: SyncRequest): SyncResponse | undefined;
   /** A block that is held whole in memory, final or not. */
   heldBlock(blockHash: BlockHash): Block | undefined;
-  /** Does what stands beside the block's hash hold: its proposer's signature and its parent's certificate? */
+  /** Verifies what the block's hash does not cover: the proposer's signature and the parent's certificate. */
   isJustified(block: Block): boolean;
-  /** Waits to be ordered here. What only an unfinished block carries does not: that block may lose, and then it is forgotten. */
+  /** True if the transaction is pooled here. One that is only in an unfinalized block is not: that block may be abandoned. */
   isPending(hash: TransactionHash): boolean;
   /** The last height at which what waits here may be ordered; undefined: it does not wait here. */
   expiryOf(hash: TransactionHash): Height | undefined;
@@ -317,7 +317,7 @@ export interface Replica {
   /** Would a sealed transaction or a key generation message be refused whatever its signature and seal are? Cheap; asked before they are
    *  checked. Undefined for open transactions. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
-  /** What `builder` has at hand for an opportunity that was told; undefined when the parent is gone. Asked outside of `step`. */
+  /** The transactions available to `builder` for an announced opportunity; undefined when the parent is gone. Called outside of `step`. */
   materialFor(builder: AccountId, opportunity: Opportunity): BuildingMaterial | undefined;
   /** The key that seals now, with the height from which on headers name it. */
   readonly sealingKey: LiveSealingKey | undefined;

@@ -99,14 +99,14 @@ class Machine implements Replica {
     }
     const ended = context.epochs?.ended;
     if (context.epochs === undefined || ended === undefined) return;
-    // E8: what waits was for the core that has ended.
+    // E8: the queued inputs were for the core that has ended.
     inputs.length = 0;
     this.#isWorkReported = false;
     beginNextEpoch(context, context.epochs, ended);
     this.#drain();
   }
 
-  /** What sealed transactions ask for at the end of a step: a block may be executable, a build may go on, a list may be due. */
+  /** Sealing work at the end of a step: a block may have become executable, a build may resume, a list may be due. */
   #advanceSealing(): void {
     const context = this.#context;
     const { sealing } = context;
@@ -130,10 +130,10 @@ class Machine implements Replica {
   #notifyWork(): void {
     const context = this.#context;
     const { execution, tipView, work } = context.blocks;
-    // A young chain has its first block to order: with it users see that the network lives, and consensus need not idle until then.
+    // A new chain orders its first block at once, so that users see that the network is live.
     const isYoung = this.#isStarted && execution.final.height === Height.ZERO && tipView === View.ZERO;
     const waiting = { open: context.pool.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
-    // E3: only blocks bring the sealed lane back.
+    // E3: only more blocks end the pause of the sealed lane.
     const isPaused = isLanePaused(context.sealing, execution.final.height);
     const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
     if (isAvailable === this.#isWorkReported) return;
@@ -143,7 +143,7 @@ class Machine implements Replica {
   }
 }
 
-/** From links to seats, where these are not the same for good. */
+/** Maps link ids to validator indices, on chains where they differ. */
 function takeIn(context: Context, input: ReplicaInput): void {
   if (context.epochs === undefined) return accept(context, input);
   if (isOfOtherEpoch(context, input)) return;
@@ -170,7 +170,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "certificate":
     case "signatures":
       if (!isBelowCheckpoint(context)) return context.feed(input);
-      // E25: up to the checkpoint blocks come by catching up alone, and there is nothing left to sign.
+      // E25: below the checkpoint, blocks come only by catch-up and nothing is signed.
       if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
         context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
       return;
@@ -220,7 +220,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "bodies") onBodiesTimer(context);
   else if (timer === "republish") republish(context);
   else if (timer === "opening") onOpeningTimer(context);
-  // What a list timer is for happens at the end of every step.
+  // The list timer only triggers a step; lists are sent at the end of every step.
   else if (timer === "lists") return;
   else context.feed({ type: "timer", timer });
 }

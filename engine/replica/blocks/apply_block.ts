@@ -1,6 +1,6 @@
-/** Executes one final block: key generation messages go to the key generation, everything else to the application, the sealed lane in the order that LN8
- *  draws, and the receipts come back in the order of the block. The same for blocks that become final now, that catch-up brings and that a restart replays.
- *  B7: a built block pays its proposer, whatever the bundle turned out to be. */
+/** Executes one final block. Key generation messages go to the DKG and everything else to the application. The sealed lane runs in the
+ *  order drawn by LN8, and receipts are returned in block order. Live finality, catch-up and replay after a restart all use this path.
+ *  B7: a built block pays its proposer, whatever its bundle contains. */
 
 import type {
   Application,
@@ -36,13 +36,13 @@ export interface ApplicableBlock {
   readonly transactions: readonly ParsedTransaction[];
   readonly bid: Bid | undefined;
   readonly lists: readonly InclusionList[];
-  /** What the sealed lane turned out to be, one per sealed transaction, and then the bundle. */
+  /** The decryption result of each sealed transaction, then of the bundle. */
   readonly opened: readonly OpenResult[];
-  /** What shows it, alike. */
+  /** The proof of each result, in the same order. */
   readonly openings: readonly Opening[];
 }
 
-/** What blocks are executed with. */
+/** The dependencies of block execution. */
 export interface ExecutionParts {
   readonly application: Application;
   readonly keygen: Keygen | undefined;
@@ -50,26 +50,26 @@ export interface ExecutionParts {
   readonly epochs?: EpochMachine | undefined;
   readonly parse: ParseTransaction;
   readonly verifyEd25519: VerifyEd25519;
-  /** Of the first epoch. */
+  /** The validator set of the first epoch. */
   readonly validators: ValidatorSet;
 }
 
 export interface AppliedBlock {
   readonly stateRoot: StateRoot;
   readonly receipts: readonly TransactionReceipt[];
-  /** Of the bundle's transactions that were included, in the order in which they ran. */
+  /** Receipts of the bundle's included transactions, in execution order. */
   readonly bundleReceipts: readonly TransactionReceipt[];
-  /** These transactions themselves. */
+  /** The bundle's included transactions. */
   readonly bundleTransactions: readonly ParsedTransaction[];
   readonly built: BuiltBlock | undefined;
   readonly bundle: readonly BundleGroup[] | undefined;
   readonly changes: readonly BuilderChange[];
 }
 
-/** A key generation message that counted has this code; one that did not, a bare 1. */
+/** Receipt codes of key generation messages. */
 const KEYGEN_CODES = { counted: 0, ignored: 1 } as const;
 
-/** What no application sees. */
+/** True for protocol messages, which the application never sees. */
 const isMessage = ({ keygen, seatAnswer }: ParsedTransaction): boolean => keygen !== undefined || seatAnswer !== undefined;
 
 export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): AppliedBlock {
@@ -83,7 +83,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     if (!isMessage(transaction)) ledgerTransactions.push(transaction);
     else if (transaction.keygen !== undefined) messages.push(transaction.keygen);
   }
-  // With a closing block the next set begins, and the seats of this one are still of the old.
+  // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
   const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
   const turned = applyToEpochs(parts, block);
@@ -120,7 +120,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   };
 }
 
-/** E1: just before the application. */
+/** E1: applies the block to the epoch machine, just before the application executes it. */
 function applyToEpochs(
   { epochs, application }: ExecutionParts,
   { header, transactions }: ApplicableBlock,
@@ -140,7 +140,7 @@ function applyToEpochs(
   };
 }
 
-/** Positions of the sealed lane in the order in which they run: rules 1, as they stand. */
+/** Positions of the sealed lane in execution order; under rules 1 that is block order. */
 function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists, openings }: ApplicableBlock): readonly number[] {
   const { rules, sealedCount } = header;
   const lane = transactions.slice(0, sealedCount).map(({ hash, sealed }) => {
@@ -166,13 +166,13 @@ function builtOf(
   const proposer = validators.validators[header.proposer];
   assert(proposer !== undefined, "a final block's proposer is in the set");
   const { builder, value, share } = bid;
-  // L19: keys are rotated and lost, so the owner is paid.
+  // L19: the member's owner account is paid, since validator keys get rotated and lost.
   const { member } = validatorIndexOf(proposer);
   const payee = application.query("candidates").all.find(({ id }) => id === member)?.owner ?? member;
   return { builder, value, share, proposer: payee, failed: bundle?.hasFailed === true };
 }
 
-/** The results of the groups that ran, among those that could not. */
+/** Merges the results of the executed groups with those of the groups that could not run. */
 function reportGroups({ groups }: OpenedBundle, results: readonly GroupResult[]): readonly BundleGroup[] {
   let next = 0;
   return groups.map(({ hashes, transactions }) => ({

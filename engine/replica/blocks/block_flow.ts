@@ -1,6 +1,6 @@
-/** The blocks that headers name: asked for by hash, in portions, from several peers at a time, as far ahead as memory allows. What a block's hash covers
- *  is checked when it comes; its openings when it is executed. Openings of one block may fill more than an answer: they come in parts, all from one
- *  peer, so that it is known whose they are (failure 7). */
+/** Downloads the blocks that headers name: by hash, in batches, from several peers at once, as far ahead as memory allows. What a block's
+ *  hash covers is checked on arrival, and its openings at execution. Openings that exceed one response come in parts from a single peer,
+ *  so that a bad one can be attributed (failure 7). */
 
 import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../crypto/hashes.ts";
 import { type Block, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
@@ -13,7 +13,7 @@ import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 
-/** Blocks that are asked for or wait beyond the next, and their bodies in bytes; the next one always may. */
+/** Bounds on the blocks that are requested or buffered beyond the next one, by count and bytes. The next block is always allowed. */
 const AHEAD_BLOCKS_MAX = 256;
 const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
 const PORTION_BLOCKS_MAX = 64;
@@ -22,9 +22,8 @@ const REQUESTS_MAX = 4;
 
 type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
 
-/** Asks for final blocks that are not here, and for the ancestors that consensus lacks. `isLate`: nothing was executed for a while, though something
- *  waits. Only then are openings asked for, since they mostly come by themselves: those of all blocks at once, so that whoever gets no shares asks once
- *  for many. */
+/** Requests missing final blocks and the ancestors that consensus lacks. `isLate`: execution has stalled for a while. Only then are
+ *  openings requested, since shares usually arrive unasked; they are requested for all blocks at once. */
 export function seekBlocks(context: Context, { isLate }: { readonly isLate: boolean } = { isLate: false }): void {
   if (context.blocks.hasDiverged) return;
   const asked = new Set<BlockHash>();
@@ -42,7 +41,7 @@ export function seekBlocks(context: Context, { isLate }: { readonly isLate: bool
   }
 }
 
-/** What `run` lacks near its front, in portions of consecutive heights. */
+/** The missing blocks near the front of `run`, in batches of consecutive heights. */
 function* portionsOf(
   context: Context,
   run: readonly HashedHeader[],
@@ -64,7 +63,7 @@ function* portionsOf(
     if (!isWanted) continue;
     portion.push(entry);
     portionBytes += bodyBytes;
-    // It goes on with its openings, by itself.
+    // A partly served block fetches the rest of its openings separately.
     if (context.blocks.catchUp.served.has(entry.blockHash)) {
       yield portion;
       [portion, portionBytes] = [[], 0];
@@ -73,7 +72,8 @@ function* portionsOf(
   if (portion.length > 0) yield portion;
 }
 
-/** Where others have finished what a validator still gathers, it is in the way and hurries. An observer waits: its transactions are on their way. */
+/** A validator that still lacks the body of a final block fetches it at once. An observer waits, since the transactions are still in
+ *  flight. */
 function isAbsent({ blocks: { catchUp, bodies }, isObserver, nowMs }: Context, { blockHash }: HashedHeader): boolean {
   const served = catchUp.served.get(blockHash);
   if (served !== undefined) return isBegun(served);
@@ -82,14 +82,14 @@ function isAbsent({ blocks: { catchUp, bodies }, isObserver, nowMs }: Context, {
   return body.state === "incomplete" && !(isObserver && (body.graceEndMs ?? nowMs) > nowMs);
 }
 
-/** Shares may be gone with everybody, or are not for us; who has executed the block has the openings. */
+/** True if the openings must be fetched: the shares may be gone or not sent to us, but any peer that executed the block has the openings. */
 function isUnopened(context: Context, { blockHash, header }: HashedHeader): boolean {
   if (openingCountOf(header) === 0 || context.blocks.catchUp.served.has(blockHash)) return false;
   const isOpen = context.sealing?.openings.resultsOf(blockHash) !== undefined;
   return !isOpen && header.height <= executedElsewhere(context);
 }
 
-/** A quorum has executed what a final header names, and peers tell how far they are. */
+/** The highest height known to be executed by others, from final headers and peer statuses. */
 function executedElsewhere({ blocks: { finalQueue, syncPeers }, nowMs }: Context): number {
   return Math.max(finalQueue.at(-1)?.header.executedHeight ?? 0, syncPeers.claimedHeight(nowMs));
 }
@@ -109,11 +109,11 @@ function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boo
   sendRequest(context, { request, candidates, blockHash: undefined });
 }
 
-/** Who has not opened a block serves it without openings; some of them are never all. */
+/** True if only part of the openings came. A peer that has not opened a block serves it with none. */
 const isBegun = ({ block, openings }: Pick<ServedBlock, "block" | "openings">): boolean =>
   openings.length > 0 && openings.length < openingCountOf(block.header);
 
-/** A block that came and is whole. */
+/** Takes a downloaded block once it is complete. */
 export function takeServed(context: Context, blockHash: BlockHash): ServedBlock | undefined {
   const served = context.blocks.catchUp.served.get(blockHash);
   if (served === undefined || isBegun(served)) return undefined;
@@ -122,8 +122,8 @@ export function takeServed(context: Context, blockHash: BlockHash): ServedBlock 
   return served;
 }
 
-/** Keeps what is as it was named. What nobody waits for any more is not looked at. False when nothing came of it: what is missing is asked for again
- *  by a timer, or peers that lack it would be asked as fast as they answer. */
+/** Keeps the blocks that match their hashes and ignores those no longer needed. Returns false if none was useful; a timer then retries,
+ *  so that peers without the blocks are not polled in a tight loop. */
 export function acceptBlocks(
   context: Context,
   request: BlocksRequest,
@@ -153,7 +153,7 @@ function keep(
   for (const [index, block] of blocks.entries()) {
     const blockHash = hashes[index] as BlockHash;
     const part = openings[index] ?? [];
-    // Only the last block's openings may go on in another answer: each begun block is bound to this peer.
+    // Only the last block's openings may continue in another response, since each partial block is bound to this peer.
     const isPartWrong = part.length > openingCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
     if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || isPartWrong) {
       penalizePeer(context, from, "wrongResponse");
@@ -175,10 +175,11 @@ function continueOpenings(context: Context, request: BlocksRequest, part: Served
   served.delete(blockHash);
   const isTooMany = openings.length > openingCountOf(begun.block.header);
   if (isTooMany) penalizePeer(context, from, "wrongResponse");
-  // Begun anew with somebody else.
+  // The block will be fetched again from another peer.
   if (part.length === 0 || isTooMany) return false;
   const continued = { ...begun, openings };
-  // Parts are checked only when all are there, so a peer could let them trickle. Each next peer gets twice the time, in case it is our own line.
+  // Parts are verified only once complete, so a peer could trickle them. Each next peer gets twice the time, in case our own connection
+  // is slow.
   const isSlow = context.nowMs - begun.sinceMs > context.config.requestDeadlineMs * 2 ** (catchUp.slowOpenings + 1);
   if (isSlow && isBegun(continued)) {
     catchUp.slowOpenings++;
@@ -189,8 +190,8 @@ function continueOpenings(context: Context, request: BlocksRequest, part: Served
   return true;
 }
 
-/** Gives consensus the ancestors that it lacks, as far as they have come: a quorum built on them. Their justification is not under their hashes, and
- *  not needed: they go without. */
+/** Passes downloaded ancestors to consensus. A quorum built on them, so their justification, which their hashes do not cover, is left
+ *  out. */
 export function connectAncestry(context: Context): void {
   const {
     blocks: { catchUp, bodies },

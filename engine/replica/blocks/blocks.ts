@@ -1,4 +1,4 @@
-/** What the machine knows of blocks between the last executed one and the tip. */
+/** The replica's state for the blocks between the last executed one and the tip. */
 
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { RecentSet } from "../../../types/collections/recent_set.ts";
@@ -24,15 +24,15 @@ export interface QueuedFinal {
 export interface Blocks {
   readonly bodies: Bodies;
   readonly transactionCache: TransactionCache;
-  /** Complete bodies that rest on earlier blocks: on a state root that we have not reached, or on what is not here yet. */
+  /** Complete bodies whose validation waits for an earlier block to arrive or be executed. */
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];
   readonly execution: Execution;
   /** Header of the final head; undefined at genesis. */
   finalHeader: BlockHeader | undefined;
-  /** Final bodies kept for peers that still gather them, oldest first. */
+  /** Final bodies kept for peers that are still fetching them, oldest first. */
   readonly retained: BlockHash[];
-  /** Hashes that became final lately: late gossip must not order them again. */
+  /** Recently finalized transaction hashes, so that late gossip does not order them again. */
   readonly recentlyFinal: RecentSet<TransactionHash>;
   readonly work: PendingWork;
   tipView: View;

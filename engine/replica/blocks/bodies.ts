@@ -1,6 +1,5 @@
-/** Bodies of proposed blocks between their proposal and their finality: gathers the transactions that a proposal names
- *  and judges the body. Never asks anybody for anything and never votes.
- *  R2 and R4 rest on its verdict: a block is voted for only while its body is held and valid. */
+/** Bodies of proposed blocks until finality: collects the transactions that a proposal names and validates the body. It sends no requests
+ *  and never votes. R2 and R4 depend on its verdict: a block gets a vote only while its body is held and valid. */
 
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult } from "../../../types/application.ts";
@@ -21,19 +20,19 @@ export interface Body {
   readonly missing: Map<TransactionHash, number>;
   /** The named hashes with their positions. */
   readonly hashes: ReadonlyMap<TransactionHash, number>;
-  /** invalid is final; valid says that the body as such is right (the state root is judged elsewhere). */
+  /** "invalid" is permanent. "valid" covers the body alone; the state root is validated elsewhere. */
   state: "incomplete" | "valid" | "invalid";
   /** Whether the block was handed to storage. */
   isStored: boolean;
   /** How often missing transactions were asked for. */
   fetches: number;
-  /** From when on they may be; undefined until its proposal is looked at. */
+  /** When missing transactions may first be requested; undefined until the proposal is processed. */
   graceEndMs: number | undefined;
 }
 
 export interface Bodies {
   get(blockHash: BlockHash): Body | undefined;
-  /** Starts gathering; `find` supplies transactions that are already held. */
+  /** Starts collecting a body; `find` supplies transactions that are already held. */
   open(body: {
     blockHash: BlockHash;
     proposal: Proposal;
@@ -54,7 +53,7 @@ export function createBodies(): Bodies {
   const wanted = new Map<TransactionHash, Set<Body>>();
   /** Transactions of all bodies: a lookup must not depend on the number of bodies. */
   const held = new Map<TransactionHash, ParsedTransaction>();
-  /** Of those that several bodies hold, by how many more than one. */
+  /** For transactions in several bodies, the number of additional bodies. */
   const shared = new Map<TransactionHash, number>();
 
   function hold(transaction: ParsedTransaction): void {
@@ -155,7 +154,7 @@ function gather(source: {
     fetches: 0,
     graceEndMs: undefined,
   };
-  // A hash named twice, or names that are not under the root, can never become a valid body: nothing is gathered for it.
+  // A body with a duplicate hash, or with hashes that do not match the root, can never be valid, so nothing is fetched for it.
   if (body.hashes.size !== named.length || bodyRootOf(named) !== proposal.header.bodyRoot) {
     body.state = "invalid";
     return body;
@@ -178,7 +177,7 @@ function fill(body: Body, transaction: ParsedTransaction): boolean {
   return true;
 }
 
-/** The verdict rests on nothing but the block itself: honest validators must never differ about a body. */
+/** The verdict depends only on the block, so that honest validators always agree on it. */
 function validate(body: Body): "valid" | "invalid" {
   const { header } = body.proposal;
   let bytes = 0;
@@ -192,7 +191,7 @@ function validate(body: Body): "valid" | "invalid" {
   return bytes === header.bodyBytes && areMessagesFew(transactions) ? "valid" : "invalid";
 }
 
-/** Of messages about keys and seats a block may hold so many. */
+/** Checks the per-block limits on key generation messages and readiness proofs. */
 export function areMessagesFew(transactions: readonly ParsedTransaction[]): boolean {
   let keygenCount = 0;
   let memberCount = 0;

@@ -1,6 +1,6 @@
-/** From a proposal's list of hashes to a verdict on its body: gather, ask for what is missing, judge, store.
- *  R2/R4: the verdict "valid" leaves in the same step that hands the block to storage, so a body that we vote for is durable.
- *  Header roots are checked against our own execution (deferred state root). */
+/** Turns a proposal's list of hashes into a verdict on its body: collect, fetch what is missing, validate, store. R2/R4: "valid" is
+ *  reported in the step that stores the block, so a body that we vote for is durable. Header roots are checked against our own execution
+ *  (deferred state root). */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
@@ -28,7 +28,8 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
   armTimer(context, "bodies", context.config.bodyGraceMs);
 }
 
-/** What a block orders, lists and promises counts for its children, whether or not its body is here: without a QC it gets no child. */
+/** Records a block's transactions, inclusion lists and bid for validating its children, even before its body is complete: without a QC it
+ *  gets no child. */
 export function noteContent(context: Context, blockHash: BlockHash, { header, transactionHashes, lists, bid }: Proposal): void {
   const { sealing, builders } = context;
   builders?.history.note({ blockHash, header, bid });
@@ -44,7 +45,7 @@ export function offerToBodies(context: Context, transactions: readonly ParsedTra
   }
 }
 
-/** Judges complete bodies again that waited for an earlier block to come or to be executed. */
+/** Validates again the complete bodies that waited for an earlier block to arrive or be executed. */
 export function settleAwaiting(context: Context): void {
   for (const body of [...context.blocks.awaitingEarlier]) {
     context.blocks.awaitingEarlier.delete(body);
@@ -52,7 +53,7 @@ export function settleAwaiting(context: Context): void {
   }
 }
 
-/** Asks for the transactions that did not reach us: first the proposer, after that anyone. A proposal that has just come still has its time. */
+/** Requests missing transactions, first from the proposer and then from any peer. A new proposal gets a grace period first. */
 export function fetchMissing(context: Context): void {
   const { nowMs, config } = context;
   const incomplete = context.blocks.bodies.incomplete();
@@ -90,7 +91,7 @@ function settle(context: Context, body: Body): void {
   if (body.state === "incomplete") return;
   const { blockHash } = body;
   if (body.proposal.header.height <= context.blocks.execution.final.height) {
-    // Executed already, or beside what was: nothing is left to judge, but consensus may wait to hear that its root is held.
+    // The block is already executed or on a dead fork. Consensus may still wait to learn that its root's body is held.
     if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
     return;
   }
@@ -101,10 +102,10 @@ function settle(context: Context, body: Body): void {
     context.blocks.awaitingEarlier.add(body);
     return;
   }
-  // SL1, SL2 and B2 rest on the state at the header's executed height, which is reached here.
+  // SL1, SL2 and B2 depend on the state at the header's executed height, which we have reached here.
   const isRight = verdict === "valid" && isEndRight(context, body.proposal.header) && isLaneRight(context.sealing, body);
   const built = isRight ? validateBid(context, body) : "invalid";
-  // A state that we have forgotten is no state to judge by: others vote.
+  // We no longer have that state, so we leave the vote to others.
   if (built === "unknown") return;
   const isValid = built === "valid";
   if (!isValid) body.state = "invalid";
@@ -123,7 +124,7 @@ function settle(context: Context, body: Body): void {
   notifyBuildable(context, { parentHash: blockHash, parentHeight, view: View.next(view) });
 }
 
-/** SL2 and B2 rest on what the blocks below hold. */
+/** SL2 and B2 depend on the contents of the ancestors. */
 function isBranchAwaited(context: Context, { proposal: { header, bid } }: Body): boolean {
   return (needsLists(header) || bid !== undefined) && !isBranchKnown(context, header.parentHash);
 }
@@ -135,8 +136,8 @@ export function storeBody(context: Context, body: Body): void {
   context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body) });
 }
 
-/** unknown: the root is of a height that we have not executed yet. skipped: of one that we never will, since we began with a snapshot above it (E31); others
- *  vote. An unchanged claim is judged against the parent's. */
+/** unknown: we have not executed that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
+ *  the vote to others. A root at the parent's executed height is compared with the parent's. */
 function validateRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
   const { header } = body.proposal;
   const ours = context.blocks.execution.rootAt(header.executedHeight);

@@ -14,7 +14,7 @@ import { seekBlocks } from "./block_flow.ts";
 import { forgetLostAncestry, seekHeaders } from "./header_flow.ts";
 import { armSync } from "./sync_timer.ts";
 
-/** A peer this far ahead is asked at once; a smaller lead may be news still in flight and waits for the sync timer. */
+/** A peer this far ahead triggers catch-up at once. A smaller lead may be messages in flight, and waits for the sync timer. */
 export const LEAD_AT_ONCE = 8;
 
 /** Consensus holds a certificate of a block whose ancestry it lacks. */
@@ -29,7 +29,7 @@ export function onBehind(context: Context, certificate: Certificate): void {
   armSync(context);
 }
 
-/** A peer said how far it is. */
+/** Called when a peer has reported its height. */
 export function considerCatchUp(context: Context): void {
   const lead = context.blocks.syncPeers.claimedHeight(context.nowMs) - finalHeadOf(context).height;
   if (lead > LEAD_AT_ONCE) seekHeaders(context);
@@ -43,7 +43,7 @@ export function onSyncTimer(context: Context): void {
   const mark = { finalHeight: finalHeadOf(context).height, executedHeight: execution.final.height };
   catchUp.isStuck = mark.finalHeight === catchUp.mark.finalHeight;
   const isLate = finalQueue.length > 0 && mark.executedHeight === catchUp.mark.executedHeight;
-  // The chain moves on by CCs: whatever else was begun would only be more of the same.
+  // While CCs keep arriving, fetching certified blocks separately would be redundant.
   if (!catchUp.isStuck) catchUp.certified = undefined;
   catchUp.mark = mark;
   forgetLostAncestry(context);

@@ -1,4 +1,4 @@
-/** What catching up remembers between two steps. `catch_up.ts` has the whole picture. */
+/** The state of catch-up between steps; see `catch_up.ts`. */
 
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import type { BlockHash, Height, ValidatorIndex } from "../../../types/ids.ts";
@@ -12,23 +12,23 @@ export interface HashedHeader {
   readonly header: BlockHeader;
 }
 
-/** Headers that lead down from a certified block and have not met yet what we have. */
+/** A chain of headers, descending from a certified block, that has not yet reached a block we hold. */
 export interface Climb {
   readonly certificate: Certificate;
   /** E6: the certificate is of this tail block, which names the closing block that `chain` begins with. */
   readonly tail?: BlockHeader | undefined;
-  /** Who has shown the certificate; undefined: consensus has. */
+  /** The peer that sent the certificate; undefined if it came from consensus. */
   readonly from?: PeerKey | undefined;
-  /** Descending from the certificate's block. As many as one certificate covers, and it takes a quorum to make one. */
+  /** Descending from the certificate's block. The length is bounded by what a quorum has certified. */
   readonly chain: HashedHeader[];
 }
 
-/** A block that a peer sent, with its openings as far as they came. */
+/** A downloaded block, with the openings received so far. */
 export interface ServedBlock {
   readonly block: Block;
   readonly openings: readonly Opening[];
   readonly from: PeerKey;
-  /** When the block itself came. */
+  /** When the block itself arrived. */
   readonly sinceMs: number;
 }
 
@@ -36,27 +36,28 @@ export interface CatchUp {
   /** The highest certificates of each kind whose block's ancestry consensus lacks. */
   commit: Certificate | undefined;
   quorum: Certificate | undefined;
-  /** Below a CC. */
+  /** The header chain below a CC. */
   final: Climb | undefined;
-  /** Below a QC. */
+  /** The header chain below a QC. */
   certified: Climb | undefined;
-  /** E25: the request for a page below the checkpoint that was made last. */
+  /** E25: the latest request for a page of headers below the checkpoint. */
   walking: SyncRequest | undefined;
-  /** R16: validators that cannot tell, linked while we were below the checkpoint. Nobody announces them again, so consensus hears of them afterwards. */
+  /** R16: validators of an older release that connected while we were below the checkpoint. They are not announced again, so they are
+   *  passed to consensus afterwards. */
   readonly olderValidators: Map<ValidatorIndex, Sender>;
-  /** How many peers were asked for a proof that is nearer than the one of `final`. */
+  /** How many peers were asked for a nearer certificate than that of `final`. */
   proofsAsked: number;
-  /** The last request for a proof brought nothing: what is certified is fetched before claims are followed again. */
+  /** The last request for a proof failed, so certified blocks are fetched before peers' claims are followed again. */
   isProofVain: boolean;
   /** Certified blocks that consensus lacks, ascending. */
   ancestry: readonly HashedHeader[];
-  /** Blocks that came and wait for their turn; bounded by what is asked for ahead. */
+  /** Downloaded blocks that wait for execution; bounded by the look-ahead. */
   readonly served: Map<BlockHash, ServedBlock>;
-  /** Peers in a row that were given up because the parts of one block's openings took too long. */
+  /** Consecutive peers that were dropped because one block's openings took too long. */
   slowOpenings: number;
-  /** Where we stood when the sync timer was armed. */
+  /** Our heights when the sync timer was armed. */
   mark: { readonly finalHeight: Height; readonly executedHeight: Height };
-  /** Nothing became final since then: certified blocks are of use now. */
+  /** Nothing became final since then, so certified blocks are worth fetching. */
   isStuck: boolean;
 }
 

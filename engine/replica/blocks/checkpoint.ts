@@ -1,6 +1,7 @@
-/** E25 for whoever executes every block: keys of long ago may be in other hands, so below a checkpoint a certificate is not enough. A block counts there only if
- *  hashes lead to it from the checkpoint. The first walk down leaves a mark on each page of headers, and later ones begin at the nearest mark.
- *  Above the checkpoint, or without one, the end of an epoch is believed only while it is young. Says what holds, and neither asks nor blames anybody. */
+/** E25, weak subjectivity for nodes that execute every block. Old validator keys may be compromised, so below a checkpoint a block counts
+ *  only if it is hash-linked to the checkpoint. The first descent marks each page of headers, and later ones start at the nearest mark.
+ *  Above the checkpoint, or without one, only a recent epoch end is trusted. This file gives verdicts; it sends no requests and blames
+ *  nobody. */
 
 import { isClosing } from "../../../types/blocks/block.ts";
 import { BOUNDARY_AGE_MS_MAX } from "../../../types/blocks/boundary.ts";
@@ -10,20 +11,20 @@ import type { CheckpointObstacle } from "../interface.ts";
 import type { Checkpoint } from "../state_sync/interface.ts";
 import type { HashedHeader } from "./catch_up_state.ts";
 
-/** unknown: hashes have to be followed first. foreign: they lead to another block. */
+/** unknown: more headers must be fetched first. foreign: the checkpoint's chain has another block at this height. */
 export type ProvenVerdict = "right" | "unknown" | "foreign" | "tooOld";
 
 export interface CheckpointWalk {
   isAbove(height: Height): boolean;
-  /** Of certified blocks, ascending. */
+  /** Checks certified blocks, ascending. */
   judge(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenVerdict;
-  /** After "unknown": the page that leads further, as a request names it. */
+  /** After "unknown": the next page of headers to request. */
   readonly wanted: { readonly fromHeight: Height; readonly last: Checkpoint["hash"] } | undefined;
-  /** That page, descending and checked by hash. False: it is of no use. */
+  /** Takes that page, descending and checked by hash. Returns false if it does not help. */
   follow(page: readonly HashedHeader[]): boolean;
-  /** How many were of use so far. */
+  /** Pages accepted so far. */
   readonly pages: number;
-  /** Blocks that were judged right do not stand on our final head. */
+  /** Records that the checkpoint's chain does not extend our final head. */
   noteOtherChain(): void;
   obstacleAt(finalHeight: Height, wallMs: TimestampMs): CheckpointObstacle | undefined;
 }
@@ -31,7 +32,7 @@ export interface CheckpointWalk {
 export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefined): CheckpointWalk {
   const checkpoint = configured === "genesis" ? undefined : configured;
   const trustedHeight = checkpoint?.height ?? Height.ZERO;
-  /** Blocks of its chain, descending from it. */
+  /** Blocks of the checkpoint's chain, descending from it. */
   const marks: Checkpoint[] = checkpoint === undefined ? [] : [checkpoint];
   let target: Height | undefined;
   let reached: Checkpoint | undefined;
@@ -80,7 +81,7 @@ export function createCheckpointWalk(configured: Checkpoint | "genesis" | undefi
     },
     obstacleAt(finalHeight, wallMs) {
       if (isOnOtherChain) return "otherChain";
-      // It is gone when a clock that was ahead is set right.
+      // The obstacle clears when a clock that ran ahead is corrected.
       if (oldEndMs !== undefined && isOld(oldEndMs, wallMs)) return "checkpointNeeded";
       return finalHeight < trustedHeight ? "checkpointAwaited" : undefined;
     },

@@ -1,5 +1,5 @@
-/** Executes final blocks in order and remembers the recent state roots, by which voters judge the root a header names.
- *  R7: each height exactly once, in order. Never decides what is final. */
+/** Executes final blocks in order and remembers recent state roots, against which header roots are validated. R7: each height exactly
+ *  once, in order. It never decides what is final. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -20,7 +20,7 @@ import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 
 /** How far back roots are remembered: enough for any header within the execution lag of any block of the tree. */
 export const ROOTS_KEPT = 4 * EXECUTION_LAG_MAX;
-/** E26: after a long time without CCs a header may name one of the common heights that were executed at once. */
+/** E26: after a long time without CCs, a header may name one of the snapshot heights that were executed in one batch. */
 export const COMMON_ROOTS_KEPT = 16;
 
 const NO_KEYGEN = new Uint8Array(0);
@@ -53,7 +53,7 @@ export interface ExecutableFinalBlock {
   readonly certificate: Certificate;
   /** E6: the certificate is of this tail block. */
   readonly tail?: BlockHeader | undefined;
-  /** What the sealed lane and the bundle hold, and what shows it: one each per sealed transaction, then the bundle's. */
+  /** The decryption result and its proof for each sealed transaction, then for the bundle. */
   readonly opened: readonly OpenResult[];
   readonly openings: readonly Opening[];
 }

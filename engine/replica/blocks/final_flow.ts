@@ -24,12 +24,12 @@ import type { ExecutableFinalBlock } from "./execution.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 
-/** Final bodies kept in memory for peers that still gather them. */
+/** Final bodies kept in memory for peers that are still fetching them. */
 export const RETAINED_BODIES = 16;
 /** Hashes of lately final transactions kept against late gossip: at least so many, at most twice. */
 export const RECENTLY_FINAL_MAX = 32_768;
 
-/** Final blocks, ascending, and what proves them: `tail` as in `Climb`. */
+/** Final blocks, ascending, with their certificate; `tail` as in `Climb`. */
 interface Proven {
   readonly blocks: readonly HashedHeader[];
   readonly certificate: Certificate;
@@ -44,7 +44,7 @@ export function queueFinal(context: Context, { blocks, certificate, tail }: Prov
   for (const { blockHash, header } of blocks) context.blocks.finalQueue.push({ blockHash, header, certificate, tail });
   drainFinalQueue(context);
   if (context.blocks.finalQueue.length > 0) recountWork(context);
-  // What has to wait for its turn is opened meanwhile: waits for openings run side by side.
+  // Queued blocks are opened in advance, so that their waits for shares overlap.
   for (const { blockHash } of blocks) {
     const body = context.blocks.bodies.get(blockHash);
     if (body?.state === "valid" && body.proposal.header.height > context.blocks.execution.final.height) openAhead(context, body);
@@ -69,11 +69,11 @@ export function drainFinalQueue(context: Context): void {
   }
 }
 
-/** Blocks that a CC proves though consensus lacks them, ascending from the one above our final head. Consensus goes on above them at once; here they wait
- *  for their bodies. */
+/** Queues blocks that a CC proves but consensus lacks, ascending from our final head. Consensus continues above them at once, while they
+ *  wait here for their bodies. */
 export function queueProven(context: Context, proven: Proven): void {
   const { certificate } = proven;
-  // E6: a chain that leads down from a tail block makes no more final than the closing block.
+  // E6: a chain below a tail block is final only up to the closing block.
   const ended = upToClosing(proven.blocks);
   const { blocks, tail = proven.tail } = ended;
   context.feed({ type: "synced", headers: blocks.map(({ header }) => header), certificate, ...(tail === undefined ? {} : { tail }) });
@@ -100,7 +100,7 @@ function executeQueued(context: Context, next: QueuedFinal): FinalizedBlock | un
   return execute(context, { ...next, bid, lists, transactions: heldTransactions(body), ...open });
 }
 
-/** With the openings that came along. */
+/** Executes a downloaded block with the openings that came with it. */
 function executeServed(context: Context, next: QueuedFinal, { block, openings, from }: ServedBlock): FinalizedBlock | undefined {
   const { blockHash, header } = next;
   const transactions = parseBody(context.parse, block);
@@ -118,18 +118,18 @@ function executeServed(context: Context, next: QueuedFinal, { block, openings, f
   const ids = transactions.slice(0, header.sealedCount).map(({ hash }) => hash);
   context.sealing?.lanes.note({ blockHash, header, ids, lists });
   if (context.blocks.bodies.get(blockHash)?.isStored !== true) context.outbox.durable.blocks.push({ blockHash, block });
-  // Nobody has to gather it any more.
+  // Its body no longer needs to be collected.
   if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
   context.blocks.finalHeader = header;
   const finalized = execute(context, { ...next, bid, lists, transactions, opened, openings });
-  // Whoever is behind us may ask for them as if we had opened the block ourselves.
+  // Lagging peers may request these openings from us.
   if (openings.length > 0) context.sealing?.openings.restoreOpenings({ blockHash, openings });
-  // Consensus may wait to hear that the body of its root is held.
+  // Consensus may be waiting to learn that the body of its root is held.
   if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
   return finalized;
 }
 
-/** Its server had not opened it either: the shares will. */
+/** The peer had not opened the block either, so it waits for shares. */
 function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from: peer }: ServedBlock): void {
   const transactions = parseBody(context.parse, block) ?? [];
   const byHash = new Map(transactions.map((transaction) => [transaction.hash, transaction]));
@@ -143,8 +143,8 @@ function holdServed(context: Context, { blockHash }: QueuedFinal, { block, from:
   }
 }
 
-/** Executes a final block. What waits here with a nonce that the block has used can never be ordered any more: kept, it would look like work
- *  that no other validator knows of, and this one would time out alone, waiting for it. */
+/** Executes a final block, and drops pooled transactions whose nonce it used. Otherwise they would look like pending work that no other
+ *  validator has, and we would time out alone. */
 function execute(context: Context, next: ExecutableFinalBlock): FinalizedBlock {
   const { finalized, applied } = context.blocks.execution.execute(next, context.outbox);
   if (isClosing(next.header)) noteClosed(context, next);
@@ -173,7 +173,7 @@ function receiptsOf(bundle: FinalizedBlock["bundle"]): readonly TransactionRecei
   return (bundle ?? []).flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 
-/** What was opened is done with, and our part of the key generation may go on. */
+/** Releases the block's openings and advances our part of the key generation. */
 function afterSealedExecution(context: Context, executed: readonly FinalizedBlock[]): void {
   if (context.sealing === undefined) return;
   forgetOpened(
@@ -192,7 +192,7 @@ function differsFromOurs(context: Context, header: BlockHeader): boolean {
   return ours !== undefined && ours !== header.executedRoot;
 }
 
-/** A quorum certified something that our own execution contradicts: nothing more is signed, and the operator is told. */
+/** A quorum certified a state that our execution contradicts: stops signing and alerts the operator. */
 export function diverge(context: Context, header: BlockHeader): void {
   if (context.blocks.hasDiverged) return;
   context.blocks.hasDiverged = true;

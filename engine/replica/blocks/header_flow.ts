@@ -1,5 +1,5 @@
-/** Which blocks are there that we lack? Pages of headers, from a certified block down to what we have. Each page is checked by hash when it comes, so
- *  it does not matter who sends it, and there is no limit to the length (failure 7, R7). One request at a time. */
+/** Finds the blocks that we lack by fetching pages of headers, from a certified block down to one we hold. Each page is checked by hash
+ *  on arrival, so any peer may send it and the length needs no limit (failure 7, R7). One request at a time. */
 
 import { upToClosing } from "../../../consensus/finality.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
@@ -19,8 +19,8 @@ import { armSync } from "./sync_timer.ts";
 
 /** With so many final blocks waiting for their bodies no further headers are asked for. */
 const QUEUED_MAX = PAGE_HEADERS_MAX / 2;
-/** A proof that lies further than a page above may be a liar's choice: so many peers are asked for a nearer one at once, and one more after each
- *  further pages, since all of them may have lied and the chain may be longer than memory. */
+/** A certificate more than a page above us may have been chosen by a Byzantine peer. This many peers are asked at once for a nearer one,
+ *  and one more at intervals, since all may have lied and the chain may not fit in memory. */
 const PROOFS_ASKED_AT_ONCE = 3;
 const PAGES_PER_PROOF = 2;
 
@@ -41,7 +41,7 @@ export function seekHeaders(context: Context): void {
   if (context.blocks.finalQueue.length >= QUEUED_MAX || (queued !== undefined && isClosing(queued.header))) return;
   if (catchUp.final !== undefined && hasMet(catchUp.final, head)) {
     if (isBelowCheckpoint(context)) return askBelowCheckpoint(context);
-    // Consensus has made final what it lacked, so no page will come that ends it.
+    // Consensus has finalized these blocks itself, so no page will complete this chain.
     catchUp.final = undefined;
   }
   const { commit, quorum } = catchUp;
@@ -51,7 +51,7 @@ export function seekHeaders(context: Context): void {
   if (catchUp.final === undefined && isNear) catchUp.final = { certificate: commit, chain: [] };
   if (catchUp.final !== undefined && !isNearerSought(context, catchUp.final)) return askPage(context, catchUp.final);
   const isCertifiedWanted = catchUp.isStuck && quorum !== undefined && catchUp.ancestry.length === 0;
-  // A liar may claim heights again and again, under one name after the other.
+  // A Byzantine peer can keep claiming heights under new identities.
   const isProofNext = isClaimed && !(catchUp.isProofVain && isCertifiedWanted);
   if (isProofNext || catchUp.final !== undefined) return askProof(context);
   if (!isCertifiedWanted) return;
@@ -69,7 +69,7 @@ export function acceptHeaders(
     blocks: { catchUp },
   } = context;
   if (request === catchUp.walking) return acceptBelowCheckpoint(context, { request, headers: response.headers, peer });
-  // A proof of its own may come in place of what leads to the block that was named: nodes of release 35ac78c have no other way.
+  // Nodes of release 35ac78c respond with a proof of their own instead of the headers below the named block.
   const isProof = request.last === undefined || response.certificate !== undefined;
   const climb = isProof
     ? climbOf(context, request, { certificate: response.certificate, from: peer })
@@ -78,8 +78,8 @@ export function acceptHeaders(
   if (climb === undefined && !isProof) return seekHeaders(context);
   const page = climb === undefined ? undefined : validatePage(response.headers, nextOf(climb));
   if (climb === undefined || page === undefined || page.length === 0) {
-    // A peer that claims heights and has nothing to show for them may be honest: it catches up itself. And one that began with a snapshot has one
-    // certificate for all blocks below it, which may be of a later epoch than ours (E11).
+    // A peer that cannot prove its claimed height may be honest and still catching up. A peer that started from a snapshot has one
+    // certificate for all blocks below it, possibly of a later epoch than ours (E11).
     const isOfLaterEpoch = context.epochs !== undefined && (response.certificate?.ballot.epoch ?? 0) > context.place.domain.epoch;
     if (response.headers.length > 0 && !isOfLaterEpoch) penalizePeer(context, peer, "wrongResponse");
     context.blocks.syncPeers.noteFailure(peer, context.nowMs);
@@ -97,7 +97,7 @@ export function acceptHeaders(
   seekBlocks(context);
 }
 
-/** It is asked for again by a timer, so that a failure at once is no loop. */
+/** A timer retries the request, so that an immediate failure does not cause a tight loop. */
 export function failHeaders(context: Context, request: HeadersRequest): void {
   const { catchUp } = context.blocks;
   catchUp.isProofVain = request.last === undefined;
@@ -106,7 +106,7 @@ export function failHeaders(context: Context, request: HeadersRequest): void {
   armSync(context);
 }
 
-/** A page as it is kept, descending: each header by its hash, the first by `last`. Undefined: it is not what was asked for. */
+/** Returns the page, descending, if each header matches its hash and the first matches `last`; otherwise undefined. */
 export function validatePage(headers: readonly BlockHeader[], last: BlockHash): readonly HashedHeader[] | undefined {
   const page: HashedHeader[] = [];
   let expected = last;
@@ -120,7 +120,7 @@ export function validatePage(headers: readonly BlockHeader[], last: BlockHash): 
   return page;
 }
 
-/** What a peer proves `fromHeight` by. */
+/** The header chain by which a peer proves `fromHeight`. */
 function climbOf(
   context: Context,
   { fromHeight }: HeadersRequest,
@@ -130,7 +130,7 @@ function climbOf(
   return context.isCertificateValid(certificate) ? { certificate, from, chain: [] } : undefined;
 }
 
-/** E11: a chain of headers that a proof begins. */
+/** E11: adopts a chain of headers that starts at a proof. */
 export function adoptClimb(context: Context, climb: Climb): void {
   context.blocks.catchUp.final = climb;
   finish(context, climb);
@@ -155,7 +155,7 @@ function askProof(context: Context): void {
   sendRequest(context, { request: { type: "headers", fromHeight, last: undefined }, candidates, blockHash: undefined });
 }
 
-/** E25: a climb has met our final head, and waits to be held against the checkpoint. */
+/** E25: a header chain has reached our final head and must still be checked against the checkpoint. */
 function askBelowCheckpoint(context: Context): void {
   const { catchUp, checkpoint, syncPeers } = context.blocks;
   const { wanted } = checkpoint;
@@ -174,7 +174,7 @@ function acceptBelowCheckpoint(
 ): void {
   const { catchUp, checkpoint, syncPeers } = context.blocks;
   const page = request.last === undefined ? undefined : validatePage(headers, request.last);
-  // Nobody is blamed: the checkpoint may be mistyped, and nodes of release 35ac78c show other headers than were named.
+  // Nobody is blamed: the checkpoint may be mistyped, and nodes of release 35ac78c send other headers than requested.
   if (page === undefined || !checkpoint.follow(page)) {
     syncPeers.noteFailure(peer, context.nowMs);
     return failHeaders(context, request);
@@ -193,7 +193,7 @@ function isNearerSought(context: Context, { chain }: Climb): boolean {
   return pages > 0 && context.blocks.catchUp.proofsAsked < PROOFS_ASKED_AT_ONCE + Math.floor(pages / PAGES_PER_PROOF);
 }
 
-/** The chain has met our final head: all of it is final, unless the checkpoint says otherwise (E25). */
+/** The header chain has reached our final head, so all of it is final, unless it contradicts the checkpoint (E25). */
 function finish(context: Context, { certificate, chain, tail, from }: Climb): void {
   const {
     blocks: { catchUp, checkpoint, syncPeers },
@@ -220,7 +220,7 @@ function finish(context: Context, { certificate, chain, tail, from }: Climb): vo
   catchUp.olderValidators.clear();
 }
 
-/** The chain has met a block that consensus holds. */
+/** The header chain has reached a block that consensus holds. */
 function finishCertified(context: Context, { chain }: Climb): void {
   const {
     blocks: { catchUp, bodies },
@@ -235,8 +235,8 @@ function finishCertified(context: Context, { chain }: Climb): void {
   catchUp.ancestry = chain.slice(0, lowest + 1).reverse();
 }
 
-/** Finality has passed ancestors that we wait for, or has taken another way: then nobody has them any more, and consensus names what it needs now.
- *  Not in a step that hands ancestors over: their bodies are opened at its end. */
+/** Drops awaited ancestors that finality has passed or forked off: no peer has them any more, and consensus will name what it needs. Not
+ *  in a step that hands ancestors over, since their bodies are opened at its end. */
 export function forgetLostAncestry(context: Context): void {
   const {
     blocks: { catchUp, bodies, finalQueue },

@@ -1,21 +1,21 @@
-/** What this replica holds: transactions, wherever they are, and the blocks below a tip. */
+/** Lookups over everything that the replica holds: transactions, and the blocks below a tip. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { Context } from "../context.ts";
 
-/** Among what waits to be ordered and what held bodies carry. */
+/** Finds a transaction in the pools or in a held body. */
 export function findHeld(context: Context, hash: ParsedTransaction["hash"]): ParsedTransaction | undefined {
   return context.pool.get(hash) ?? context.sealing?.pool.get(hash) ?? context.epochs?.answers.get(hash) ?? context.blocks.bodies.find(hash);
 }
 
-/** As well what only lists name: fit to be proposed, voted for and passed on, though it is not waiting here. */
+/** Also finds transactions that only inclusion lists name: they may be proposed, voted for and served, although they are not pooled. */
 export function findListed(context: Context, hash: ParsedTransaction["hash"]): ParsedTransaction | undefined {
   return findHeld(context, hash) ?? context.sealing?.listed.get(hash);
 }
 
-/** Is it known what all blocks above the executed head up to `tip` hold? Of those that a CC proves there may be headers alone, until catching up brings the
- *  rest. Until then nobody here can say what a lane above them is, nor which transactions they order. */
+/** True if the contents of all blocks from the executed head up to `tip` are known. During catch-up we may have only the headers of final
+ *  blocks, and can then neither derive a sealed lane above them nor tell which transactions they order. */
 export function isBranchKnown(
   {
     blocks: {

@@ -31,7 +31,7 @@ export function createParser(options: {
   };
 }
 
-/** E17: whether this key has a say is judged when the block is executed. */
+/** E17: whether this key may take part is checked when the block is executed. */
 function signatureOfHandover({ message, signature, author }: HandoverMessage, chainId: ChainId): SignatureCheck | undefined {
   if (message.chainId !== chainId) return undefined;
   const domain = { chainId, epoch: message.epoch, validatorSetHash: author.session };
@@ -53,7 +53,7 @@ function parseKeygenMessage(bytes: Uint8Array, keygen: Pick<Keygen, "signatureCh
     bytes: bytes.slice(),
     sender: "",
     nonce: 0,
-    // It counts or not by the state of the key generation, never by height.
+    // Its validity depends on the state of the key generation, not on height.
     expiryHeight: NEVER,
     operationCount: 1,
     keygen: decoded.value,

@@ -1,6 +1,6 @@
-/** Is there anything to order? Pacing asks after every step. One rule: a further block is of use if it may carry something that waits, or if
- *  a lost view left content behind that is not final yet. Beyond the execution lag a block carries nothing, so there is no use in more of them
- *  than the heartbeat brings, whatever waits. What is final and waits to be opened is no work: blocks bring it no nearer. */
+/** Tells the pacemaker after every step whether there is anything to order. Another block is useful if it can carry a pending
+ *  transaction, or if a failed view left content that is not final yet. Beyond the execution lag blocks are empty, so only the heartbeat
+ *  makes them. A final block that waits to be opened is no work, since more blocks do not speed that up. */
 
 import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX, UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
@@ -22,7 +22,7 @@ export type Carried = Pick<ReadonlySet<TransactionHash>, "has">;
 export interface PendingWork {
   /** The block that would be extended next: a valid proposal of the current view, else the highest certified block. */
   setTip(blockHash: BlockHash): void;
-  /** Finality moved the heads, or the pools changed what they hold of the blocks under way: counted again when it is asked for. */
+  /** Invalidates the counts after finality or a change in the pools; they are recomputed on demand. */
   recount(heads: FinalHeads): void;
   isAvailable(pools: PoolCounts): boolean;
   /** May the next block carry anything? */
@@ -35,20 +35,20 @@ export interface PendingWork {
   carriedBy(tip: BlockHash, finalHash: BlockHash): Carried;
 }
 
-/** What the blocks between the executed head and the tip hold. */
+/** The contents of the blocks between the executed head and the tip. */
 interface UnderWay {
   readonly bodies: readonly Body[];
   /** All their transactions. */
   readonly transactionCount: number;
-  /** Those that wait in the pools; counted when `transactionCount` does not answer the question. */
+  /** How many of them are in the pools; counted only when `transactionCount` is not enough. */
   carried: PoolCounts | undefined;
-  /** Of the first block with content that is not final. */
+  /** View of the first unfinalized block with content. */
   readonly contentView: View | undefined;
   /** E5: a closing block waits to become final. */
   readonly isEnding: boolean;
 }
 
-/** So many blocks are asked one after the other whether they carry a transaction; the hashes of more are put together first. */
+/** Up to this many blocks are searched one by one for a transaction; with more, their hashes are merged first. */
 const LISTS_ASKED_MAX = 3;
 
 export function createPendingWork(sources: {
@@ -82,7 +82,7 @@ export function createPendingWork(sources: {
     let transactionCount = 0;
     for (const { hashes, proposal } of under) {
       const { height, view, bundleCount } = proposal.header;
-      // Nobody can name the transactions of a bundle yet, but it is content as well.
+      // A bundle is content too, although its transactions are still encrypted.
       if (height > heads.finalHeight && (hashes.size > 0 || bundleCount > 0)) contentView = view;
       transactionCount += hashes.size;
     }
@@ -102,7 +102,7 @@ export function createPendingWork(sources: {
     const above: Body["hashes"][] = [];
     const seen = new Set<TransactionHash>();
     for (const { hashes } of under) {
-      // Mostly one block is under way, and nothing has to be remembered.
+      // Usually one block is in flight, and nothing needs to be remembered.
       for (const hash of above.pop()?.keys() ?? []) seen.add(hash);
       above.push(hashes);
       for (const hash of hashes.keys()) {
@@ -114,7 +114,7 @@ export function createPendingWork(sources: {
     return carried;
   }
 
-  /** Of the next block, behind what is executed. */
+  /** How far the next block would be ahead of execution. */
   function lag(): number {
     const tipHeight = tip === undefined ? heads.executedHeight : (bodies.get(tip)?.proposal.header.height ?? heads.executedHeight);
     return Math.max(tipHeight, heads.finalHeight) + 1 - heads.executedHeight;

@@ -48,7 +48,7 @@ export interface RecoveredReplica {
   readonly shares: readonly StoredShares[];
   /** Final blocks that lanes depend on, ascending. */
   readonly recentLanes: readonly LaneBlock[];
-  /** What the last executed lanes held, ascending: others may still ask. */
+  /** Openings of the last executed lanes, ascending, which peers may still request. */
   readonly recentOpenings: readonly Pick<OperationEntry, "blockHash" | "openings">[];
   /** The last blocks that the replay executed, ascending; none when the snapshot is of the head. */
   readonly recentlyExecuted: readonly ExecutedHistoryBlock[];
@@ -118,7 +118,8 @@ export function recoverReplica(options: {
   };
 }
 
-/** Of all state roots, those up to here are certified: the final head names the last one. What was recorded above is only this node's word. */
+/** The height up to which state roots are certified, as the final head names it. Recorded roots above it are only this node's own
+ *  results. */
 export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "finalHead" | "blockAt">): Height {
   return (finalHead && blockAt(finalHead.height)?.header.executedHeight) ?? Height.ZERO;
 }
@@ -184,7 +185,7 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
   return undefined;
 }
 
-/** What a stored block had to open. The openings were judged before they were stored. */
+/** Decrypts a stored block's sealed items. The openings were validated before they were stored. */
 function openStored(
   { sealing, chainId }: RecoveryOptions,
   block: OpenableBlock,

@@ -1,5 +1,5 @@
-/** Publishes our clients' transactions again while they wait. Gossip is sent once and has no receipt: what was published before
- *  a link came up would otherwise wait until we lead ourselves. Never publishes for others, and at most a batch at a time. */
+/** Republishes our clients' pending transactions. Gossip has no acknowledgement, so a transaction published before a link came up would
+ *  otherwise wait until we lead. It never republishes for others, and sends at most one batch at a time. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { MonotonicMs, TransactionHash } from "../../../types/ids.ts";
@@ -11,7 +11,7 @@ export const REPUBLISH_BYTES_MAX = 256 * 1024;
 export interface Republisher {
   /** A client's transaction was published now. */
   note(hash: TransactionHash, nowMs: MonotonicMs): void;
-  /** Whether anything is waited for; forgotten hashes count until they come due. */
+  /** True while any transaction is tracked; one that left the pool counts until it is due. */
   readonly isWaiting: boolean;
   /** What is due and still pooled; each is due again an interval later. */
   takeDue(nowMs: MonotonicMs): readonly Uint8Array[];

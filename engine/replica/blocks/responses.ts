@@ -1,4 +1,4 @@
-/** Answers to the machine's requests, and requests that nobody answered: each goes to the flow that asked (failure 7). */
+/** Routes responses and failed requests to the flow that sent the request (failure 7). */
 
 import { hashHeader } from "../../../crypto/hashes.ts";
 import type { BlockHash } from "../../../types/ids.ts";
@@ -17,7 +17,7 @@ import { armSync } from "./sync_timer.ts";
 
 export function acceptResponse(context: Context, input: Extract<ReplicaInput, { type: "response" }>): void {
   const pending = context.requests.get(input.requestId);
-  // The transport pairs answers with requests; a number that is not open any more is late, not wrong.
+  // The transport pairs responses with requests, so an unknown id is a late response, not a fault.
   if (pending === undefined) return;
   context.requests.delete(input.requestId);
   const { request } = pending;
@@ -52,14 +52,14 @@ export function acceptResponse(context: Context, input: Extract<ReplicaInput, { 
   penalizePeer(context, peer, "wrongResponse");
 }
 
-/** Room for more. */
+/** Sends further requests now that one has finished. */
 function proceed(context: Context): void {
   seekHeaders(context);
   seekBlocks(context);
 }
 
-/** A certified block that consensus asked for by hash, which covers header and body. What stands beside them is left out if it does not hold, and nobody
- *  is blamed for it: whoever has the block from catching up could not know. */
+/** Handles a certified block that consensus requested by hash, which covers header and body. An invalid signature or justification is
+ *  dropped without blame: a peer that got the block by catch-up could not check it. */
 function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "block" }>, wanted: BlockHash, peer: PeerKey): void {
   const { block } = response;
   if (block === undefined) return armTimer(context, "bodies", context.config.bodyRetryMs);
@@ -72,7 +72,7 @@ function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "
   context.feed({ type: "fetchedBlock", from: { type: "relay", peer }, proposal: proposalOf(block) });
 }
 
-/** Who claims heights and does not show them is asked later than others. A transaction may be missing anywhere. */
+/** A peer that claims heights and does not serve them is asked last. A missing transaction is nobody's fault. */
 function noteUnhelpful(context: Context, request: SyncRequest, peers: readonly PeerKey[] | undefined): void {
   if (request.type !== "headers" && request.type !== "blocks") return;
   for (const peer of peers ?? []) context.blocks.syncPeers.noteFailure(peer, context.nowMs);
@@ -83,9 +83,9 @@ export function failRequest(context: Context, { requestId, unhelpful }: Extract<
   context.requests.delete(requestId);
   if (request === undefined) return;
   noteUnhelpful(context, request, unhelpful);
-  // The rest of a block's openings is with one peer: without it the block is begun anew with another.
+  // Only that peer may send the rest of the block's openings, so the block is fetched again from another.
   if (request.type === "blocks" && request.openingsFrom > 0) context.blocks.catchUp.served.delete(request.hashes[0] as BlockHash);
-  // What is still missing is asked for again by a timer: an answer that fails at once must not become a loop.
+  // A timer retries what is missing, so that an immediate failure does not cause a tight loop.
   if (request.type === "headers") failHeaders(context, request);
   if (request.type === "blocks") armSync(context);
   if (request.type === "block") armTimer(context, "bodies", context.config.bodyRetryMs);

@@ -1,20 +1,20 @@
-/** E28: after which heights a snapshot is taken. Those of common heights are for others. One in between only shortens a restart, so it is left out while
- *  the blocks since the last one are little beside the state: a large state would be written anew all the time to spare a second. */
+/** E28: decides after which heights a snapshot is taken. Snapshots at common heights serve state sync. Others only shorten a restart, so
+ *  they are skipped while replaying would be cheap compared with writing the state. */
 
 import type { Height } from "../../../types/ids.ts";
 import { isCommon } from "../../../types/sync/common_heights.ts";
 
 export interface SnapshotSchedule {
-  /** Call for each executed block, in order. `bytes`: of what it has ordered. */
+  /** Call for each executed block, in order. `bytes`: the size of its transactions. */
   isDueAfter(height: Height, bytes: number): boolean;
   noteTaken(stateBytes: number): void;
 }
 
-/** A state up to this size is written whenever it may be. */
+/** A state up to this size is written at every opportunity. */
 const SMALL_STATE_BYTES = 16 * 1024 * 1024;
-/** To replay an empty block costs about as much as so many bytes of transactions. */
+/** Replaying an empty block costs about as much as this many bytes of transactions. */
 const BLOCK_BYTES = 2 * 1024;
-/** To replay a byte of transactions costs about as much as to restore so many of state. */
+/** Replaying a byte of transactions costs about as much as restoring this many bytes of state. */
 const STATE_BYTES_PER_BYTE = 8;
 
 export function createSnapshotSchedule(distances: {

@@ -1,21 +1,21 @@
-/** Whom to ask when we are behind. What peers claim of themselves only makes us ask them: those who did not answer or had nothing to show
- *  come last, and their claims count for nothing for a while, longer each time. Among equals each comes first in turn. */
+/** Chooses the peers to ask during catch-up. A peer's claimed height only makes it a candidate. Peers that failed to deliver come last,
+ *  and their claims are ignored for a growing time. Equal peers take turns. */
 
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { Height } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { PeerStatus } from "../../../types/sync/sync.ts";
 
-/** Peers whose status is remembered; the one heard of longest ago is forgotten first. */
+/** Peers whose status is remembered; the least recently seen is evicted first. */
 export const STATUSES_MAX = 256;
 const PAUSE_MS_MAX = 60_000;
 
 interface SyncPeer {
   status: PeerStatus;
-  /** In a row. */
+  /** Consecutive failed requests. */
   failures: number;
   pausedUntilMs: number;
-  /** Grows with each list that the peer was the first of. */
+  /** Incremented each time the peer heads the list of candidates. */
   turn: number;
 }
 
@@ -24,15 +24,15 @@ export interface SyncPeers {
   forget(peer: PeerKey): void;
   noteFailure(peer: PeerKey, nowMs: number): void;
   noteAnswer(peer: PeerKey): void;
-  /** E25: it has shown another chain than that of the checkpoint, and is treated like one that has failed for long. */
+  /** E25: the peer showed a chain that contradicts the checkpoint, and gets the longest back-off. */
   noteOtherChain(peer: PeerKey, nowMs: number): void;
   isBelieved(peer: PeerKey, nowMs: number): boolean;
-  /** The highest final height that anybody claims who is believed now. */
+  /** The highest final height claimed by a peer that is not in back-off. */
   claimedHeight(nowMs: number): Height;
-  /** Do more than a third of all that are heard of claim a higher final height? Fewer may all be liars. */
+  /** True if more than a third of the known peers claim a higher final height. Fewer could all be Byzantine. */
   isPassed(height: Height): boolean;
-  /** Peers that claim to hold `height` as final, in the order in which to ask them. None where only such claim it as are not believed now: others may
-   *  hold the block without having executed it, so anybody is asked. */
+  /** Peers that claim `height` as final, in the order in which to ask them. Empty if only peers in back-off claim it: any peer is then
+   *  asked, since others may hold the block without having executed it. */
   candidates(height: Height, nowMs: number): readonly PeerKey[];
 }
 
@@ -42,7 +42,7 @@ export function createSyncPeers(options: { readonly pauseMs: number }): SyncPeer
 
   return {
     noteStatus(peer, status) {
-      // Who is new, or has come again, has no turn before those who waited.
+      // A new or reconnected peer queues behind those that have waited.
       const known = peers.peek(peer) ?? { failures: 0, pausedUntilMs: 0, turn: ++turns };
       peers.set(peer, { ...known, status });
     },

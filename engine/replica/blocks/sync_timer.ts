@@ -1,8 +1,8 @@
-/** The timer of catching up. */
+/** The catch-up timer. */
 
 import { armTimer, type Context, finalHeadOf } from "../context.ts";
 
-/** Something did not come, or came wrong: it is asked for again when the timer fires, so that a failure at once is no loop. */
+/** Schedules a retry after a missing or invalid response, so that an immediate failure does not cause a tight loop. */
 export function armSync(context: Context): void {
   if (context.armed.has("sync")) return;
   context.blocks.catchUp.mark = { finalHeight: finalHeadOf(context).height, executedHeight: context.blocks.execution.final.height };

@@ -1,10 +1,10 @@
-/** Transactions that a body will ask for and that wait in no pool: of our own next block, and of blocks that an answer brought in this step. */
+/** Caches transactions that a body will need and that are in no pool: those of our next proposal, and of blocks fetched in this step. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 
 export interface TransactionCache {
-  /** Of the block that we are about to propose; they stay until the next one. */
+  /** Keeps the transactions of the block that we are about to propose, until the next one. */
   keepDraft(transactions: readonly ParsedTransaction[]): void;
   /** Consensus may ask for their bodies in the same step. */
   keepFetched(transactions: readonly ParsedTransaction[]): void;

@@ -1,6 +1,6 @@
-/** Builders in the machine: bids that come to us as a leader, the one that we build with, the one that others built with, and what a builder that
- *  runs this machine needs to know. The rules B1 to B10 stand in `engine/builder/SPEC.md`; what needs state is judged here, by the state that the header
- *  names, so that all voters judge alike. A bid never delays a proposal: what is not here and right when we build does not exist. */
+/** Bids in the replica: receiving them as leader, choosing one, validating those in others' blocks, and informing a builder that runs
+ *  this replica. The rules B1 to B10 are in `engine/builder/SPEC.md`. Checks that need state use the state that the header names, so that
+ *  all voters agree. A bid never delays a proposal: one that is not present and valid when we build is ignored. */
 
 import { rulesOfChild } from "../../../consensus/proposal_check.ts";
 import { bodyRootOf } from "../../../crypto/hashes.ts";
@@ -35,14 +35,14 @@ import { countingMessages } from "../sealing/keygen_flow.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import type { Builders } from "./builders.ts";
 
-/** Views ahead of ours whose leader we may turn out to be: bids for blocks of later ones come too early. */
+/** Bids are accepted for this many views ahead of ours. */
 const BID_VIEWS_AHEAD = 2;
 
-/** Transactions of tails that are looked for before one proposal: enough for the largest tail after another that lacks its last. A look at a tail
- *  ends with the first transaction that cannot be taken, so a name that nobody knows costs its bid all and the others one look. */
+/** The budget of tail lookups for one proposal: enough for the largest tail after another that lacks its last transaction. A tail's check
+ *  stops at the first unusable transaction, so an unknown hash disqualifies its bid and costs the others one lookup. */
 const LOOK_UPS_MAX = 2 * TAIL_TRANSACTIONS_MAX;
 
-/** From a builder. What costs anything is checked after what costs nothing; an honest builder that is a moment behind is not blamed. */
+/** Handles a bid from a builder, cheap checks first. An honest builder that lags slightly is not blamed. */
 export function acceptBid(context: Context, from: Sender, offered: OfferedBid): void {
   const { builders, config, place } = context;
   if (builders === undefined || place.self === undefined || !config.takesBids || from.type === "self") return;
@@ -61,7 +61,7 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
   else if (bundle === "invalid") penalizePeer(context, from.peer, "invalidBid");
 }
 
-/** A final block was executed. What the builders of our own blocks paid says what their promises are worth to us (B9). */
+/** Called after a final block was executed. What builders paid for our own blocks sets their credit with us (B9). */
 export function noteBuilt({ builders, place }: Context, { header, built }: Pick<FinalizedBlock, "header" | "built">): void {
   if (builders === undefined || built === undefined || header.proposer !== place.self) return;
   builders.credit.note({ builder: built.builder, height: header.height, paid: built.value });
@@ -99,7 +99,7 @@ function isSoonLeader(context: Context, self: ValidatorIndex): boolean {
   return false;
 }
 
-/** As far as our own state knows; B2 is judged again when the block is built. */
+/** Checks against our current state; B2 is checked again when the block is built. */
 function isAffordable({ application }: Context, bid: Bid): boolean {
   const known = application.query("builder", bid.builder);
   return known?.isActiveAt(bid.height) === true && promiseOf(bid) <= known.bond;
@@ -119,8 +119,8 @@ function validateBundle({ sealing }: Context, { domain }: Builders, bid: Bid, ke
   return sealing.suite.check({ ...check, publicKey: live.key.publicKey }) ? "valid" : "invalid";
 }
 
-/** B9: the bid that we build with, and its tail. Everything that voters will ask is asked here of our own state; and that the tail pays for its
- *  room, which only we can ask. */
+/** B9: chooses the bid to build with, and its tail. It makes every check that voters will make, and also that the tail pays for its block
+ *  space, which only the proposer can check. */
 export function chooseBid(
   context: Context,
   block: Pick<BlockHeader, "height" | "view" | "parentHash" | "executedHeight" | "keyId" | "rules"> & {
@@ -130,7 +130,7 @@ export function chooseBid(
   const { builders, config } = context;
   if (builders === undefined || !config.takesBids) return undefined;
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
-  // Without a key nothing is sealed, and whoever builds reads all: so no builder decides whether there is one, nor who gets a seat.
+  // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
   const answers = answersFor(context, carried).map(({ hash }) => hash);
   const needed = [...answers, ...countingMessages(context).filter((hash) => !carried.has(hash))];
   const hasNeeded = ({ tailHashes }: OfferedBid): boolean => {
@@ -152,9 +152,8 @@ export function chooseBid(
   return best === undefined || tail === undefined ? undefined : { bid: best.bid, tail };
 }
 
-/** Is there a bundle that we can order now? What waits in a builder's hands is work that no pool shows; tails wait in the pool, and a bid with nothing
- *  to order is no work. Only the leader of this view says so: a bid is sent to leaders alone, and whoever waited for work that the leader of the
- *  view does not know of would give the view up by itself. */
+/** True if a bid has a bundle that we can order now, which is work that no pool shows; tails are in the pool already. Only the current
+ *  leader reports it: bids go to leaders alone, and a validator that waited for work unknown to the leader would time out alone. */
 export function isBundleWaiting(context: Context): boolean {
   const {
     builders,
@@ -183,7 +182,7 @@ function tailOf(
   const tail: ParsedTransaction[] = [];
   const seen = new Set<TransactionHash>();
   for (const hash of tailHashes) {
-    // A name that comes twice ends the look as well: one held transaction must not use up what is there for all bids.
+    // A repeated hash also ends the check, so that one held transaction cannot use up the budget of all bids.
     if (block.budget.lookUpsLeft <= 0 || seen.has(hash)) return undefined;
     block.budget.lookUpsLeft--;
     seen.add(hash);
@@ -213,12 +212,12 @@ function validateCover(
   return builder?.isActiveAt(height) === true && promiseOf(bid) + promised <= builder.bond ? "valid" : "invalid";
 }
 
-/** B5: a bundle waits for its opening like a sealed lane, so it is brought only where one may be. */
+/** B5: a bundle must be opened like a sealed lane, so it is allowed only where a lane is. */
 function isBundleInTime(bid: Bid, { height, executedHeight, keyId }: Pick<BlockHeader, "height" | "executedHeight" | "keyId">): boolean {
   return !hasBundle(bid) || (bid.keyId === keyId && height - executedHeight <= UNOPENED_BLOCKS_MAX);
 }
 
-/** B1 to B6 of a complete body whose executed height we have reached. unknown: it rests on a state that a restart forgot. */
+/** Checks B1 to B6 for a complete body whose executed height we have reached. unknown: the state that it needs was lost in a restart. */
 export function validateBid(context: Context, body: Body): Verdict {
   const { header, bid } = body.proposal;
   if (faultOfBid(bid, header) !== undefined) return "invalid";
@@ -237,7 +236,7 @@ export function validateBid(context: Context, body: Body): Verdict {
   return isBidSigned(builders, bid) && validateBundle(context, builders, bid, header.keyId) === "valid" ? "valid" : "invalid";
 }
 
-/** Tells a builder that runs this machine where a block may come next, each once. */
+/** Notifies a builder that runs this replica of each block that it may build on, once. */
 export function notifyBuildable(
   context: Context,
   at: { readonly parentHash: BlockHash; readonly parentHeight: Height; readonly view: View },
@@ -255,7 +254,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   const { builders, sealing } = context;
   const { final } = context.blocks.execution;
   const { height, parentHash } = opportunity;
-  // Final bodies are kept for a while: a catch-up may have passed the opportunity by.
+  // Final bodies are kept only for a while, so catch-up may have made the opportunity obsolete.
   const isHeld = parentHash === final.blockHash || (height > final.height && context.blocks.bodies.get(parentHash) !== undefined);
   if (builders === undefined || !isHeld) return undefined;
   const executedHeight = final.height;
@@ -282,7 +281,7 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   };
 }
 
-/** R15: what a child of this block follows, as far as can be told. */
+/** R15: the protocol rules of a child of this block, as far as they are known. */
 function rulesAbove(
   {
     config,

@@ -1,6 +1,7 @@
-/** Builds our own block when we lead: the sealed lane ordered from the inclusion lists, the rest from a builder's bid or from the pool, without what unfinished ancestors
- *  carry and under the limits. R1: one build per view; consensus decides when. Deferred root: the header names the latest height that we
- *  executed, never below the parent's. SL2: with too few lists the build waits, since without them nobody would vote for it. */
+/** Builds our block when we lead: the sealed lane from the inclusion lists, the rest from a builder's bid or from the pool, within the
+ *  limits and without transactions of unfinalized ancestors. R1: one build per view, when consensus asks. The header names the latest
+ *  height that we executed, never below the parent's (deferred root). SL2: with too few lists the build waits, since nobody would vote
+ *  for it. */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import { bidHashOf, bodyRootOf, listsRootOf } from "../../../crypto/hashes.ts";
@@ -34,10 +35,10 @@ interface SealedLane {
   readonly transactions: readonly ParsedTransaction[];
 }
 
-/** So many times the transactions that a block may hold are judged for it: those that have to wait must not keep others out. */
+/** This multiple of a block's capacity is examined, so that transactions that must wait do not keep others out. */
 const CHECKED_SHARE = 4;
 
-/** Of a builder's tail so many bytes, or one part in so many, may be of transactions that cannot pay. */
+/** Transactions that cannot pay may take up this many bytes, or this fraction, of a builder's tail. */
 const UNPAID_TAIL_BYTES_MAX = 16 * 1024;
 const UNPAID_TAIL_SHARE = 8;
 
@@ -57,7 +58,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const { keyId, ...position } = executed;
   const lane = needsLists({ height: effect.height, ...executed }) ? sealedLane(context, effect) : EMPTY_LANE;
   if (lane === undefined) return;
-  // What the blocks below order would be ordered again where they are not known.
+  // If the ancestors' contents are unknown, their transactions could be ordered twice.
   const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
@@ -90,7 +91,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   context.feed({ type: "built", view: effect.view, header, transactionHashes, lists: lane.lists, bid });
 }
 
-/** Something came that a waiting build may have lacked. */
+/** Retries a waiting build after new input. */
 export function resumeBuild(context: Context, author: Author | undefined): void {
   const { sealing } = context;
   const waiting = sealing?.waitingBuild;
@@ -100,12 +101,12 @@ export function resumeBuild(context: Context, author: Author | undefined): void 
   buildBlock(context, waiting, author);
 }
 
-/** Grows with the lists, the transactions and the executed blocks that a waiting build may have lacked. */
+/** A counter that grows with every list, transaction and executed block that could unblock a waiting build. */
 function updateOf(context: Context, { inclusion, pool, listed }: Sealing): number {
   return inclusion.addedCount + pool.firstSeenCount + listed.keptCount + context.blocks.execution.final.height;
 }
 
-/** What the new header says of execution; undefined when the parent is not held. */
+/** The executed height and root for the new header; undefined when the parent is not held. */
 function executedPosition(
   context: Context,
   { parentHash, rules }: Pick<BuildEffect, "parentHash" | "rules">,
@@ -114,17 +115,17 @@ function executedPosition(
   const parent = parentHash === final.blockHash ? context.blocks.finalHeader : context.blocks.bodies.get(parentHash)?.proposal.header;
   if (parent === undefined && (parentHash !== final.blockHash || final.height !== Height.ZERO)) return undefined;
   if (parent?.end !== undefined && parent.epoch === context.place.domain.epoch) {
-    // E5.
+    // E5: a tail block repeats its parent's values.
     const { executedHeight, executedRoot, keyId } = parent;
     return { executedHeight, executedRoot, keyId, end: endAbove(parent.end, parentHash) };
   }
   // Our execution can be behind the parent's claim only while a CC or an opening is in flight; a quorum has checked that claim.
   if (parent !== undefined && parent.executedHeight > final.height) {
     const { executedHeight, executedRoot } = parent;
-    // No key that was made under other rules is whole.
+    // A key generated under other rules may lack shares, so it is not named.
     return { executedHeight, executedRoot, keyId: parent.rules === rules ? parent.keyId : NO_KEY };
   }
-  // E26: also under the first rules, where it is not asked for.
+  // E26: applied under rules 1 too, although they do not require it.
   const nameable = nameableAbove(parent?.executedHeight ?? Height.ZERO, context.config.consensus.commonHeightsApart);
   const executedHeight = Height.of(Math.min(final.height, nameable));
   const root = context.blocks.execution.rootAt(executedHeight);
@@ -168,7 +169,8 @@ function isDescribed(context: Context, sealing: Sealing, entry: ListEntry): bool
   return envelope !== undefined && envelope.keyId === keyId && isSameEntry(entry, entryOf(entry.id, envelope));
 }
 
-/** What pays, in the pool's order. What never will leaves the pool; what may, once earlier blocks are executed, waits and takes nobody's place. */
+/** Selects transactions that can pay, in pool order. Those that never can are evicted; those that may pay once earlier blocks are
+ *  executed stay without taking block space. */
 function selectTransactions(context: Context, effect: BuildEffect, lane: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
   const purses = createPurses(context, { parentHash: effect.parentHash, lane });
   const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
@@ -209,7 +211,7 @@ function validateKeygen(context: Context, transaction: ParsedTransaction, messag
   return context.sealing?.keygen.check(message) === "counted" ? "pays" : "later";
 }
 
-/** A builder packs by the state that it has executed, and ours may have moved on since: so a little that no longer pays is nobody's fault. */
+/** A builder packs against its own executed state, which may be older than ours, so a small unpaid part is tolerated. */
 function isTailPaid(tail: readonly ParsedTransaction[], createPursesHere: () => Purses): boolean {
   if (bytesOf(tail) <= UNPAID_TAIL_BYTES_MAX) return true;
   const purses = createPursesHere();

@@ -12,7 +12,7 @@ import type { Builder } from "../../../types/blocks/builder.ts";
 import { type AccountId, type BlockHash, Height } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../../types/limits.ts";
 
-/** Executed heights that are remembered: those that a built header may name, below any block of the tree that is still judged. */
+/** Executed heights that are remembered: all that a built header in the block tree may name. */
 export const BUILDER_HISTORY_HEIGHTS = 4 * EXECUTION_LAG_MAX;
 
 export interface HistoryBlock {
@@ -21,7 +21,7 @@ export interface HistoryBlock {
   readonly bid: Bid | undefined;
 }
 
-/** A block that was executed, with whom it changed. */
+/** An executed block, with the builders whose records it changed. */
 export interface ExecutedHistoryBlock extends HistoryBlock {
   readonly changes: readonly BuilderChange[];
 }
@@ -31,7 +31,7 @@ export interface BuilderHistory {
   note(block: HistoryBlock): void;
   /** The next height was executed; the application stands after it. */
   execute(block: ExecutedHistoryBlock): void;
-  /** Never to be final. */
+  /** Drops a block that can never become final. */
   forget(blockHash: BlockHash): void;
   /** The builder as it was after `height`; `known` false: too long ago, or not executed yet. */
   at(account: AccountId, height: Height): { readonly isKnown: boolean; readonly builder: Builder | undefined };
@@ -47,14 +47,14 @@ interface HistoryNode {
   readonly value: bigint;
 }
 
-/** `base`: where the application stood before `executed` were executed, in order; it stands after them now. */
+/** `base`: the application's position before the blocks in `executed`; it is now after them. */
 export function createBuilderHistory(options: {
   readonly builderOf: (account: AccountId) => Builder | undefined;
   readonly base: { readonly height: Height; readonly blockHash: BlockHash };
   readonly executed: readonly ExecutedHistoryBlock[];
 }): BuilderHistory {
   const { builderOf } = options;
-  /** The newest block of which only the place is known, no bid: records reach back to the state after it. */
+  /** The newest block whose bid is unknown: records reach back to the state after it. */
   let base = options.base;
   let newest = base.height;
   const changesAt = new Map<Height, ReadonlyMap<AccountId, Builder | undefined>>();

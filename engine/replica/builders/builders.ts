@@ -1,4 +1,4 @@
-/** What a chain that takes builders adds to the machine. */
+/** The replica's state for a chain with builders. */
 
 import { type BlockHash, Height, type View } from "../../../types/ids.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
@@ -14,7 +14,7 @@ export interface Builders {
   readonly auction: Auction;
   readonly domain: SigningDomain;
   readonly verifyEd25519: VerifyEd25519;
-  /** The block that was told last as one to build on, and the view for which. */
+  /** The last parent block and view that were announced for building. */
   told: { readonly parentHash: BlockHash; readonly view: View } | undefined;
 }
 

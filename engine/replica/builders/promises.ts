@@ -1,5 +1,6 @@
-/** Who pays for what waits (M6), and for what we put into a block. A sender's open and sealed transactions draw on one balance: the sealed ones
- *  first, as in a block. Judged by the last executed state; what the contents of sealed transactions will spend nobody knows before they open. */
+/** Tracks whether senders can pay for their pooled transactions (M6) and for those that we propose. A sender's open and sealed
+ *  transactions share one balance, sealed ones first, as in a block. It uses the last executed state; what sealed contents will spend is
+ *  unknown until they are opened. */
 
 import type { Application, CheckResult, ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
@@ -10,12 +11,12 @@ import type { Context } from "../context.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 
 const OK: CheckResult = { ok: true };
-/** Key generation messages pay nobody, and without them there is no sealing key: they give way last. */
+/** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
-/** More than any balance, and far from the end of what the ledger counts with. */
+/** More than any balance, and well below the ledger's 128-bit limit. */
 const PROMISED_MAX = 1n << 127n;
 
-/** What places in the open pool cost. Fee classes are powers of two of what the chain takes. */
+/** The fee policy of the open pool. Fee classes are powers of two of the required fee. */
 export function openPoolFees(application: Application, sealedPool: () => SealedPool | undefined): PoolFees {
   return {
     feeOf: (transaction) => application.query("fees", transaction).fee,
@@ -24,7 +25,7 @@ export function openPoolFees(application: Application, sealedPool: () => SealedP
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
       const fee = application.query("fees", transaction).fee;
       const multiple = fee > 1n ? promised / fee : promised;
-      // Most promise just what is taken.
+      // Most transactions offer exactly the required fee.
       if (multiple <= 1n) return Number(multiple);
       return multiple.toString(2).length;
     },
@@ -32,7 +33,7 @@ export function openPoolFees(application: Application, sealedPool: () => SealedP
   };
 }
 
-/** The same for a sealed transaction, beside what its sender has waiting in the open pool. */
+/** Checks that a sealed transaction can be paid in addition to its sender's pooled open ones. */
 export function sealedPayable({ application, pool }: Context): CheckPayable {
   return besideWaiting(application, (sender) => pool.promisedBy(sender));
 }
@@ -43,12 +44,12 @@ function besideWaiting(application: Application, promisedElsewhere: (sender: str
     const all = promised + promisedElsewhere(transaction.sender);
     const checked = application.check(transaction, all);
     if (checked.ok || all === 0n) return checked;
-    // Alone it would do: then it may come again when the others are final.
+    // If the sender could pay for it alone, it may be retried once the others are final.
     return application.check(transaction).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
   };
 }
 
-/** They are executed: they leave the pools, and with them what their senders can no longer pay. */
+/** Removes executed transactions from the pools, and those that their senders can no longer pay for. */
 export function leavePools(context: Context, transactions: readonly ParsedTransaction[]): void {
   const { application, pool, sealing } = context;
   const hashes = transactions.map(({ hash }) => hash);
@@ -67,11 +68,12 @@ export function leavePools(context: Context, transactions: readonly ParsedTransa
   }
 }
 
-/** What the senders of a new block's open transactions will have spent before each of them runs: in blocks that are not executed, and earlier
- *  in this one. Without it a sender could pay away what the rest of a block was to be paid with. */
+/** Tracks what each sender will have spent before a new block's open transaction runs, in unexecuted blocks and earlier in this one.
+ *  Otherwise a sender could transfer away the funds for its later fees. */
 export interface Purses {
-  /** pays: as far as the executed state tells; from now on it is counted. later: it would, but for what stands before it. unclear: not all that its
-   *  sender spends before it can be read, and another one of that sender has a place already. So what is not known costs one place for each sender. */
+  /** pays: affordable by the executed state, and counted from now on. later: affordable only without the sender's earlier transactions.
+   *  unclear: the sender has sealed spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
+   *  one unpaid transaction per sender. */
   judge(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
 }
 
@@ -80,7 +82,7 @@ export function createPurses(
   block: { readonly parentHash: BlockHash; readonly lane: readonly ParsedTransaction[] },
 ): Purses {
   const { application } = context;
-  /** By sender, what stands before the new block's open transactions and is not added up yet. */
+  /** By sender, the earlier transactions that have not been added up yet. */
   const ahead = new Map<string, ParsedTransaction[]>();
   const spent = new Map<string, bigint>();
   /** What the contents of sealed transactions spend shows only when they open. */
@@ -96,7 +98,7 @@ export function createPurses(
     else known.push(transaction);
   }
 
-  /** Most senders have one transaction in the blocks under way: only of others anything is added up. */
+  /** Most senders have one transaction in flight, so sums are computed only for the others. */
   function spentBy(sender: string): bigint {
     let sum = spent.get(sender) ?? 0n;
     const waiting = ahead.get(sender);

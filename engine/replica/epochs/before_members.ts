@@ -1,5 +1,5 @@
-/** E38: a chain may get its members at an agreed height. Below it, a node that knows of the switch orders, executes and stores exactly what one does that
- *  does not, so nodes are configured one after the other. */
+/** E38: a chain may enable members at an agreed height. Below it, a node configured for the switch orders, executes and stores exactly
+ *  what an unconfigured one does, so nodes can be reconfigured one by one. */
 
 import { type Application, type ParsedTransaction, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
 
@@ -11,10 +11,10 @@ export const MEMBERS_NOT_YET: Refusal = {
   advice: 'The validators of this chain cannot change yet. Ask again when it has passed "members.fromHeight" of its nodes\' configuration.',
 };
 
-/** Is this a height of a chain that gets its members later? */
+/** True below the height at which this chain enables members. */
 export const isBeforeMembers = (chain: Chain, height: number): boolean => height < (chain.query("candidates").fromHeight ?? 0);
 
-/** Is one of them of a kind that comes with members, at a height before those? */
+/** True if any transaction needs members and they are not enabled at this height. */
 export function isAnyTooEarly(chain: Chain, transactions: readonly (ParsedTransaction | undefined)[], height: number): boolean {
   return isBeforeMembers(chain, height) && transactions.some((each) => each !== undefined && !FIRST_KINDS.includes(each.bytes[0]));
 }

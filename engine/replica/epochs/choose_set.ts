@@ -9,36 +9,36 @@ import { isQuorum, type Validator, validatorIndexOf } from "../../../types/votes
 
 export { validatorIndexOf };
 
-/** E16. */
+/** E16: the smallest validator set. */
 export const ACTIVE_VALIDATORS_MIN = 4;
 
 export interface Choice {
   readonly present: readonly Validator[];
-  /** Before the block that asks. */
+  /** The members before the current block. */
   readonly members: readonly Member[];
   readonly nowMs: number;
-  /** E2: members that did not answer, and until when they are passed over. */
+  /** E2: members that sent no readiness proof, and until when they are skipped. */
   readonly absent: ReadonlyMap<AccountId, number>;
   readonly parameters: MembersParameters;
   /** E43: a member that was passed over queues again behind all who have asked before its wait ended. */
   readonly isRequeuing?: boolean;
-  /** E43: what a selection that has just become void has shown. */
+  /** E43: the readiness observed in a selection that has just failed. */
   readonly observed?: Readiness | undefined;
   /** E44: the epoch has to end even if no validator changes. */
   readonly isEndDue?: boolean;
-  /** E43: no change is made but the removal of convicted members. */
+  /** E43: only removes slashed members. */
   readonly isConvictedOnly?: boolean;
 }
 
 /** Validators of a void selection, by their Ed25519 keys. */
 export interface Readiness {
-  /** Newcomers that did all that they could. */
+  /** Newcomers that completed every step. */
   readonly ready: ReadonlySet<string>;
-  /** Validators of the present set that did not. */
+  /** Current validators that did not. */
   readonly silent: ReadonlySet<string>;
 }
 
-/** Of n seats so many may be lost. */
+/** How many failures a set of this size tolerates. */
 export const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
 
 /** Do those that count have more than two thirds of the weight? */
@@ -47,7 +47,7 @@ export function haveQuorum(validators: readonly Validator[], counts: (validator:
   return isQuorum(total(validators.filter(counts)), total(validators));
 }
 
-/** E15: seats of `next` whose key or store `present` lacks, as places in `next`. */
+/** E15: the indices in `next` of validators whose key or store is not in `present`. */
 export function newcomersOf(next: readonly Validator[], present: readonly Validator[]): readonly number[] {
   const known = new Set(present.map(nameOf));
   return next.flatMap((validator, index) => (known.has(nameOf(validator)) ? [] : [index]));
@@ -89,7 +89,7 @@ function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): r
   return (isSame && choice.isEndDue !== true) || !hasQuorumWithoutSilent(next, choice) ? undefined : next;
 }
 
-/** E1: a conviction does not wait until the epoch is old enough. Undefined: no seat of a convicted member can go now. */
+/** E1: removes slashed members without waiting for the minimum epoch length. Undefined if none can be removed now. */
 export function chooseValidatorsEarly(choice: Choice): readonly Validator[] | undefined {
   const convicted = choice.members.filter((member) => member.isSeated && isBarred(member));
   const seats = convicted.length === 0 ? undefined : chooseValidators(choice);
@@ -98,7 +98,7 @@ export function chooseValidatorsEarly(choice: Choice): readonly Validator[] | un
 
 interface Change {
   readonly type: "going" | "absence" | "rotation" | "joining";
-  /** Lower ones are tried first: the convicted, others who go, and then who comes. */
+  /** Lower ranks are tried first: slashed members, other departures, then arrivals. */
   readonly rank: number;
   readonly atMs: number;
   readonly member: AccountId;
@@ -109,7 +109,7 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
   const byMember = new Map(present.map((validator) => [validatorIndexOf(validator).member, validator]));
   const quorum = (voices: readonly AdmissionVote[]): number | undefined => {
     const counted = voices.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
-    // E14: more than two thirds, as of the last voice that was needed.
+    // E14: the time of the admission vote that completed more than two thirds.
     return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];
   };
   function changeOf(member: Member): Omit<Change, "member"> | undefined {
@@ -140,7 +140,7 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
   return changes.sort((left, right) => left.rank - right.rank || left.atMs - right.atMs || (left.member < right.member ? -1 : 1));
 }
 
-/** E14: what their bonds are worth, cut so that nobody has a third. Who only waits for a successor has 1. */
+/** E14: weights by bond, capped so that nobody has a third. A validator that only waits for a successor has weight 1. */
 function weighed(seats: readonly Validator[], worth: ReadonlyMap<AccountId, number>): readonly Validator[] {
   const weights = seats.map((validator) => Math.max(1, worth.get(validatorIndexOf(validator).member) ?? 0));
   const totalUnder = (most: number): number => weights.reduce((sum, weight) => sum + Math.min(weight, most), 0);
@@ -161,7 +161,7 @@ function isFitByWeight(next: readonly Validator[], present: readonly Validator[]
   return canSpare(next, present) && canSpare(present, next);
 }
 
-/** E43. */
+/** E43: checks that the next set has a quorum without the validators that were silent. */
 function hasQuorumWithoutSilent(next: readonly Validator[], { observed }: Choice): boolean {
   return observed === undefined || haveQuorum(next, ({ ed25519PublicKey }) => !observed.silent.has(ed25519PublicKey));
 }
@@ -175,7 +175,7 @@ function isFit(next: readonly Validator[], { present, parameters }: Choice): boo
 
 const seatFor = ({ id, keys, store }: Member): Validator => ({ ...keys, weight: 1, seat: { member: id, store } });
 
-/** Keys and store together. */
+/** Identifies a validator by its keys and store. */
 function nameOf(validator: Validator): string {
   const { blsPublicKey, ed25519PublicKey, sealingPublicKey } = validator;
   return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${validatorIndexOf(validator).store}`;

@@ -1,5 +1,6 @@
-/** What blocks say of the end of their epoch. E4 the first block of a branch that names an executed height from R on names N, and so does what stands above it.
- *  E7 the proof is stored with the closing block, so before anything is signed in the next epoch. */
+/** How blocks mark the end of an epoch. E4: the first block of a branch whose executed height is at least the ready height R names the
+ *  next set N, and so do its descendants. E7: the boundary proof is stored with the closing block, before anything is signed in the next
+ *  epoch. */
 
 import { assert } from "../../../types/assert.ts";
 import { type BlockHeader, type EpochEnd, isTail } from "../../../types/blocks/block.ts";
@@ -8,17 +9,18 @@ import { type BlockHash, type Height, ZERO_HASH } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Context } from "../context.ts";
 
-/** E4: what the header of a block says of the end of its epoch, if it names this executed height and stands on no closing block. */
+/** E4: the epoch end for a header with this executed height whose ancestors include no closing block. */
 export function endOfBlock({ epochs }: Context, executedHeight: Height): EpochEnd | undefined {
   const nextSetHash = epochs?.machine.nextSetHashAt(executedHeight);
   return nextSetHash === undefined ? undefined : { nextSetHash, closingHash: ZERO_HASH };
 }
 
-/** E5: the same above a closing block. */
+/** E5: the epoch end for a header above a closing block. */
 export const endAbove = (parent: EpochEnd, parentHash: BlockHash): EpochEnd =>
   parent.closingHash === ZERO_HASH ? { ...parent, closingHash: parentHash } : parent;
 
-/** E4, of a header whose executed height we have reached. Consensus has held tail blocks against what they stand on. */
+/** E4: validates the epoch end of a header whose executed height we have reached. Consensus has already checked tail blocks against their
+ *  parents. */
 export function isEndRight(context: Context, header: BlockHeader): boolean {
   return isTail(header) || header.end?.nextSetHash === endOfBlock(context, header.executedHeight)?.nextSetHash;
 }

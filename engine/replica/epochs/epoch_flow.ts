@@ -18,7 +18,7 @@ import { reseatSealing } from "../sealing/sealing.ts";
 import type { Epochs } from "./epochs.ts";
 import { seatingOf } from "./epochs.ts";
 
-/** E8. What is under way was for the core that has ended. */
+/** E8: starts the next epoch, and drops what was in flight for the old core. */
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
   const { blocks, requests, outbox } = context;
   epochs.ended = undefined;
@@ -39,18 +39,18 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   notifyEpoch(context);
   outbox.effects.push({ type: "spreadBoundary", proof });
   context.feed({ type: "start" });
-  // R16: the others have asked while we were not here yet.
+  // R16: the others asked for our report before we reached this epoch.
   for (const index of validators.set.validators.keys()) {
     if (self !== undefined && index !== self) context.feed({ type: "signaturesAsked", by: ValidatorIndex.of(index) });
   }
 }
 
-/** Whoever drives the machine signs for this epoch from here on. */
+/** Tells the driver to sign for this epoch from now on. */
 export function notifyEpoch({ place: { domain, validators, self }, outbox }: Context): void {
   outbox.effects.push({ type: "epochBegan", domain, validators, self });
 }
 
-/** E10: is this of another epoch? Then it says nothing to our core, but whoever sent it stands elsewhere. */
+/** E10: true for a message of another epoch. Our core ignores it, but it shows that its sender is ahead or behind. */
 export function isOfOtherEpoch(context: Context, input: ReplicaInput): boolean {
   const epoch = epochOf(context, input);
   const own = context.place.domain.epoch;
@@ -81,7 +81,7 @@ function epochOf({ epochs }: Context, input: ReplicaInput): Epoch | undefined {
 
 export function askForBoundary(context: Context, peer: PeerKey): void {
   const { epochs, nowMs, config, place } = context;
-  // Others are asked meanwhile: whoever spoke up first may not answer.
+  // Other peers are asked meanwhile, since the first may not respond.
   if (epochs === undefined || nowMs - (epochs.askedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < config.consensus.resendMs) return;
   epochs.askedMs.set(peer, nowMs);
   const request = { type: "boundaries", fromEpoch: place.domain.epoch } as const;
@@ -96,15 +96,15 @@ function notifyBoundary(context: Context, reported: { readonly to: ValidatorInde
   outbox.effects.push({ type: "notifyBoundary", to, epoch });
 }
 
-/** E6, E11: what is final by it, however far we are. Blocks that we lack are caught up with. */
+/** E6, E11: finalizes what a boundary proof covers, however far behind we are; catch-up fetches the missing blocks. */
 export function acceptBoundary(context: Context, proof: BoundaryProof, peer: PeerKey): void {
   const { epochs, place, blocks } = context;
   const { closing, certificate, tail } = proof;
   if (epochs === undefined || closing.epoch !== place.domain.epoch || closing.height <= finalHeadOf(context).height) return;
-  // We are on the way down from it, or from a block below.
+  // We are already fetching headers down from this block or a lower one.
   const climbedFrom = blocks.catchUp.final?.chain[0]?.header.height;
   if (climbedFrom !== undefined && climbedFrom <= closing.height) return;
-  // E25: whoever has old keys must not take the place of others again and again.
+  // E25: a holder of old keys must not keep displacing other peers' chains.
   if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
   if (nextSetOf(proof) === undefined || !context.isCertificateValid(certificate)) return penalizePeer(context, peer, "invalidCertificate");
   assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");

@@ -31,18 +31,18 @@ export interface EpochBlock {
 }
 
 export interface EpochMachine {
-  /** Of the chain. */
+  /** The first epoch of the chain. */
   readonly firstEpoch: Epoch;
   readonly state: EpochState;
-  /** Of the present set. */
+  /** The current validator set. */
   readonly validators: ValidatorSetContext;
   /** N, while it waits to take over. */
   readonly next: ValidatorSetContext | undefined;
-  /** E4: what a header names that names this executed height; undefined: no set. */
+  /** E4: the hash of the next set that a header with this executed height must name; undefined if none. */
   nextSetHashAt(executedHeight: Height): ValidatorSetHash | undefined;
-  /** Would it count in the next block? */
+  /** True if this readiness proof would count in the next block. */
   isAwaited(answer: SignedSeatAnswer): boolean;
-  /** Returns for each answer whether it counted, and who has seats from here on, if that changes. */
+  /** Returns whether each readiness proof counted, and the new active members if they change. */
   apply(block: EpochBlock): { readonly verdicts: readonly boolean[]; readonly seated: readonly AccountId[] | undefined };
   readonly digest: Uint8Array;
   encode(): Uint8Array;
@@ -50,12 +50,12 @@ export interface EpochMachine {
   restore(bytes: Uint8Array, height?: Height): boolean;
 }
 
-/** Where the first epoch begins. */
+/** Creates the machine at the start of the first epoch. */
 export function createEpochMachine(options: {
   readonly genesis: ValidatorSet;
   readonly timeMs: TimestampMs;
   readonly parameters: MembersParameters;
-  /** Of a chain with sealed transactions. Its key generation takes each block before this machine does. */
+  /** Set on a chain with sealed transactions. Its key generation processes each block before this machine does. */
   readonly custody?: Custody | undefined;
 }): EpochMachine {
   const { parameters, custody } = options;
@@ -85,7 +85,7 @@ export function createEpochMachine(options: {
     });
   }
 
-  /** E41. */
+  /** E41: switches to epoch rules 2 at their height. */
   function switchIfDue({ height }: BlockHeader): void {
     if (state.rules2 !== undefined) return;
     const rules2 = rules2At(height, { parameters, state, firstEpoch: options.genesis.epoch, isSealing: custody !== undefined });
@@ -115,7 +115,7 @@ export function createEpochMachine(options: {
     else enter({ ...state, cut: undefined, retryMs: TimestampMs.of(timeMs + parameters.absentMs) });
   }
 
-  /** E44: is the sealing key not to be dealt to this set? */
+  /** E44: true if the sealing key must not be reshared to this set. */
   function isKeySpent({ nextSet }: SetSelection): boolean {
     const { rules2 } = state;
     if (rules2 === undefined) return false;
@@ -135,7 +135,7 @@ export function createEpochMachine(options: {
     if (custody !== undefined && custody.encoded !== state.custody) enter({ ...state, custody: custody.encoded });
   }
 
-  /** E2: time is over. */
+  /** E2: the deadline for readiness proofs has passed. */
   function giveUp(block: EpochBlock): void {
     const { cut } = state;
     if (cut === undefined || cut.readyHeight !== undefined || block.header.timeMs < cut.timeMs + parameters.answerMs) return;
@@ -165,7 +165,7 @@ export function createEpochMachine(options: {
     if (state.cut === undefined && isUnproven) enter({ ...state, cut: removalOfConvicted(set, block, parameters) });
   }
 
-  /** E1: is another set asked for, and is it time? */
+  /** E1: selects the next validator set if a change is requested and due. */
   function selectSetIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
     if (state.cut !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters.epochMsMin ? chooseValidatorsEarly : chooseValidators;
@@ -241,8 +241,8 @@ export function createEpochMachine(options: {
   };
 }
 
-/** E43: a selection that only removes convicted members. Validators that take their turns to lead (E23) count as ready in it, so nobody shields a convicted
- *  member by withholding a proof. Undefined: nobody can be removed, or those validators would be no quorum. */
+/** E43: a selection that only removes slashed members. Validators that take their turns to lead (E23) count as ready in it, so nobody
+ *  shields a slashed member by withholding a proof. Undefined if nobody can be removed, or if those validators are no quorum. */
 function removalOfConvicted(
   set: ValidatorSet,
   { header: { timeMs }, members }: EpochBlock,

@@ -1,5 +1,5 @@
-/** The encoding of where the change of epochs stands: hashed into the state, and carried by snapshots. Version 1 is the state under epoch rules 1.
- *  Version 2 holds one of version 1, and what epoch rules 2 add (E41). */
+/** The encoding of the epoch machine's state, which is hashed into the state root and carried by snapshots. Version 1 is the state under
+ *  epoch rules 1. Version 2 wraps it and adds the fields of epoch rules 2 (E41). */
 
 import { assert } from "../../../types/assert.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
@@ -29,7 +29,7 @@ const stateType = ssz.container(
           timeMs: ssz.uint64,
           nextSet: setType,
           answered: ssz.list(ssz.bytes(32), VALIDATORS_MAX),
-          /** 0: answers are missing. */
+          /** 0 while readiness proofs are missing. */
           readyHeight: ssz.uint64,
         },
         "Cut",
@@ -146,7 +146,7 @@ export const epochStateCodec: Codec<EpochState> = {
   decode: (bytes) => (bytes[0] === secondCodec.version ? secondCodec : firstCodec).decode(bytes),
 };
 
-/** N, from the cut on. */
+/** The selected next set N, until it takes over or fails. */
 export interface SetSelection {
   readonly timeMs: TimestampMs;
   readonly nextSet: ValidatorSet;
@@ -154,7 +154,7 @@ export interface SetSelection {
   readonly answered: readonly string[];
   /** E43: keys of the present validators that failed in the void selections which led to this one, ascending. Left out: none did. */
   readonly down?: readonly string[];
-  /** E3: R; undefined while answers or shares are missing. */
+  /** E3: the ready height R; undefined while readiness proofs or shares are missing. */
   readonly readyHeight: Height | undefined;
 }
 
@@ -164,14 +164,14 @@ export interface EpochState {
   readonly startHeight: Height;
   readonly startView: number;
   readonly startMs: TimestampMs;
-  /** Places in `set` that the one before did not have. */
+  /** Indices in `set` of the validators that the previous set did not have. */
   readonly newcomers: readonly ValidatorIndex[];
   readonly cut: SetSelection | undefined;
   /** Ascending by member. Under epoch rules 2 an entry stays after its time, as the member's position in the queue (E43). */
   readonly absent: readonly { readonly member: AccountId; readonly untilMs: TimestampMs }[];
-  /** E19: after a handover that failed there is no cut before this time. */
+  /** E19: after a failed handover, no set is selected before this time. */
   readonly retryMs: TimestampMs;
-  /** Where the sealing key stands, encoded; empty without sealing. */
+  /** The encoded state of the sealing key; empty without sealing. */
   readonly custody: Uint8Array;
   /** E41. Left out: the chain follows epoch rules 1. */
   readonly rules2?: EpochRules2;

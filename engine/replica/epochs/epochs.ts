@@ -1,5 +1,5 @@
-/** What a chain whose validator set can change adds to the machine, and how the machine stands to it. Seats are numbered anew with each epoch, links are not:
- *  who drives the machine knows validators by numbers of its own, behind each of which stands a key (E12). */
+/** The replica's state for a chain whose validator set can change. Validator indices change with each epoch, but link ids do not: the
+ *  driver identifies each validator key by a link id of its own (E12). */
 
 import type { EpochStart } from "../../../consensus/epoch_start.ts";
 import type { EvidenceContext } from "../../../crypto/evidence.ts";
@@ -23,7 +23,7 @@ export interface LinkNumbers {
   numberOf(key: string): ValidatorIndex | undefined;
 }
 
-/** The validator keys of this node, whether they have a seat or not. */
+/** This node's validator keys, whether or not they are in the active set. */
 export interface OwnKeys {
   readonly ed25519PublicKey: string;
   readonly blsPublicKey: Uint8Array;
@@ -44,16 +44,16 @@ export interface EpochOptions {
 }
 
 export interface Epochs extends EpochOptions {
-  /** The present epoch's core was made with it. */
+  /** Creates an epoch's context; the current one was made with it. */
   readonly placeOf: (seating: EpochMembership, before: EpochContext) => EpochContext;
   readonly reports: Reports;
-  /** Answers of newcomers, and reports, that wait to be ordered. */
+  /** Readiness proofs and reports that wait to be ordered. */
   readonly answers: Map<TransactionHash, ParsedTransaction>;
   /** E2: Ed25519 public keys of the validators with a working link. */
   linked: ReadonlySet<string>;
   /** The epoch has ended in this step: its successor begins when the step has done everything else. */
   ended: BoundaryProof | undefined;
-  /** E10: when a peer was asked how an epoch ended, and when it was told. */
+  /** E10: when each peer was last asked for a boundary proof, and last sent one. */
   readonly askedMs: BoundedMap<PeerKey, number>;
   readonly reportedMs: BoundedMap<PeerKey, number>;
 }
@@ -73,14 +73,14 @@ export function createEpochs(options: EpochOptions, placeOf: Epochs["placeOf"], 
   };
 }
 
-/** E24: is it the seat of both these keys, and may this store sign for it? */
+/** E24: true if this validator has both our keys and allows our store to sign for it. */
 export function isOwnValidator(own: Omit<OwnKeys, "sign"> | undefined, validator: Validator): boolean {
   const { store } = validatorIndexOf(validator);
   const hasKeys = validator.ed25519PublicKey === own?.ed25519PublicKey && bytesEqual(validator.blsPublicKey, own.blsPublicKey);
   return hasKeys && (store === ANY_STORE || store === own.store);
 }
 
-/** E9: where we are in the epoch that the machine stands in. */
+/** E9: our membership in the machine's current epoch. */
 export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own">, chainId: ChainId): EpochMembership {
   const { validators, state } = machine;
   const self = validators.set.validators.findIndex((validator) => isOwnValidator(own, validator));
@@ -94,7 +94,7 @@ export function seatingOf({ machine, own }: Pick<EpochOptions, "machine" | "own"
   };
 }
 
-/** E24: does this epoch give the seat to our store by name, which the one before did not? Then nothing that our key has signed so far counts in it. */
+/** E24: true if this epoch names our store and the previous one did not. Earlier signatures by our key then do not matter in it. */
 export function isNewlyNamed({ self, validators, start }: EpochMembership): boolean {
   if (self === undefined || start?.newcomers.includes(self) !== true) return false;
   return validatorIndexOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
@@ -105,6 +105,6 @@ export type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
 export interface Reports extends Suites {
   /** Our own evidence, by the accused key, until the next block is executed. */
   readonly found: Map<string | undefined, Accusation>;
-  /** In which epoch a key has reported what proves nothing. */
+  /** The epoch in which each key last reported invalid evidence. */
   readonly liars: BoundedMap<string, Epoch>;
 }

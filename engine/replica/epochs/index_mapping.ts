@@ -1,5 +1,5 @@
-/** Seats on the inside, links on the outside: what comes in from a validator is of the seat that its key has now, and what goes out to a seat goes over the link
- *  of its key. Whoever has no seat now is a relay: its word counts for what is signed in it. */
+/** Maps connection ids to this epoch's validator indices, in both directions, by key. A peer outside the active set is treated as a
+ *  relay: only what is signed in its messages counts. */
 
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { Sender } from "../../../types/sender.ts";
@@ -23,7 +23,7 @@ function seated(context: Context, sender: Sender): Sender {
   return validator === undefined ? { type: "relay", peer: sender.peer } : { ...sender, validator };
 }
 
-/** Undefined: it is of no use from somebody without a seat. */
+/** Undefined if the input is useless from a peer outside the active set. */
 export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInput | undefined {
   if (input.type === "signaturesAsked") {
     const by = indexOfLink(context, input.by);
@@ -36,7 +36,7 @@ export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInp
   return "from" in input ? ({ ...input, from: seated(context, input.from) } as ReplicaInput) : input;
 }
 
-/** Undefined: nobody is linked who has this seat. */
+/** Undefined if that validator has no link. */
 export function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEffect | undefined {
   switch (effect.type) {
     case "sendDirect":

@@ -1,5 +1,5 @@
-/** E2, E42: who is about to get a seat says that it is up and in step. Answers are free, so they have a room of their own: only what would count in the next block is
- *  kept, one for each validator of the next set. */
+/** E2, E42: readiness proofs, by which a validator of the next set shows that it is running and in sync. They pay no fee, so they have a
+ *  pool of their own that keeps only those that would count in the next block, one per validator. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
@@ -17,7 +17,7 @@ import { advanceReports, reportsFor } from "./report_flow.ts";
 
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 
-/** More heights than that behind what others claim is out of step. */
+/** A node more than this many heights behind its peers' claims is out of sync. */
 const LAG_MAX = 8;
 
 const NOT_AWAITED: Refusal = {
@@ -37,7 +37,7 @@ export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseR
       bytes: bytes.slice(),
       sender: "",
       nonce: 0,
-      // It counts or not by where the change of epochs stands, never by height.
+      // Its validity depends on the state of the epoch machine, not on height.
       expiryHeight: NEVER,
       operationCount: 1,
       seatAnswer: decoded.value,
@@ -55,7 +55,7 @@ export function admitAnswer({ epochs }: Context, transaction: ParsedTransaction)
   return undefined;
 }
 
-/** What a block of ours may carry of them, and of reports. */
+/** The readiness proofs and reports for a block that we propose. */
 export function answersFor(context: Context, carried: Carried): readonly ParsedTransaction[] {
   const { epochs } = context;
   const awaited = [...(epochs?.answers.values() ?? [])].filter(({ hash, seatAnswer }) => {

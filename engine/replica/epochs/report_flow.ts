@@ -1,6 +1,6 @@
-/** Reports on their way to the chain: evidence that we have found (E21), that we are back (E23), and what others report. They are free, so they wait beside the
- *  answers of newcomers: only what would count, and one about each key. Checking evidence is costly, so it is taken from validators alone, and from none that
- *  has brought a wrong one in this epoch. */
+/** Reports that wait to be ordered: evidence that we found (E21), our return from downtime (E23), and others' reports. They pay no fee,
+ *  so they wait with the readiness proofs: only those that would count, one per key. Verifying evidence is costly, so it is accepted only
+ *  from validators, and not from one that sent invalid evidence in this epoch. */
 
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
@@ -35,7 +35,7 @@ export function createReports({ bls, verifyEd25519 }: Suites, stored: readonly A
   return { bls, verifyEd25519, found: new Map(stored.map((each) => [accusedBy(each), each])), liars: createBoundedMap(MEMBERS_MAX) };
 }
 
-/** What a store holds: the process may have ended before the chain heard of it. */
+/** Evidence in the store, which the process may not have reported before it ended. */
 export function storedAccusations(
   store: { evidence(): readonly Evidence[]; boundary(epoch: Epoch): BoundaryProof | undefined },
   genesis: ValidatorSet,
@@ -77,7 +77,7 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
   return undefined;
 }
 
-/** What a block of ours may carry of them. */
+/** The reports for a block that we propose. */
 export function reportsFor({ epochs }: Context, carried: Carried): readonly ParsedTransaction[] {
   const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, report }) => report !== undefined && !carried.has(hash));
   return waiting.slice(0, BLOCK_REPORTS_MAX);

@@ -1,5 +1,5 @@
-/** What a snapshot carries beside the application's state on a chain whose validator set can change: where the change of epochs stands, and the members. Both
- *  are named by the state itself, so whoever has a state root can check them. */
+/** The extra part of a snapshot on a chain whose validator set can change: the epoch machine's state and the members. The application's
+ *  state holds the digests of both, so a state root authenticates them. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { CandidateTable, EpochDigests } from "../../../types/application.ts";
@@ -29,7 +29,7 @@ function splitEpochPart(bytes: Uint8Array): EpochPart | undefined {
   return { state: bytes.slice(LENGTH_BYTES, end), members: bytes.slice(end) };
 }
 
-/** For whoever loads a snapshot from others: the validator set that the part names. Undefined: it does not belong to the state that has these digests. */
+/** For state sync: the validator set in this part. Undefined if the part does not match the digests. */
 export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): ValidatorSet | undefined {
   const part = splitEpochPart(bytes);
   const isNamed = part !== undefined && bytesEqual(sha256(part.state), digests.state) && bytesEqual(sha256(part.members), digests.members);
@@ -43,7 +43,7 @@ export function restoreEpochPart(
   machine: EpochMachine,
   members: CandidateTable,
 ): boolean {
-  // A snapshot of before there were members.
+  // A snapshot from before members were enabled.
   if (members.epochDigest === undefined) return bytes.length === 0;
   const part = splitEpochPart(bytes);
   if (part === undefined || !bytesEqual(sha256(part.state), members.epochDigest)) return false;

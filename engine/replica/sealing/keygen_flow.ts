@@ -1,5 +1,5 @@
-/** Key generation in the machine: our due message goes into the pool and to the others like a client's transaction, until it is final. When a key
- *  takes the place of another, what waits under the old one is given back to its sender. */
+/** Distributed key generation in the replica: our due message is pooled and gossiped like a client's transaction until it is final. When
+ *  the key changes, transactions sealed to the old one are dropped and their senders notified. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
@@ -45,18 +45,19 @@ export function findKeygenError({ sealing }: Context, message: SignedKeygenMessa
   if (sealing === undefined) return refusalFor("keygenOff");
   const verdict = sealing.keygen.check(message);
   if (verdict === "counted") return undefined;
-  // Answers come after the deals, so one that comes too early may count yet; what comes too late never will.
+  // Responses to complaints follow the deals, so an early one may still count; a late one never will.
   const isEarly =
     verdict === "wrongPhase" && message.author === undefined && sealing.keygen.live === undefined && message.message.body.kind !== "deal";
   return isEarly ? undefined : refusalFor(verdict);
 }
 
-/** undefined: pooled. A message of a phase that others have reached before us waits. */
+/** Undefined if the message is pooled. A message for a phase that we have not reached yet waits. */
 export function refusalOfKeygen(context: Context, transaction: ParsedTransaction, message: SignedKeygenMessage): Refusal | undefined {
   return findKeygenError(context, message) ?? noteWaiting(context, transaction, message);
 }
 
-/** E17: is this of a handover, and of a try or phase that its author may have reached before us? Only who has a seat or is about to get one is believed. */
+/** E17: true for a handover message of an attempt or phase that its author may have reached before us. Only current and next validators
+ *  are believed. */
 export function mayCountLater({ sealing, epochs }: Context, signed: SignedKeygenMessage): boolean {
   const { author, message } = signed;
   if (author === undefined || sealing === undefined || epochs === undefined) return false;
@@ -67,7 +68,7 @@ export function mayCountLater({ sealing, epochs }: Context, signed: SignedKeygen
 
 const EARLY_VERDICTS: ReadonlySet<KeygenVerdict> = new Set(["wrongSession", "wrongRound", "wrongPhase"]);
 
-/** It waits beside the pool, where it would look like work. */
+/** Keeps an early message outside the pool, where it would look like pending work. */
 export function keepIfEarly(context: Context, transaction: ParsedTransaction): void {
   const { keygen } = transaction;
   if (keygen?.author !== undefined && mayCountLater(context, keygen)) context.sealing?.earlyMessages.set(keygen.author.key, transaction);
@@ -84,7 +85,7 @@ export function poolEarlyMessages(context: Context): void {
   }
 }
 
-/** What waits here and would count in the next block. */
+/** The pooled messages that would count in the next block. */
 export function countingMessages({ sealing, pool }: Context): readonly TransactionHash[] {
   if (sealing === undefined) return [];
   const waiting = [...sealing.keygenWaiting.values()].flatMap((hashes) => [...hashes]);

@@ -14,7 +14,7 @@ import { BLOCK_SEALED_MAX, LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX, SEALED_
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import { type FirstListed, leftoversOf, orderSealedLane, type SealedLaneOrder } from "../../sealing/lane.ts";
 
-/** Blocks from which ages come back exactly: the first of the window must know as well what was ordered below it. */
+/** The blocks needed to recompute ages exactly: the first block of the window also needs what was ordered below it. */
 export const LANE_MEMORY_BLOCKS = SEALED_EXPIRY_HEIGHTS_MAX + LISTED_BLOCKS_MAX;
 
 export interface LaneBlock {
@@ -35,8 +35,8 @@ export interface Lanes {
     parentHash: BlockHash,
     child: Pick<BlockHeader, "height" | "rules"> & { readonly lists: readonly InclusionList[] },
   ): SealedLaneOrder;
-  /** The block after the one that was executed last is executed: what is older than the window is forgotten. Not before: until then its
-   *  children's lanes, and its own, may have to be judged. */
+  /** Advances to the next executed block and forgets what is older than the window. Pruning waits for execution because lanes may need
+   *  validating until then. */
   execute(blockHash: BlockHash): void;
   forget(blockHash: BlockHash): void;
   /** f + 1 of the set whose lists count from here on. */

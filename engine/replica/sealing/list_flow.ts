@@ -1,6 +1,6 @@
-/** Inclusion lists in the machine: with its vote or timeout for a view a validator sends the next leader the sealed transactions that it holds;
- *  when something new comes before that leader's proposal, a newer list, at most once per interval, and one more when the link with it has come up. The leader keeps the newest of each
- *  validator and asks the makers for what it does not hold. */
+/** Inclusion lists in the replica. With each vote or timeout, a validator sends the next leader the list of sealed transactions that it
+ *  holds. It sends a newer list, at most once per interval, if more arrive before the proposal, and again when the link to the leader
+ *  comes up. The leader keeps each validator's newest list and requests missing entries from its author. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { Height, type TransactionHash, type ValidatorIndex, View } from "../../../types/ids.ts";
@@ -29,7 +29,7 @@ export function sendListOnEntry(context: Context, view: View): void {
   if (!isReportedAlready) sendList(context, view);
 }
 
-/** A validator has been linked with us, or has started again: if it leads the view that our list was for, the list may be lost, and it waits for it. */
+/** A validator connected or restarted. If it leads the view of our last list, that list may have been lost, so it is resent. */
 export function sendListAgain(context: Context, to: ValidatorIndex): void {
   const { sealing } = context;
   const sent = sealing?.sentList;
@@ -37,8 +37,8 @@ export function sendListAgain(context: Context, to: ValidatorIndex): void {
   sendList(context, sent.view);
 }
 
-/** Something new is pooled, or something that we named can be paid no more, which a leader that knows may not be able to hold: a newer list
- *  for the view whose proposal is awaited, at most once per interval. */
+/** Sends a newer list for the awaited view, at most once per interval, when a transaction was pooled or a listed one can no longer be
+ *  paid, since the leader may then be unable to hold it. */
 export function refreshList(context: Context): void {
   const { sealing, nowMs } = context;
   if (sealing === undefined) return;
@@ -56,12 +56,12 @@ export function refreshList(context: Context): void {
   sendList(context, sent.view);
 }
 
-/** Grows with all that makes our list another one, but for what is ordered, which every leader knows. */
+/** A counter of the changes that alter our list, apart from ordering, which every leader sees. */
 const changesOf = ({ pool, listed }: Sealing): number => pool.firstSeenCount + listed.droppedCount;
 
 export function acceptList(context: Context, from: Sender, list: InclusionList): void {
   const { sealing } = context;
-  // Lists come from their makers, over direct links: nobody else can make us verify one.
+  // Lists are accepted only from their authors over direct links, so nobody else can make us verify one.
   if (sealing === undefined || from.type !== "validator" || from.validator !== list.validator) return;
   sealing.links.set(from.validator, from.peer);
   const refusal = sealing.inclusion.refusalOf(list);
@@ -74,8 +74,8 @@ export function acceptList(context: Context, from: Sender, list: InclusionList):
   if (isOurs && !list.entries.every(isHeld)) armTimer(context, "bodies", context.config.bodyGraceMs);
 }
 
-/** Asks the makers of the lists that we may need for what we lack of them: each for its own, nothing of two at a time, so that whoever makes
- *  entries up delays nobody else's. What does not come is asked for again at an interval, then of anybody. */
+/** Requests missing entries from the author of each list, never the same entry from two at once, so that invented entries delay only
+ *  their own list. Unanswered requests are repeated at an interval, later to any peer. */
 export function askForMissing(context: Context, sealing: Sealing, view: View): void {
   if (sealing.proposedView >= view || context.consensus.leaderOf(view) !== sealing.self) return;
   const { nowMs, config } = context;
@@ -87,7 +87,7 @@ export function askForMissing(context: Context, sealing: Sealing, view: View): v
   for (const { validator, entries } of [...lacking].sort((left, right) => lastAskedMs(left.validator) - lastAskedMs(right.validator))) {
     const before = sealing.asked.get(validator);
     const ids = entries.filter(({ id }) => !underWay.has(id)).map(({ id }) => id);
-    // Whoever sends list after list gets no request for each of them.
+    // A validator that floods us with lists does not get a request for each.
     const isTooSoon = before !== undefined && nowMs >= before.atMs && nowMs - before.atMs < config.bodyGraceMs;
     if (ids.length === 0 || isTooSoon) continue;
     const rounds = ids.some((id) => before?.ids.has(id)) ? (before?.rounds ?? 0) + 1 : 0;
@@ -105,7 +105,7 @@ export function askForMissing(context: Context, sealing: Sealing, view: View): v
 const isKnown = (context: Context, id: TransactionHash): boolean =>
   findListed(context, id) !== undefined || context.blocks.recentlyFinal.has(id);
 
-/** What did not come may have to be asked for again. */
+/** Repeats unanswered requests for list entries. */
 export function askAgainForMissing(context: Context): void {
   const { sealing } = context;
   if (sealing === undefined) return;
@@ -114,14 +114,14 @@ export function askAgainForMissing(context: Context): void {
   askForMissing(context, sealing, View.next(view));
 }
 
-/** The pool refused it. If a list made us ask for it, that list must count all the same. */
+/** Keeps a transaction that the pool refused if an inclusion list needs it. */
 export function keepListed(sealing: Sealing, transaction: ParsedTransaction, admission: SealedAdmission): void {
   for (const [validator, { ids }] of sealing.asked) {
     if (ids.has(transaction.hash)) return sealing.listed.keep(validator, transaction, admission);
   }
 }
 
-/** Our pool let it go. Lists that were made before, ours among them, may name it. */
+/** Keeps a transaction that the pool evicted, since earlier lists, including ours, may name it. */
 export function keepDropped({ sealing, blocks: { execution } }: Context, transaction: ParsedTransaction): void {
   if (transaction.sealed !== undefined) sealing?.listed.keepDropped(transaction, Height.next(execution.final.height));
 }

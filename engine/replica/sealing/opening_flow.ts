@@ -1,7 +1,7 @@
-/** Opening in the machine: a block is held when its body is judged right, released under a CC (SL3), its shares stored
- *  first (SL4), and executed when all of it is open (SL5). Carries out what the openings ask for; decides nothing about them.
- *  SL6 lanes that can never be opened, since too few shares of their key exist, are executed unopened where the operators of all validators say so: the
- *  same heights for all, none of which anybody has executed. Their shares stay where they are. */
+/** Threshold decryption in the replica. A block is held once its body is valid; our shares are stored (SL4), then released under a CC
+ *  (SL3); it is executed when fully opened (SL5). This file only performs the effects of the openings. SL6: lanes that can never be
+ *  opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
+ *  are not released. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert, unreachable } from "../../../types/assert.ts";
@@ -18,7 +18,7 @@ import { type Body, heldTransactions } from "../blocks/bodies.ts";
 import type { Context } from "../context.ts";
 import type { Sealing } from "./sealing.ts";
 
-/** The body is judged right: get ready to open it. */
+/** Prepares to open a block whose body is valid. */
 export function holdBlock(context: Context, body: Body): void {
   const { sealing } = context;
   const { header } = body.proposal;
@@ -56,7 +56,7 @@ export function itemsOf({ header, bid, transactions }: OpenableBlock, chainId: C
   return items;
 }
 
-/** With our shares that came ready. E17: one under another key, or of another epoch, is passed over. */
+/** Attaches our precomputed shares. E17: a share for another key or epoch is skipped. */
 function itemsToOpen(block: OpenableBlock, { domain: { chainId }, keygen }: Sealing): readonly SealedItem[] {
   const { keyId, sealedCount } = block.header;
   return itemsOf(block, chainId).map((item, position) => {
@@ -77,7 +77,7 @@ export function openFinalBlock(
   const block = { blockHash: body.blockHash, height: header.height };
   const { blockHash } = block;
   holdBlock(context, body);
-  // E24: our keys give the share also where another store has the seat.
+  // E24: our keys give the share even if another store signs for this validator.
   const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
   carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
   carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs }));
@@ -86,14 +86,14 @@ export function openFinalBlock(
   return opened === undefined || openings === undefined ? undefined : { opened, openings };
 }
 
-/** The block is final, others come before it. Where its key is not live here yet it waits for its turn. */
+/** Starts opening a final block that is queued behind others, unless its key is not live here yet. */
 export function openAhead(context: Context, body: Body): void {
   if (context.sealing?.keygen.live?.key.keyId === body.proposal.header.keyId) openFinalBlock(context, body);
 }
 
 const NOTHING_SEALED = { opened: [], openings: [] } as const;
 
-/** SL6. */
+/** SL6: true if the operators configured this height to be executed unopened. */
 function isReturned({ config: { returnedLanes } }: Context, { height }: BlockHeader): boolean {
   return returnedLanes !== undefined && height >= returnedLanes.fromHeight && height <= returnedLanes.toHeight;
 }
@@ -128,7 +128,7 @@ export function validateServedOpenings(
 
 export function acceptOpeningMessage(context: Context, from: Sender, message: OpeningMessage): void {
   const { sealing, nowMs } = context;
-  // Shares and seeds travel on direct links only: nobody else's word says whose share it is.
+  // Shares and seeds are accepted only over direct links, which authenticate their author.
   if (sealing === undefined || from.type !== "validator" || from.validator === sealing.self) return;
   sealing.links.set(from.validator, from.peer);
   const { blockHash } = message;
@@ -145,7 +145,7 @@ export function onOpeningTimer(context: Context): void {
   if (dueMs !== undefined && dueMs <= nowMs) carryOut(context, sealing, undefined, sealing.openings.timer(nowMs));
 }
 
-/** The end of each step: the openings' own timer, and blocks that found no room. */
+/** Runs at the end of each step: the openings' timer, and blocks that did not fit earlier. */
 export function advanceOpenings(context: Context): void {
   const { sealing } = context;
   if (sealing === undefined) return;
@@ -153,7 +153,7 @@ export function advanceOpenings(context: Context): void {
   if (dueMs !== undefined) armOpeningTimer(context, sealing, dueMs);
 }
 
-/** Executed or abandoned. Makes room for blocks that found none. */
+/** Forgets executed or abandoned blocks, which frees capacity for waiting ones. */
 export function forgetOpened(context: Context, blockHashes: readonly BlockHash[]): void {
   const { sealing } = context;
   if (sealing === undefined) return;

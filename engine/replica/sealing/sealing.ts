@@ -49,7 +49,7 @@ export interface SealingOptions {
 export interface AskedEntries {
   readonly ids: ReadonlySet<TransactionHash>;
   readonly atMs: number;
-  /** How often in a row: the maker first, then anybody. */
+  /** Consecutive attempts: the list's author first, then any peer. */
   readonly rounds: number;
 }
 
@@ -64,7 +64,7 @@ export interface Sealing extends SealingOptions {
   readonly inclusion: InclusionKeeper;
   /** What lists name and our pool does not hold: fetched because of a list, or let go by our pool. */
   readonly listed: ListedStore;
-  /** What was last asked of the makers of lists, until it is asked again. */
+  /** The last request to each list's author, until it is repeated. */
   readonly asked: Map<ValidatorIndex, AskedEntries>;
   readonly lanes: Lanes;
   readonly openings: Openings;
@@ -81,9 +81,9 @@ export interface Sealing extends SealingOptions {
   proposedView: View;
   /** Our own build, while too few lists are here. */
   waitingBuild: Extract<ConsensusEffect, { type: "build" }> | undefined;
-  /** Grows with all that a waiting build may have lacked: what it was when the build was last tried. */
+  /** The change counter's value when the waiting build was last tried. */
   triedAt: number;
-  /** Valid blocks that the openings had no room for. */
+  /** Valid blocks for which the openings had no capacity. */
   readonly unheld: Set<BlockHash>;
   /** Our shares of blocks that are not executed, as the store gave them back, until their blocks are held. */
   readonly storedShares: Map<BlockHash, Uint8Array>;
@@ -140,7 +140,7 @@ export function reseatSealing(sealing: Sealing, seats: Seats): void {
 
 type Seats = Pick<Sealing, "domain" | "self"> & { readonly validators: ValidatorSetContext };
 
-/** E12: all that knows validators by their seats, or is kept by view. */
+/** E12: the state that is keyed by validator index or view. */
 function activePartOf(
   { suite, config, verifyEd25519 }: Pick<Sealing, "suite" | "config" | "verifyEd25519">,
   { domain, validators, self }: Seats,
@@ -183,12 +183,12 @@ export function keyIdAt(sealing: Sealing | undefined, executedHeight: Height): K
   return live !== undefined && live.activationHeight <= executedHeight + 1 ? live.key.keyId : NO_KEY;
 }
 
-/** E3: the key is about to change hands. Sealed transactions are taken and listed as ever, and wait. */
+/** E3: true while the key is being handed over. Sealed transactions are still accepted and listed, but not ordered. */
 export function isLanePaused(sealing: Sealing | undefined, executedHeight: Height): boolean {
   return sealing?.keygen.custody?.isPausedAt(executedHeight) === true;
 }
 
-/** SL1: what a header names. A key that may lack somebody's share opens what was sealed to it before rules 2, and nothing after. */
+/** SL1: the key id that a header must name. A key that may lack a share opens only what was sealed to it before rules 2. */
 export function keyIdFor(sealing: Sealing | undefined, { executedHeight, rules }: Pick<BlockHeader, "executedHeight" | "rules">): KeyId {
   if (isLanePaused(sealing, executedHeight)) return NO_KEY;
   return rules === 1 || sealing?.keygen.live?.isWhole === true ? keyIdAt(sealing, executedHeight) : NO_KEY;
@@ -196,12 +196,12 @@ export function keyIdFor(sealing: Sealing | undefined, { executedHeight, rules }
 
 export const NO_KEY = ZERO_HASH as string as KeyId;
 
-/** SL2. */
+/** SL2: true if a block with this header must carry inclusion lists. */
 export function needsLists(header: Pick<BlockHeader, "keyId" | "height" | "executedHeight">): boolean {
   return header.keyId !== NO_KEY && header.height - header.executedHeight <= UNOPENED_BLOCKS_MAX;
 }
 
-/** SL1 and SL2 of a complete body whose executed height we have reached. */
+/** Checks SL1 and SL2 for a complete body whose executed height we have reached. */
 export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
   const { header, lists, transactionHashes } = body.proposal;
   if (header.keyId !== keyIdFor(sealing, header)) return false;
