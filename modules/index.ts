@@ -4,17 +4,19 @@
 import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
+import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { builders } from "./builders/api.ts";
 import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 
-export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry;
+export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
 
 export const MODULES: readonly ModuleEntry[] = [
   {
     api: markets,
     state: () => import("./markets/state/index.ts"),
     sim: () => import("./markets/sim/index.ts"),
+    testnet: () => import("./markets/sim/testnet/index.ts"),
     commands: () => import("./markets/commands/index.ts"),
   },
   {

@@ -75,7 +75,8 @@ export interface ClusterOptions {
   readonly applicationFile?: string | undefined;
   readonly accounts: number;
   /** Left out: the chain has none. */
-  readonly markets?: NetworkPlan["markets"];
+  readonly receipts?: boolean | undefined;
+  readonly extraAssets?: NetworkPlan["extraAssets"];
   /** Times of the chain, where they are not those of every testnet. */
   readonly timing?: Partial<ChainTiming>;
   /** Left out: the chain of every testnet. */
@@ -173,7 +174,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       takesBids,
       application,
       accounts,
-      markets: options.markets,
+      receipts: options.receipts,
+      extraAssets: options.extraAssets,
       parameters: {
         ...{ ...parametersFor(application, builderCount), ...options.timing },
         ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),

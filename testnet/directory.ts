@@ -4,13 +4,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { baseAssetOf } from "../modules/markets/sim/testnet/parameters.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { readJson } from "../node/config/json_text.ts";
 import { decodeText } from "../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../storage/copying.ts";
 import type { FileLock } from "../storage/files/files.ts";
 import { createRealFiles } from "../storage/files/real_files.ts";
+import { FEE_ASSET } from "./parameters.ts";
 
 export interface RunDirectory {
   readonly path: string;
@@ -24,10 +24,10 @@ export interface RunDirectory {
 export interface KeptNetwork {
   readonly validators: number;
   readonly builders: number;
-  /** That a testnet of this release opens on it. */
-  readonly markets: number;
-  /** Accounts that own the assets of those markets: the last ones of accounts.json. */
-  readonly traders: number;
+  /** Assets after the fee asset. */
+  readonly extraAssets: number;
+  /** How many accounts own those assets. They are the last ones of accounts.json. */
+  readonly extraAssetOwners: number;
   readonly hasReceipts: boolean;
   readonly application: "ledger" | "null";
   /** What `--application FILE` named in the last run that started. */
@@ -59,9 +59,9 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
     ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
     ...(has(APPLICATION_FILE) ? { applicationFile: readFileSync(join(path, APPLICATION_FILE), "utf8").trim() } : {}),
     hasReceipts: markets !== undefined,
-    markets: markets === undefined || !Array.isArray(assets) ? 0 : assets.length - 1,
-    traders: Array.isArray(balances)
-      ? balances.filter((balance: { asset?: unknown } | null) => balance?.asset === baseAssetOf(1)).length
+    extraAssets: Array.isArray(assets) ? Math.max(0, assets.length - 1) : 0,
+    extraAssetOwners: Array.isArray(balances)
+      ? balances.filter((balance: { asset?: unknown } | null) => balance?.asset === FEE_ASSET + 1).length
       : 0,
   };
 }

@@ -7,7 +7,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createRpc } from "../client/rpc.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { NO_MARKETS } from "../modules/markets/sim/testnet/options.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../node/command/runtimes.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
@@ -93,7 +92,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
     application: "ledger",
     applicationFile,
     load,
-    trade: { ...NO_MARKETS, receipts: receipts === true },
+    receipts: receipts === true,
     runtime,
     onProgress,
     onDown: () => void stop(),

@@ -9,7 +9,6 @@ import { join } from "node:path";
 import * as z from "zod";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../crypto/key_file.ts";
-import { baseAssetOf, marketParametersOf } from "../modules/markets/sim/testnet/parameters.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../node/config/config.ts";
 import { writeGenesis } from "../node/config/genesis_file.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
@@ -19,7 +18,7 @@ import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
 import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../types/ids.ts";
-import type { MarketParameters } from "../types/markets/markets.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../types/markets/markets.ts";
 import type { MembersParameters } from "../types/members/members.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
@@ -111,8 +110,10 @@ export interface NetworkPlan {
   /** The modules that genesis activates, unless `chain` has a plan. */
   readonly plan?: UpgradePlan | undefined;
   readonly accounts: number;
-  /** On which the last `traders` accounts trade; left out: none. */
-  readonly markets?: { readonly count: number; readonly traders: number } | undefined;
+  /** The state root covers the results of transactions. In genesis, the `markets` section switches this on. */
+  readonly receipts?: boolean | undefined;
+  /** Assets after the fee asset, which the last `owners` accounts own. */
+  readonly extraAssets?: { readonly count: number; readonly owners: number } | undefined;
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
@@ -131,8 +132,8 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), plan.accounts + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");
   const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...strategyIn(plan.chain, index) }));
-  const traders = accounts.slice(accounts.length - (plan.markets?.traders ?? 0));
-  const genesis = genesisOf(plan, { keys, accounts: [...accounts, ...builders], issuer, traders });
+  const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
+  const genesis = genesisOf(plan, { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners });
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
@@ -274,17 +275,17 @@ interface Owners {
   readonly accounts: readonly FundedAccount[];
   readonly issuer: FundedAccount;
   /** They own something of every asset. */
-  readonly traders: readonly FundedAccount[];
+  readonly extraAssetOwners: readonly FundedAccount[];
 }
 
-function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, traders }: Owners): Genesis {
-  const traded = Array.from({ length: plan.markets?.count ?? 0 }, (_, index) => baseAssetOf(index + 1));
-  const assets = plan.application === "ledger" ? [FEE_ASSET, ...traded] : [];
-  const ownersOf = (asset: number): readonly FundedAccount[] => (asset === FEE_ASSET ? accounts : traders);
+function genesisOf(plan: NetworkPlan, { keys, accounts, issuer, extraAssetOwners }: Owners): Genesis {
+  const extraAssets = Array.from({ length: plan.extraAssets?.count ?? 0 }, (_, index) => FEE_ASSET + index + 1);
+  const assets = plan.application === "ledger" ? [FEE_ASSET, ...extraAssets] : [];
+  const ownersOf = (asset: number): readonly FundedAccount[] => (asset === FEE_ASSET ? accounts : extraAssetOwners);
   const own = {
     assets: assets.map((asset) => ({ asset, decimals: 6, issuer: issuer.account })),
     balances: assets.flatMap((asset) => ownersOf(asset).map(({ account }) => ({ account, asset, amount: PREFUNDED_AMOUNT }))),
-    markets: plan.markets === undefined ? undefined : marketParametersOf(issuer.account),
+    markets: plan.receipts === true ? { ...DEFAULT_MARKET_FIGURES, venue: issuer.account, subaccountFee: 1_000n } : undefined,
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
   const members = plan.chain?.members;

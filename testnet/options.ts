@@ -1,15 +1,16 @@
 /** Command line of the testnet. Every mistake is named with what is allowed; nothing is guessed. */
 
-import { MARKET_OPTIONS, type MarketOptions, marketOptionsOf } from "../modules/markets/sim/testnet/options.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
+import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
+import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 
 export type ApplicationName = "ledger" | "null";
 
-export interface TestnetOptions extends MarketOptions {
+export interface TestnetOptions {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -19,6 +20,10 @@ export interface TestnetOptions extends MarketOptions {
   readonly builders: number;
   /** Private bundles per second that the builders get; 0: none. */
   readonly bundles: number;
+  /** Traffic of modules. It replaces the default load. */
+  readonly modulePlans: readonly ModulePlan[];
+  /** The state root covers the results of transactions. */
+  readonly receipts: boolean;
   readonly operationsPerTransaction: number;
   readonly application: ApplicationName;
   /** Absolute: a user's application, which the ledger runs as a module. */
@@ -60,7 +65,7 @@ const DURATION_SECONDS_MAX = 7 * 86_400;
 /** Fewer than four validators have no quorum without one of them. */
 const KILL_ONE_VALIDATORS_MIN = 4;
 
-export const TESTNET_OPTIONS = {
+const TRAFFIC_OPTIONS = {
   validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
   load: { type: "string", value: "N", about: "transactions per second to submit; 0 for none (20)" },
   sealed: {
@@ -78,7 +83,10 @@ export const TESTNET_OPTIONS = {
     value: "N",
     about: "private bundles per second for the builders (one for every ten transactions of the load); needs --builders",
   },
-  ...MARKET_OPTIONS,
+} as const;
+
+const RUN_OPTIONS = {
+  ...RECEIPTS_OPTIONS,
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
   application: {
     type: "string",
@@ -113,29 +121,36 @@ export const TESTNET_OPTIONS = {
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
-export const USAGE = helpOf(TESTNET_OPTIONS, {
-  usage: "npm run testnet -- [options]        (with Deno: deno task testnet [options])",
-  about:
-    "Starts real validator processes on this machine, submits signed transactions, checks that all agree, cleans up.\n" +
-    "To keep a testnet running and cut links, kill or delay validators from any terminal: npm run testnet -- up --help\n" +
-    "To run one on several machines: npm run testnet -- export --help",
-  examples: [
-    "npm run testnet -- --load 200 --duration 20",
-    "npm run testnet -- --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
-    "npm run testnet -- --markets 2 --duration 30                 # makers and takers trade for real",
-    "npm run testnet -- --keep --data venue                       # later, --data venue goes on with it",
-  ],
-  notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
+export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
+  ...TRAFFIC_OPTIONS,
+  ...moduleOptionsOf(modules),
+  ...RUN_OPTIONS,
 });
 
+export const usageOf = (modules: readonly TestnetModule[]): string =>
+  helpOf(testnetOptionsOf(modules), {
+    usage: "npm run testnet -- [options]        (with Deno: deno task testnet [options])",
+    about:
+      "Starts real validator processes on this machine, submits signed transactions, checks that all agree, cleans up.\n" +
+      "To keep a testnet running and cut links, kill or delay validators from any terminal: npm run testnet -- up --help\n" +
+      "To run one on several machines: npm run testnet -- export --help",
+    examples: [
+      "npm run testnet -- --load 200 --duration 20",
+      "npm run testnet -- --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
+      ...modules.map(({ help }) => help.example),
+      "npm run testnet -- --keep --data venue                       # later, --data venue goes on with it",
+    ],
+    notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
+  });
+
 /** Reads the arguments after the script's name. Throws CommandFailure "usage". */
-export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno"): ParsedOptions {
-  const values = readOptions(args, TESTNET_OPTIONS, ["up", "export"]);
+export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): ParsedOptions {
+  const values = readOptions(args, testnetOptionsOf(modules), ["up", "export"]);
   if (values.help === true) return { type: "help" };
   const kept = values.data === undefined || values.data === "" ? undefined : keptNetworkIn(values.data);
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
-  const trade = marketOptionsOf(values, { application, kept });
-  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 });
+  const modulePlans = planModules(modules, values, { application, kept });
+  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: modulePlans.length === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
   const options: TestnetOptions = {
     validators: integerOf(values.validators, {
@@ -153,7 +168,8 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       max: BUNDLES_MAX,
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
-    ...trade,
+    modulePlans,
+    receipts: receiptsOf(values, { application, kept }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",
       min: 1,
@@ -182,14 +198,14 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
   return { type: "run", options };
 }
 
-type Values = OptionValues<typeof TESTNET_OPTIONS>;
+type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
 
 /** What genesis has fixed can only be named as it is; builders may stay at home. */
-function requireKept({ validators, builders, markets, receipts, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
+function requireKept({ validators, builders, modulePlans, receipts, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
   const contradictions = [
     validators === kept.validators ? [] : [`--validators ${validators} (it has ${kept.validators})`],
     builders <= kept.builders ? [] : [`--builders ${builders} (it has ${kept.builders === 0 ? "none" : kept.builders})`],
-    markets <= kept.markets ? [] : [`--markets ${markets} (it has ${kept.markets === 0 ? "none" : kept.markets})`],
+    modulePlans.flatMap(({ contradiction }) => contradiction ?? []),
     receipts === kept.hasReceipts
       ? []
       : [receipts ? "--receipts (its genesis has no root over results)" : "--no-receipts (its genesis has that root)"],

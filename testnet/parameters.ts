@@ -4,7 +4,6 @@ import { CommandFailure } from "../node/command/failure.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { LATEST_RULES } from "../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
-import type { ApplicationName } from "./options.ts";
 
 /** Guards nothing; it is printed with --keep so that a validator can be run by hand. */
 export const TESTNET_PASSPHRASE = "sealstone-testnet";
@@ -33,7 +32,7 @@ const BUILDER_BOND_MIN = 10n ** 6n;
 export const BUILDER_BOND = 10n ** 12n;
 
 /** The ledger takes sealed transactions, whether any are submitted or not; builders only where there are some. */
-export function parametersFor(application: ApplicationName, builders: number): ChainParameters {
+export function parametersFor(application: "ledger" | "null", builders: number): ChainParameters {
   const sealingSuite = application === "ledger" ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none;
   return { ...TESTNET_PARAMETERS, sealingSuite, builderBondMin: builders > 0 ? BUILDER_BOND_MIN : 0n };
 }
@@ -63,9 +62,7 @@ export interface AccountUses {
   readonly sealed: number;
   readonly bundles: number;
   readonly validators: number;
-  /** Each has an account of its own. */
-  readonly makers?: number;
-  readonly takers?: number;
+  readonly modulePlans?: readonly { readonly accounts: number; readonly offOption: string }[];
 }
 
 /** Which of a run's accounts send what: a nonce belongs to one kind of traffic. With fewer accounts than wanted, as in a network that was made for less,
@@ -73,39 +70,38 @@ export interface AccountUses {
 export function accountRangesOf(
   options: AccountUses,
   available = Number.POSITIVE_INFINITY,
-): Readonly<Record<"open" | "sealed" | "bundles" | "guests" | "traders", AccountRange>> & { readonly count: number } {
-  const { validators, makers = 0, takers = 0 } = options;
-  const traders = makers + takers;
+): Readonly<Record<"open" | "sealed" | "bundles" | "guests", AccountRange>> & { readonly count: number } {
+  const { validators, modulePlans = [] } = options;
+  const ofModules = modulePlans.reduce((sum, { accounts }) => sum + accounts, 0);
   const wanted = {
     open: accountsFor(options.load, validators),
     sealed: options.sealed === 0 ? 0 : accountsFor(options.sealed, validators),
     // Two senders stand in each.
     bundles: options.bundles === 0 ? 0 : 2 * accountsFor(options.bundles, validators),
   };
-  const share = Math.min(1, (available - traders) / (wanted.open + wanted.sealed + wanted.bundles));
+  const share = Math.min(1, (available - ofModules) / (wanted.open + wanted.sealed + wanted.bundles));
   const shareOf = (count: number, min: number): number => (count === 0 ? 0 : Math.max(min, Math.floor(count * share)));
   const sealed = shareOf(wanted.sealed, validators);
   const bundles = shareOf(wanted.bundles, 2);
-  const open = Math.min(wanted.open, available - sealed - bundles - traders);
+  const open = Math.min(wanted.open, available - sealed - bundles - ofModules);
   if (open < validators) {
     const kinds = [
       options.sealed === 0 ? [] : ["--sealed 0"],
       options.bundles === 0 ? [] : ["--bundles 0"],
-      traders === 0 ? [] : ["--markets 0"],
+      modulePlans.flatMap(({ accounts, offOption }) => (accounts === 0 ? [] : [offOption])),
     ].flat();
     throw new CommandFailure(
       "usage",
       `this network has ${available} funded accounts, too few for every kind of load; try ${kinds.join(" or ")}`,
     );
   }
-  const guests = traders === 0 ? 0 : Math.min(GUESTS, available - open - sealed - bundles - traders);
+  const guests = ofModules === 0 ? 0 : Math.min(GUESTS, available - open - sealed - bundles - ofModules);
   return {
     open: { from: 0, count: open },
     sealed: { from: open, count: sealed },
     bundles: { from: open + sealed, count: bundles },
     guests: { from: open + sealed + bundles, count: guests },
-    // Genesis gives the traded assets to the last accounts.
-    traders: { from: Number.isFinite(available) ? available - traders : open + sealed + bundles + guests, count: traders },
-    count: open + sealed + bundles + guests + traders,
+    // The modules' accounts come last.
+    count: open + sealed + bundles + guests + ofModules,
   };
 }

@@ -1,8 +1,6 @@
 /** One run of the testnet from the first file to the last: start, wait for the first final block, load, watch, drill, compare,
  *  stop, clean up, summary. TN7 However it ends, no process and (without --keep) no file stays behind. */
 
-import { genesisMarketsOf } from "../modules/markets/sim/testnet/options.ts";
-import type { MarketsRun } from "../modules/markets/sim/testnet/run.ts";
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
 import { type BuildersContext, type BuildersRun, beginBuilders, killBuildersHalfway, withBids } from "./builders_run.ts";
@@ -11,6 +9,7 @@ import { type Dashboard, openDashboard } from "./dashboard/server.ts";
 import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
+import { extraAssetsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { FundedAccount, NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -23,7 +22,7 @@ import { createRpcClient, type RpcClient } from "./rpc_client.ts";
 import { pause, RunEnded, untilEnded } from "./run_pauses.ts";
 import type { SealedTraffic, SealedTrafficContext } from "./sealed_traffic.ts";
 import { settle } from "./settle.ts";
-import { describeSummary, type MarketsSummary, summaryOf } from "./summary.ts";
+import { describeSummary, summaryOf } from "./summary.ts";
 import type { TransactionSource } from "./transactions.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
@@ -36,6 +35,7 @@ const COMPARE_INTERVAL_MS = 100;
 
 export interface RunContext {
   readonly options: TestnetOptions;
+  readonly modules: readonly TestnetModule[];
   readonly output: Output;
   /** Aborted when the user asks the run to end, or when it fails. */
   readonly ending: AbortController;
@@ -56,8 +56,9 @@ interface Parts {
   load: Load | undefined;
   sealed: SealedTraffic | undefined;
   builders: BuildersRun | undefined;
-  markets: MarketsRun | undefined;
-  marketsSummary: MarketsSummary | undefined;
+  /** By module name. */
+  readonly moduleRuns: Map<string, ModuleRun>;
+  readonly moduleReports: Map<string, ModuleReport>;
   keyReadyMs: number | undefined;
   killOne: KillOneReport | undefined;
   firstFinalMs: number | undefined;
@@ -65,6 +66,12 @@ interface Parts {
   failure: CommandFailure | undefined;
   measuredFrom: { readonly atMs: number; readonly transactions: number; readonly sealed: number } | undefined;
   measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
+}
+
+interface RunningNetwork {
+  readonly cluster: Cluster;
+  readonly monitor: Monitor;
+  readonly files: NetworkFiles;
 }
 
 export interface Run {
@@ -85,7 +92,9 @@ export function startRun(context: RunContext): Run {
     source: undefined,
     load: undefined,
     sealed: undefined,
-    ...{ builders: undefined, markets: undefined, marketsSummary: undefined },
+    builders: undefined,
+    moduleRuns: new Map(),
+    moduleReports: new Map(),
     keyReadyMs: undefined,
     killOne: undefined,
     firstFinalMs: undefined,
@@ -110,9 +119,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     if (!(error instanceof RunEnded)) fail(context, parts, failureOf(error));
   }
   if (parts.firstFinalMs === undefined && parts.failure === undefined) output.say("ended before the first final block");
-  parts.sealed?.stop();
-  parts.builders?.traffic.stop();
-  await parts.markets?.traffic.stop();
+  await stopTraffic(parts);
   parts.client.close();
   parts.dashboard?.close();
   await parts.cluster?.stop();
@@ -121,15 +128,21 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   const summary = summaryOf({
     ...parts,
     builders,
-    markets: parts.marketsSummary,
     options,
     counters: parts.load?.counters,
     sealedCounters: parts.sealed?.load.counters,
   });
   announceEnd(context, { directory: parts.directory, validators: parts.cluster?.size ?? 0 });
-  output.say(describeSummary(summary));
+  output.say(describeSummary(summary, parts.moduleReports));
   output.event({ ...summary });
   return summary.exitCode;
+}
+
+/** Stops all traffic but the open load. */
+async function stopTraffic({ sealed, builders, moduleRuns }: Parts): Promise<void> {
+  sealed?.stop();
+  builders?.traffic.stop();
+  for (const run of moduleRuns.values()) await run.stop();
 }
 
 /** Records the failure and ends whatever still waits. */
@@ -157,7 +170,8 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     application: options.application,
     applicationFile: options.applicationFile,
     accounts: accountRangesOf(options).count,
-    markets: genesisMarketsOf(options),
+    receipts: options.receipts,
+    extraAssets: extraAssetsOf(options.modulePlans),
     onReady: (name, ready, pid) =>
       context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
     onCrash: (exit) => onFailure(new ProcessEnded(exit)),
@@ -179,17 +193,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     watch = watchCluster({ ...context, cluster, monitor, counters: () => parts.load?.counters, fail: onFailure });
     if (options.builders > 0) parts.builders = await beginBuilders(buildersContext(context, parts, { cluster, monitor }), files);
     if (options.sealed > 0) await beginSealed(context, parts, { cluster, monitor, files });
-    if (options.markets > 0) {
-      const { open, guests } = accountRangesOf(options, files.accounts.length);
-      parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) =>
-        files.accounts.slice(from, from + count),
-      );
-      const { beginMarkets } = await import("../modules/markets/sim/testnet/run.ts");
-      parts.markets = await untilEnded(
-        context,
-        beginMarkets({ ...sealedContext(context, parts, { cluster, monitor, files }), output: context.output }),
-      );
-    }
+    if (options.modulePlans.length > 0) await untilEnded(context, beginModules(context, parts, { cluster, monitor, files }));
     await startMeasuring(context, parts, monitor);
     await followSchedule(context, parts, cluster, monitor);
   } catch (error) {
@@ -220,11 +224,7 @@ async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster,
 }
 
 /** Waits for the sealing key, then submits sealed transactions as well. */
-async function beginSealed(
-  context: RunContext,
-  parts: Parts,
-  { cluster, monitor, files }: { readonly cluster: Cluster; readonly monitor: Monitor; readonly files: NetworkFiles },
-): Promise<void> {
+async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor, files }: RunningNetwork): Promise<void> {
   const { options, output, nowMs } = context;
   const { createSealedTraffic, waitForSealingKey } = await import("./sealed_traffic.ts");
   const traffic = sealedContext(context, parts, { cluster, monitor, files });
@@ -238,11 +238,16 @@ async function beginSealed(
   parts.sealed.load.start();
 }
 
-function sealedContext(
-  context: RunContext,
-  { client }: Parts,
-  { cluster, monitor, files }: { readonly cluster: Cluster; readonly monitor: Monitor; readonly files: NetworkFiles },
-): SealedTrafficContext {
+async function beginModules(context: RunContext, parts: Parts, network: RunningNetwork): Promise<void> {
+  const { options, modules, output } = context;
+  const { accounts } = network.files;
+  const { open, guests } = accountRangesOf(options, accounts.length);
+  parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) => accounts.slice(from, from + count));
+  const chain = { ...sealedContext(context, parts, network), say: output.say, isMeasured: true };
+  for await (const [name, run] of startModules(modules, options.modulePlans, chain)) parts.moduleRuns.set(name, run);
+}
+
+function sealedContext(context: RunContext, { client }: Parts, { cluster, monitor, files }: RunningNetwork): SealedTrafficContext {
   return {
     ...{ options: context.options, nowMs: context.nowMs, files, client },
     targets: () => cluster.serving(),
@@ -338,33 +343,32 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
     await monitor.takeBlocks();
     parts.measured = { ms, transactions: monitor.agreement.transactions - transactions, sealed: monitor.sealed.executed - sealed };
   }
-  parts.sealed?.stop();
-  parts.builders?.traffic.stop();
-  await parts.markets?.traffic.stop();
+  await stopTraffic(parts);
   if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
   await settle({
     loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),
     monitor,
-    executed: () => monitor.agreement.transactions - registrationsOf(parts) + monitor.sealed.executed,
+    executed: () => monitor.agreement.transactions - otherOpenOf(parts) + monitor.sealed.executed,
     heightSeen: () => monitor.agreement.height,
     mayLose: parts.killOne !== undefined,
     hasFailed: () => parts.failure !== undefined,
     nowMs: context.nowMs,
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
   });
-  parts.marketsSummary = await parts.markets?.conclude();
+  for (const [name, run] of parts.moduleRuns) parts.moduleReports.set(name, await run.conclude());
   const { finalHeight } = await monitor.sample();
   await compareUpTo(context, cluster, monitor, finalHeight);
   requireAgreement(monitor.agreement);
   const [witness] = cluster.serving();
   const taken = (load: Load | undefined): number => (load?.counters.submitted ?? 0) - (load?.counters.refused ?? 0);
   const isMoreFinal =
-    monitor.agreement.transactions - registrationsOf(parts) > taken(parts.load) || monitor.sealed.ordered > taken(parts.sealed?.load);
+    monitor.agreement.transactions - otherOpenOf(parts) > taken(parts.load) || monitor.sealed.ordered > taken(parts.sealed?.load);
   if (witness !== undefined && isMoreFinal) await requireNoneRepeated(parts.client, witness.rpc, finalHeight);
 }
 
-/** Open transactions that are none of the load. */
-const registrationsOf = ({ builders, markets }: Parts): number => (builders?.registrations ?? 0) + (markets?.counters.open ?? 0);
+/** Open transactions that do not belong to the load. */
+const otherOpenOf = ({ builders, moduleRuns }: Parts): number =>
+  [...moduleRuns.values()].reduce((sum, run) => sum + run.openTransactions(), builders?.registrations ?? 0);
 
 /** Every validator that is up must show every height up to `height`. */
 async function compareUpTo(context: RunContext, cluster: Cluster, monitor: Monitor, height: number): Promise<void> {

@@ -5,6 +5,7 @@ import type { BundleCounters } from "./builders.ts";
 import { type Histogram, percentile } from "./histogram.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";
 import type { LoadCounters } from "./load.ts";
+import type { ModuleReport } from "./module_testnet.ts";
 import type { Monitor } from "./monitor.ts";
 import type { AgreementCheck } from "./observed_agreement.ts";
 import type { TestnetOptions } from "./options.ts";
@@ -40,8 +41,6 @@ export interface Summary {
   readonly sealed: SealedSummary | undefined;
   /** Undefined without --builders. */
   readonly builders: BuildersSummary | undefined;
-  /** Undefined without --markets. */
-  readonly markets: MarketsSummary | undefined;
   /** Open transactions; sealed ones have their own count. */
   readonly txPerSecond: number;
   readonly operationsPerSecond: number;
@@ -80,22 +79,6 @@ export interface SealedSummary {
   readonly operationsPerSecond: number;
   /** From the start of this process to a key with a proof that a client accepts. */
   readonly keyReadyMs: number | null;
-}
-
-export interface MarketsSummary {
-  /** Two-sided ones that were executed with success. */
-  readonly quotesPerSecond: number;
-  /** The same over the last ten seconds: in the first ones, validators spend a third of their time compiling. */
-  readonly latestQuotesPerSecond: number;
-  /** From sending until a validator's events tell the receipt, or the first trade of a sealed order. */
-  readonly medianMs: Readonly<Record<"quote" | "fill" | "transfer", number | null>>;
-  /** Orders and sides of quotes that validators took. */
-  readonly orders: number;
-  readonly fills: number;
-  /** In units of the asset that prices are in. */
-  readonly volume: number;
-  /** What all subaccounts hold is what lies in the vault, proven against one certified state. */
-  readonly conserved: boolean;
 }
 
 /** Over the measured stretch, from when all builders were registered and linked. */
@@ -148,7 +131,8 @@ export interface RunResult {
   readonly sealedCounters: LoadCounters | undefined;
   readonly keyReadyMs: number | undefined;
   readonly builders: BuildersResult | undefined;
-  readonly markets: MarketsSummary | undefined;
+  /** By module name. */
+  readonly moduleReports?: ReadonlyMap<string, ModuleReport>;
   readonly killOne: KillOneReport | undefined;
   /** The stretch over which rates are taken: its length and the transactions that became final in it. */
   readonly measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
@@ -177,7 +161,7 @@ export function summaryOf(result: RunResult): Summary {
     finalityMs: quantilesOf(monitor?.finality),
     sealed: sealedOf(result),
     builders: buildersOf(result),
-    markets: result.markets,
+    ...Object.fromEntries([...(result.moduleReports ?? [])].map(([name, { summary }]) => [name, summary])),
     txPerSecond: rounded(perSecond, 1) ?? 0,
     operationsPerSecond: rounded(perSecond * (source?.operationsPerTransaction ?? 0), 1) ?? 0,
     payloadMBPerSecond: rounded((perSecond * (source?.transactionBytes ?? 0)) / 1e6, 3) ?? 0,
@@ -194,7 +178,7 @@ export function summaryOf(result: RunResult): Summary {
 }
 
 /** The summary for people. */
-export function describeSummary(summary: Summary): string {
+export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<string, ModuleReport> = new Map()): string {
   const { transactions } = summary;
   const lines = [
     summary.ok ? "OK" : `FAILED (exit code ${summary.exitCode}): ${summary.failure?.message ?? ""}`,
@@ -203,7 +187,7 @@ export function describeSummary(summary: Summary): string {
     `  transactions: ${transactions.submitted} submitted, ${transactions.finalized} final, ${transactions.refused} refused, ${transactions.unfinished} unfinished, ${transactions.heldBack} held back`,
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
   ];
-  const { killOne, catchUp, sealed, builders, markets } = summary;
+  const { killOne, catchUp, sealed, builders } = summary;
   if (sealed !== undefined) {
     lines.push(
       `  sealed: ${sealed.submitted} submitted, ${sealed.ordered} ordered, ${sealed.opened} opened, ${sealed.failed} failed, ${sealed.refused} refused, ${sealed.unfinished} unfinished; ${sealed.perSecond}/s, ${sealed.operationsPerSecond} operations/s`,
@@ -211,12 +195,7 @@ export function describeSummary(summary: Summary): string {
     );
   }
   if (builders !== undefined) lines.push(...describeBuilders(builders));
-  if (markets !== undefined) {
-    const { orders, fills, volume, conserved } = markets;
-    lines.push(
-      `  markets: ${orders} orders, ${fills} fills, volume ${volume}; money ${conserved ? "conserved" : "NOT SHOWN TO BE CONSERVED"}`,
-    );
-  }
+  for (const [name, { text }] of moduleReports) lines.push(`  ${name}: ${text}`);
   if (killOne !== undefined) {
     const level = killOne.caughtUpMs === undefined ? "it did not catch up" : `level again ${killOne.caughtUpMs} ms after its restart`;
     lines.push(

@@ -14,7 +14,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/builder.ts",
   "scripts/programs/testnet.ts",
   "scripts/programs/launcher.ts",
-  "testnet/control/host.ts",
+  "scripts/programs/host.ts",
 ] as const;
 
 export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];

@@ -3,8 +3,8 @@
 
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { MarketsSummary } from "../../modules/markets/sim/testnet/tally.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
-import type { MarketsSummary } from "../../testnet/summary.ts";
 import type { Figure } from "./report.ts";
 
 /** The fields of a testnet summary that are read here. */

@@ -5,7 +5,7 @@ import { readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
-import { beginMarkets } from "../../modules/markets/sim/testnet/run.ts";
+import { MODULES } from "../../modules/index.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { END_SIGNALS } from "../../node/command/run.ts";
@@ -13,6 +13,7 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { prepareDirectory } from "../../testnet/directory.ts";
+import { extraAssetsOf, loadTestnetModules, type ModuleRun, startModules } from "../../testnet/module_testnet.ts";
 import { createMonitor, type Monitor, type MonitorTarget } from "../../testnet/monitor.ts";
 import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { requireAgreement } from "../../testnet/observed_agreement.ts";
@@ -44,6 +45,7 @@ export interface PruningCluster {
 }
 
 export const VALIDATORS = 4;
+const modules = await loadTestnetModules(MODULES);
 /** Of the disk, left for everybody else. */
 const SPARED_BYTES = 2e9;
 const READY_DEADLINE_MS = 120_000;
@@ -99,12 +101,20 @@ async function runIn<Result>(
   try {
     const start = async (validator: number) => ({ validator, rpc: (await supervisor.start(validator, READY_DEADLINE_MS)).rpc });
     serving = await Promise.all(files.validators.map(({ index }) => start(index)));
-    const markets = await beginMarkets({
-      ...{ ...shared, output: plan.output, finalized: () => monitor.sealed.executed, finalHeight: () => monitor.agreement.height },
-      pause: (ms) => watchUntil(performance.now() + ms),
-    });
-    stops.push(() => markets.traffic.stop());
-    const { load } = createTraffic({ ...shared, finalized: () => monitor.agreement.transactions - markets.counters.open });
+    const chain = {
+      ...shared,
+      say: plan.output.say,
+      isMeasured: true,
+      finalHeight: () => monitor.agreement.height,
+      pause: (ms: number) => watchUntil(performance.now() + ms),
+    };
+    const runs: ModuleRun[] = [];
+    for await (const [, run] of startModules(modules, options.modulePlans, chain)) {
+      runs.push(run);
+      stops.push(() => run.stop());
+    }
+    const ofModules = (): number => runs.reduce((sum, run) => sum + run.openTransactions(), 0);
+    const { load } = createTraffic({ ...shared, finalized: () => monitor.agreement.transactions - ofModules() });
     stops.push(() => load.stop(AbortSignal.abort()));
     load.start();
     return await work({
@@ -118,7 +128,7 @@ async function runIn<Result>(
 
 function testnetOptionsOf({ load, operationsPerTransaction }: PruningPlan): TestnetOptions {
   const args = ["--validators", VALIDATORS, "--load", load, "--operations-per-transaction", operationsPerTransaction];
-  const parsed = parseOptions([...args, "--markets", 2, "--makers", 4, "--takers", 4].map(String), OWN_RUNTIME);
+  const parsed = parseOptions([...args, "--markets", 2, "--makers", 4, "--takers", 4].map(String), OWN_RUNTIME, modules);
   if (parsed.type !== "run") throw new Error("no help was asked for");
   return parsed.options;
 }
@@ -128,7 +138,8 @@ async function writeFiles(directory: string, options: TestnetOptions, { historyG
   const files = await writeNetworkFiles({
     ...{ directory, validators: VALIDATORS, builders: 0, takesBids: false, application: "ledger", bls, sealing },
     accounts: accountRangesOf(options).count,
-    markets: { count: options.markets, traders: options.makers + options.takers },
+    receipts: options.receipts,
+    extraAssets: extraAssetsOf(options.modulePlans),
     parameters: parametersFor("ledger", 0),
   });
   for (const { configPath } of files.validators)

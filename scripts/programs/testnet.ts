@@ -3,36 +3,39 @@
 
 import module from "node:module";
 import process from "node:process";
+import { MODULES } from "../../modules/index.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { COMPILE_CACHE, OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand } from "../../testnet/control/names.ts";
-import { parseOptions, type TestnetOptions, USAGE } from "../../testnet/options.ts";
+import { loadTestnetModules, type TestnetModule } from "../../testnet/module_testnet.ts";
+import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
 import { runningMs } from "../../testnet/running_time.ts";
 
 /** npm and Deno pass on a Ctrl-C that the terminal has sent to all, on a busy machine a while later. One that comes later still means "now". */
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
-  if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args);
+  const modules = await loadTestnetModules(MODULES);
+  if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args, modules);
   if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1));
   refuseNearCommand(args[0]);
-  const parsed = parseOptions(args, OWN_RUNTIME);
+  const parsed = parseOptions(args, OWN_RUNTIME, modules);
   if (parsed.type === "help") {
-    process.stdout.write(`${USAGE}\n`);
+    process.stdout.write(`${usageOf(modules)}\n`);
     return EXIT_CODES.ok;
   }
-  return run(parsed.options);
+  return run(parsed.options, modules);
 }
 
-async function run(options: TestnetOptions): Promise<number> {
+async function run(options: TestnetOptions, modules: readonly TestnetModule[]): Promise<number> {
   const ending = new AbortController();
   endOnSignals(ending);
   if (OWN_RUNTIME === "node") module.enableCompileCache(COMPILE_CACHE);
   const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
-  const started = startRun({ options, output, ending, nowMs });
+  const started = startRun({ options, modules, output, ending, nowMs });
   process.on("exit", () => started.abandon());
   // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());

@@ -1,6 +1,8 @@
 /** Commands that are scripts of their own. `before` stands in front of what the user wrote; `options` are for completion. */
 
+import { MODULES } from "../../modules/index.ts";
 import type { OptionTable } from "../../node/command/options.ts";
+import { loadTestnetModules } from "../../testnet/module_testnet.ts";
 
 export interface LargeCommand {
   readonly name: string;
@@ -15,7 +17,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     name: "testnet",
     purpose: "validators on this machine: start, load, break, stop them",
     before: [],
-    options: async () => (await import("../../testnet/options.ts")).TESTNET_OPTIONS,
+    options: async () => (await import("../../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES)),
     run: () => import("../testnet.ts"),
   },
   {

@@ -11,8 +11,8 @@ import { createRpcApp } from "../../node/rpc/app.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
 import { parseTwinsOptions } from "../../simulator/twins/options.ts";
-import { parseOptions } from "../../testnet/options.ts";
 import { MODULES } from "../support/modules.ts";
+import { parseOptions } from "../support/testnet.ts";
 
 const ROUTES = [
   ...["POST /v1/transactions", "POST /v1/transactions/batch", "GET /v1/transactions/:hash", "GET /v1/status", "GET /v1/sealing"],

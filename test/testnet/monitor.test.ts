@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { createMonitor } from "../../testnet/monitor.ts";
-import { parseOptions } from "../../testnet/options.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
 import { describeSummary, type RunResult, summaryOf } from "../../testnet/summary.ts";
+import { parseOptions } from "../support/testnet.ts";
 import { chainOf, type FakeValidator, startFakeValidator } from "./fake_validator.ts";
 
 /** `opening`: counts of the fake's histogram buckets. */
@@ -104,7 +104,6 @@ t.test("summaryOf: sealed, what was submitted, ordered, opened and failed, and h
       sealedCounters: { submitted: 20, refused: 1, retried: 2, heldBack: 3, refusals: new Map() },
       keyReadyMs: 1_234.5,
       builders: undefined,
-      markets: undefined,
       killOne: undefined,
       measured: { ms: 2_000, transactions: 4, sealed: 8 },
     };
@@ -164,7 +163,6 @@ t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waite
     sealedCounters: undefined,
     keyReadyMs: undefined,
     builders,
-    markets: undefined,
     killOne: undefined,
     measured: { ms: 2_000, transactions: 4, sealed: 0 },
   };

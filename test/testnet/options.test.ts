@@ -2,7 +2,8 @@
 
 import t from "tap";
 import { CommandFailure } from "../../node/command/failure.ts";
-import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
+import type { TestnetOptions } from "../../testnet/options.ts";
+import { parseOptions } from "../support/testnet.ts";
 
 function optionsOf(...args: readonly string[]): TestnetOptions {
   const parsed = parseOptions(args, "node");
@@ -44,14 +45,15 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
   });
   const at = (name: string, ...args: readonly string[]) => optionsOf("--data", `${directory}/${name}`, ...args);
   t.match(at("a"), { validators: 2, builders: 1, application: "ledger", receipts: false });
-  t.match(at("r"), { receipts: true, markets: 0 });
+  t.match(at("r"), { receipts: true, modulePlans: { length: 0 } });
   t.throws(() => at("r", "--no-receipts"), { code: "usage", message: /^--no-receipts \(its genesis has that root\) contradicts/ });
-  t.match(at("m"), { markets: 1, makers: 2, takers: 1 }, "as many traders as own the traded asset");
+  t.match(at("m"), { modulePlans: [{ settings: { markets: 1, makers: 2, takers: 1 } }] }, "as many traders as own the traded asset");
   t.match(at("n"), { validators: 2, builders: 0, application: "null" });
   t.match(at("a", "--validators", "2", "--builders", "0", "--load", "5"), { builders: 0, load: 5 });
   const refusals: readonly (readonly [readonly string[], RegExp])[] = [
     [["--validators", "4"], /^--validators 4 \(it has 2\) contradicts the network that .*a keeps; leave that out to go on with it/],
     [["--receipts"], /^--receipts \(its genesis has no root over results\) contradicts/],
+    [["--markets", "1"], /^--markets 1 \(it has none\) contradicts/],
     [["--builders", "2"], /^--builders 2 \(it has 1\) contradicts/],
     [
       ["--builders", "0", "--application", "null", "--validators", "3"],
@@ -70,11 +72,16 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
     sealed: 30,
     builders: 3,
     bundles: 50,
-    markets: 3,
+    modulePlans: [
+      {
+        name: "markets",
+        settings: { markets: 3, makers: 4, takers: 9, quotes: 700 },
+        accounts: 13,
+        extraAssets: 3,
+        offOption: "--markets 0",
+      },
+    ],
     receipts: true,
-    makers: 4,
-    takers: 9,
-    quotes: 700,
     operationsPerTransaction: 64,
     application: "ledger",
     payloadBytes: 512,
@@ -96,10 +103,14 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
   t.match(optionsOf(..."--builders 2 --load 0".split(" ")), { bundles: 0 }, "no load, no bundles");
   t.match(optionsOf(..."--builders 2 --load 5".split(" ")), { bundles: 0.5 });
   t.match(optionsOf(..."--builders 2 --load 0 --bundles 7".split(" ")), { bundles: 7 }, "but where they are asked for");
-  t.match(optionsOf("--receipts"), { receipts: true, markets: 0, makers: 0, load: 20 });
+  t.match(optionsOf("--receipts"), { receipts: true, modulePlans: { length: 0 }, load: 20 });
   t.match(optionsOf("--no-receipts"), { receipts: false });
   t.match(optionsOf("--no-receipts", "--receipts"), { receipts: true }, "the later one counts");
-  t.match(optionsOf("--markets", "1"), { markets: 1, makers: 4, takers: 20, load: 0 }, "traders are the load");
+  t.match(
+    optionsOf("--markets", "1"),
+    { modulePlans: [{ settings: { markets: 1, makers: 4, takers: 20 } }], load: 0 },
+    "traders are the load",
+  );
   t.match(optionsOf("--application", "null", "--payload-bytes", "2048", "--load=0"), {
     application: "null",
     receipts: false,

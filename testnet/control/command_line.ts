@@ -5,15 +5,16 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { MARKET_OPTIONS, marketOptionsOf } from "../../modules/markets/sim/testnet/options.ts";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
 import { choiceOf, integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { assert } from "../../types/assert.ts";
+import { moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
+import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 import { CONNECTION_USAGE } from "./connection_words.ts";
 import {
@@ -34,13 +35,14 @@ import { describeStatus, type LiveStatus } from "./status.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
 import { commandOf, FAULT_USAGE, validatorOf } from "./words.ts";
 
-export const LIVE_USAGE = `Usage: npm run testnet -- COMMAND [words] [--name NAME] [--json]        (with Deno: deno task testnet COMMAND …)
+export const liveUsageOf = (
+  modules: readonly TestnetModule[],
+): string => `Usage: npm run testnet -- COMMAND [words] [--name NAME] [--json]        (with Deno: deno task testnet COMMAND …)
 
 Keeps a testnet running, and does things to it from any terminal.
 
   up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results),
-                         --markets N (0) with traders in place of the load: --makers N (4), --takers N (20), --quotes N
+                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results)${modules.map(({ help }) => `,\n                         ${help.up}`).join("")}
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
   stop 2, kill 2         end a validator in order; at once
@@ -84,32 +86,21 @@ const OPTIONS = {
   load: { type: "string" },
   runtime: { type: "string" },
   application: { type: "string" },
-  ...MARKET_OPTIONS,
+  ...RECEIPTS_OPTIONS,
 } as const;
 type Values = OptionValues<typeof OPTIONS>;
 
-const UP_OPTIONS = [
-  "validators",
-  "load",
-  "runtime",
-  "application",
-  "markets",
-  "makers",
-  "takers",
-  "quotes",
-  "receipts",
-  "no-receipts",
-] as const;
+const UP_OPTIONS = ["validators", "load", "runtime", "application", "receipts", "no-receipts"] as const;
 const DEFAULT_NAME = "local";
 /** A validator that restarts has a minute; `down` has the deadlines of all parts. */
 const ANSWER_MS_MAX = 75_000;
 const DOWN_MS_MAX = 20_000;
 
 /** Resolves to the exit code. */
-export async function runLiveCommand(args: readonly string[]): Promise<number> {
-  const { values, words } = readOptionsAndWords(args, OPTIONS);
+export async function runLiveCommand(args: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
+  const { values, words } = readOptionsAndWords(args, { ...moduleOptionsOf(modules), ...OPTIONS });
   if (values.help === true) {
-    process.stdout.write(`${LIVE_USAGE}\n`);
+    process.stdout.write(`${liveUsageOf(modules)}\n`);
     return EXIT_CODES.ok;
   }
   // Nobody reads any more (`| head`): what was asked for is done all the same.
@@ -117,7 +108,7 @@ export async function runLiveCommand(args: readonly string[]): Promise<number> {
   const nowMs = (): number => performance.now();
   const output = createOutput({ json: values.json === true, stdout: process.stdout, stderr: process.stderr, nowMs });
   try {
-    await perform(words, values, output);
+    await perform(words, values, output, modules);
     return EXIT_CODES.ok;
   } catch (error) {
     const { code, message } = failureOf(error);
@@ -126,10 +117,10 @@ export async function runLiveCommand(args: readonly string[]): Promise<number> {
   }
 }
 
-async function perform(words: readonly string[], values: Values, output: Output): Promise<void> {
+async function perform(words: readonly string[], values: Values, output: Output, modules: readonly TestnetModule[]): Promise<void> {
   const [command = "", ...rest] = words;
-  if (command === "up") return up(rest, values, output);
-  const misplaced = UP_OPTIONS.find((option) => values[option] !== undefined);
+  if (command === "up") return up(rest, values, output, modules);
+  const misplaced = [...UP_OPTIONS, ...Object.keys(moduleOptionsOf(modules))].find((option) => option in values);
   if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a testnet that runs is told in words; see "up --help"`);
   const place = await chooseDirectory(values.name);
   if (command === "down") return down(rest, place, output);
@@ -149,19 +140,21 @@ async function perform(words: readonly string[], values: Values, output: Output)
   output.event({ type: command, name: place.name, done });
 }
 
-async function up(words: readonly string[], values: Values, output: Output): Promise<void> {
+async function up(words: readonly string[], values: Values, output: Output, modules: readonly TestnetModule[]): Promise<void> {
   if (words.length > 0) throw usage(`up takes options only, not ${JSON.stringify(words[0])}: up --name demo --validators 7`);
   if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
   const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
-  const trade = marketOptionsOf(values, { application, kept: undefined });
+  const network = { application, kept: undefined };
+  const modulePlans = planModules(modules, values, network);
   const plan: HostPlan = {
     name: values.name ?? DEFAULT_NAME,
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
-    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: trade.markets === 0 ? 20 : 0 }),
+    load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: modulePlans.length === 0 ? 20 : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     application,
     applicationFile,
-    trade,
+    receipts: receiptsOf(values, network),
+    modulePlans,
   };
   const place = placeOf(plan.name);
   claimDirectory(place);
@@ -187,7 +180,7 @@ async function startHost(
   plan: HostPlan,
   { output, onDashboard }: { readonly output: Output; readonly onDashboard: (address: string) => void },
 ): Promise<Extract<HostUpdate, { readonly type: "up" | "failed" }>> {
-  const line = commandLineOf(OWN_RUNTIME, "testnet/control/host.ts", [JSON.stringify(plan), place.path]);
+  const line = commandLineOf(OWN_RUNTIME, "scripts/programs/host.ts", [JSON.stringify(plan), place.path]);
   const log = openSync(place.log, "a", 0o600);
   const child = spawn(line.command, line.args, {
     cwd: PROJECT_ROOT,

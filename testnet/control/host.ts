@@ -4,16 +4,18 @@
 
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { END_SIGNALS, runCommand } from "../../node/command/run.ts";
+import { END_SIGNALS } from "../../node/command/run.ts";
+import type { TestnetModule } from "../module_testnet.ts";
 import { type HostPlan, type HostUpdate, STAY } from "./host_updates.ts";
 import { keepTestnet } from "./keeper.ts";
 
 /** The arguments are the plan, and the testnet's directory, by which its processes are found (TN9). */
-async function main([text = ""]: readonly string[]): Promise<number> {
+export async function runHost([text = ""]: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
   const plan = JSON.parse(text) as HostPlan;
   const ending = Promise.withResolvers<void>();
   const kept = await keepTestnet({
     ...plan,
+    modules,
     onProgress: (progress) => notify({ type: "progress", text: progress }),
     onDown: () => ending.resolve(),
   });
@@ -51,5 +53,3 @@ function untilAbandoned(): Promise<undefined> {
 function notify(update: HostUpdate): void {
   process.stdout.write(`${JSON.stringify(update)}\n`);
 }
-
-await runCommand({ name: "testnet", run: main });

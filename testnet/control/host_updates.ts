@@ -5,7 +5,10 @@ import type { LiveOptions } from "./live_testnet.ts";
 import type { LiveStatus } from "./status.ts";
 
 /** What `up` asks for. */
-export type HostPlan = Pick<LiveOptions, "name" | "validators" | "application" | "applicationFile" | "runtime" | "load" | "trade">;
+export type HostPlan = Pick<
+  LiveOptions,
+  "name" | "validators" | "application" | "applicationFile" | "runtime" | "load" | "receipts" | "modulePlans"
+>;
 
 /** What it hears, a line each; the last one is `up` or `failed`. */
 export type HostUpdate =

@@ -1,51 +1,54 @@
-/** The markets of a testnet that stays up: what its genesis needs for them, traders that go on through all faults, and accounts for people who trade along. */
+/** The modules' traffic on a testnet that stays up: what genesis needs for it, its start and stop, and accounts lent to dashboard users. */
 
 import { setTimeout as wait } from "node:timers/promises";
-import { genesisMarketsOf, type MarketOptions, NO_MARKETS } from "../../modules/markets/sim/testnet/options.ts";
-import type { MarketsContext } from "../../modules/markets/sim/testnet/run.ts";
-import type { MarketTraffic } from "../../modules/markets/sim/testnet/traffic.ts";
 import type { ClusterOptions } from "../cluster.ts";
+import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
 import type { FundedAccount } from "../network_files.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 
-export interface LiveMarkets {
-  readonly genesis: Pick<ClusterOptions, "accounts" | "markets">;
-  /** Resolves when the markets are open, if there are any. Throws CommandFailure. */
-  begin(chain: Pick<MarketsContext, "files" | "targets" | "finalHeight">): Promise<void>;
-  /** Each account once; undefined: none is left. */
+export interface LiveModules {
+  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets">;
+  /** Resolves when all planned traffic runs. Throws CommandFailure. */
+  begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
+  /** Lends each account once. Returns undefined when none is left. */
   readonly lend: () => FundedAccount | undefined;
   stop(): Promise<void>;
 }
 
-interface LiveMarketsOptions {
-  readonly trade?: MarketOptions;
+export interface LiveModulesOptions {
   readonly validators: number;
-  /** Transfers a second that the testnet may be told to send, from accounts of their own. */
-  readonly loadMax: number;
+  /** The state root covers the results of transactions. */
+  readonly receipts?: boolean;
+  /** Must hold every module that `modulePlans` names. */
+  readonly modules?: readonly TestnetModule[];
+  readonly modulePlans?: readonly ModulePlan[];
+  /** Reports how the start goes. */
   readonly onProgress: (text: string) => void;
 }
 
-export function createLiveMarkets({ trade = NO_MARKETS, validators, loadMax, onProgress }: LiveMarketsOptions): LiveMarkets {
-  const options = { ...trade, validators, load: loadMax, sealed: 0, bundles: 0 };
-  const { count, guests } = accountRangesOf(options);
-  const ending = new AbortController();
+/** `loadMax` is the highest rate of transfers that the testnet may be told to send. They come from accounts of their own. */
+export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
+  const { validators, receipts, modules = [], modulePlans = [], onProgress } = options;
+  const { count, guests } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
+  const shutdown = new AbortController();
+  const runs: ModuleRun[] = [];
   let idle: FundedAccount[] = [];
-  let traffic: MarketTraffic | undefined;
   return {
-    genesis: { accounts: count, markets: genesisMarketsOf(trade) },
+    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans) },
     async begin(chain) {
-      if (trade.markets === 0) return;
-      const { beginMarkets } = await import("../../modules/markets/sim/testnet/run.ts");
-      const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: ending.signal });
-      ({ traffic } = await beginMarkets({ ...chain, options, pause, nowMs: runningMs, output: { say: onProgress }, isUncounted: true }));
+      const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
+      const running = { ...chain, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
+      for await (const [, run] of startModules(modules, modulePlans, running)) {
+        if (shutdown.signal.aborted) return run.stop();
+        runs.push(run);
+      }
       idle = chain.files.accounts.slice(guests.from, guests.from + guests.count);
-      if (ending.signal.aborted) await traffic.stop();
     },
     lend: () => idle.pop(),
     async stop() {
-      ending.abort();
-      await traffic?.stop();
+      shutdown.abort();
+      for (const run of runs) await run.stop();
     },
   };
 }

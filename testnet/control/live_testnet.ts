@@ -1,7 +1,6 @@
 /** A testnet that runs until it is told to end, and does what it is told meanwhile: faults between validators, processes that die, wait and
  *  return, and a load that changes. Nothing that happens to its validators ends it. */
 
-import type { MarketOptions } from "../../modules/markets/sim/testnet/options.ts";
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { type ChainTiming, type Cluster, createCluster, type ServingBuilder, type ServingValidator } from "../cluster.ts";
@@ -26,28 +25,23 @@ import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
-import { createLiveMarkets } from "./live_modules.ts";
+import { createLiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
 import { storeFaultsOf, storeOf } from "./store_faults.ts";
 
-export interface LiveOptions {
+export interface LiveOptions extends LiveModulesOptions {
   readonly name: string;
   readonly directory: string;
-  readonly validators: number;
   readonly application: ApplicationName;
   readonly applicationFile?: string | undefined;
   readonly runtime: RuntimeChoice;
   readonly load: number;
-  /** Left out: no markets, and no root over results. */
-  readonly trade?: MarketOptions;
   readonly control: { readonly socket: string; readonly token: string };
   /** What a scenario asks for besides; left out: as every testnet has it. */
   readonly drill?: ChaosRun;
   /** A validator's process runs now. */
   readonly onProcess: (pid: number) => void;
   readonly onFaults: (faults: readonly FaultInForce[]) => void;
-  /** For whoever waits for the start. */
-  readonly onProgress: (text: string) => void;
   /** Hears how the testnet stands, several times a second. */
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
@@ -78,7 +72,7 @@ export interface ChaosRun {
 }
 
 export interface LiveTestnet {
-  /** Resolves when the first block is final, and its markets are open. Throws CommandFailure. */
+  /** Resolves when the first block is final and the modules' traffic runs. Throws CommandFailure. */
   start(): Promise<LiveStatus>;
   /** Does what it is told, all but `down`; returns the answer. Throws CommandFailure. */
   perform(command: unknown): Promise<unknown>;
@@ -121,7 +115,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let loadPerSecond = options.load;
   let isStopping = false;
 
-  const markets = createLiveMarkets({ ...options, loadMax: LIVE_LOAD_MAX });
+  const modules = createLiveModules(options, LIVE_LOAD_MAX);
   const connections = drill === undefined || drill.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
@@ -129,7 +123,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     application: options.application,
     applicationFile: options.applicationFile,
     control: options.control,
-    ...markets.genesis,
+    ...modules.genesis,
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
     onReady(name, _, pid) {
       states["validator" in name ? name.validator : count + name.builder] = "up";
@@ -212,7 +206,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       const status = await look();
       if (status.finalHeight > 0) {
         void watch();
-        await markets.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
+        await modules.begin({ files, targets: honest, finalHeight: () => lastFinal.height });
         return status;
       }
       if (runningMs() > untilMs) {
@@ -346,7 +340,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   return {
     start,
     perform,
-    lend: markets.lend,
+    lend: modules.lend,
     get serving() {
       return cluster.serving();
     },
@@ -367,7 +361,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     async stop() {
       isStopping = true;
       void load?.stop(AbortSignal.abort());
-      await markets.stop();
+      await modules.stop();
       await guests.stop();
       client.close();
       await cluster.stop();

@@ -1,10 +1,25 @@
 /** What the traders of a testnet achieve, as one validator's events tell it: quotes that counted, trades, and how long orders and transfers waited. */
 
 import type { ChainEvent } from "../../../../client/events.ts";
-import type { MarketsSummary } from "../../../../testnet/summary.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../types/ids.ts";
 import { TICK_VALUE, UNIT } from "./parameters.ts";
+
+export interface MarketsSummary {
+  /** Two-sided ones that were executed with success. */
+  readonly quotesPerSecond: number;
+  /** The same over the last ten seconds: in the first ones, validators spend a third of their time compiling. */
+  readonly latestQuotesPerSecond: number;
+  /** From sending until a validator's events tell the receipt, or the first trade of a sealed order. */
+  readonly medianMs: Readonly<Record<"quote" | "fill" | "transfer", number | null>>;
+  /** Orders and sides of quotes that validators took. */
+  readonly orders: number;
+  readonly fills: number;
+  /** In units of the asset that prices are in. */
+  readonly volume: number;
+  /** What all subaccounts hold is what lies in the vault, proven against one certified state. */
+  readonly conserved: boolean;
+}
 
 export interface MarketCounters {
   /** Orders and sides of quotes that validators took. */

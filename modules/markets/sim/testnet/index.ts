@@ -1,0 +1,14 @@
+/** The markets' part of a testnet: options, automatic traders, and a check that their money is conserved. */
+
+import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { MARKET_OPTIONS, type MarketSettings, planMarkets } from "./options.ts";
+
+export const testnet: ModuleTestnet<MarketSettings> = {
+  options: MARKET_OPTIONS,
+  help: {
+    example: "npm run testnet -- --markets 2 --duration 30                 # makers and takers trade for real",
+    up: "--markets N (0) with traders in place of the load: --makers N (4), --takers N (20), --quotes N",
+  },
+  plan: planMarkets,
+  start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),
+};

@@ -1,0 +1,8 @@
+/** The process that keeps a testnet running after `npm run testnet -- up`. See testnet/control/host.ts. */
+
+import { MODULES } from "../../modules/index.ts";
+import { runCommand } from "../../node/command/run.ts";
+import { runHost } from "../../testnet/control/host.ts";
+import { loadTestnetModules } from "../../testnet/module_testnet.ts";
+
+await runCommand({ name: "testnet", run: async (args) => runHost(args, await loadTestnetModules(MODULES)) });

@@ -1,0 +1,126 @@
+/** What a module adds to a testnet: command-line options, traffic on real validators, and a check at the end of a run.
+ *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its traffic runs. */
+
+import type { OptionTable } from "../node/command/options.ts";
+import { assert } from "../types/assert.ts";
+import type { KeptNetwork } from "./directory.ts";
+import type { FundedAccount, NetworkFiles } from "./network_files.ts";
+
+/** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. */
+export interface ModuleTestnet<Settings = unknown> {
+  /** Options of `testnet` and `testnet up`. */
+  readonly options: OptionTable;
+  /** An example for `testnet --help`, and a line for `testnet up --help`. */
+  readonly help: { readonly example: string; readonly up: string };
+  /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
+  plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
+  /** Resolves when the traffic runs. Called after the first final block. */
+  start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
+}
+
+export interface PlannedNetwork {
+  readonly application: "ledger" | "null";
+  /** The existing network that the testnet resumes, if any. */
+  readonly kept: KeptNetwork | undefined;
+}
+
+/** Plain JSON, because `testnet up` passes it to the host process. */
+export interface ModuleNeeds<Settings = unknown> {
+  readonly settings: Settings;
+  /** Funded accounts that only this module uses. */
+  readonly accounts: number;
+  /** Assets after the fee asset that these accounts own. Modules share them. */
+  readonly extraAssets: number;
+  /** The option that switches this traffic off, for advice when a network has too few accounts. */
+  readonly offOption: string;
+  /** An option that the resumed network cannot satisfy, with the reason in parentheses. */
+  readonly contradiction?: string;
+}
+
+export type ModulePlan = ModuleNeeds & { readonly name: string };
+
+/** The running chain, as a module's traffic sees it. */
+export interface RunningChain {
+  readonly files: NetworkFiles;
+  /** The validators that serve now. */
+  readonly targets: () => readonly { readonly validator: number; readonly rpc: string }[];
+  readonly finalHeight: () => number;
+  readonly nowMs: () => number;
+  /** Rejects when the testnet ends. */
+  readonly pause: (ms: number) => Promise<void>;
+  readonly say: (text: string) => void;
+  /** False on a testnet that stays up, where nobody calls `conclude`. */
+  readonly isMeasured: boolean;
+}
+
+export interface ModuleContext extends RunningChain {
+  readonly accounts: readonly FundedAccount[];
+}
+
+export interface ModuleRun {
+  /** Open transactions that the module has had accepted. They are not counted as load. */
+  openTransactions(): number;
+  stop(): Promise<void>;
+  /** Runs the module's final checks. Called once, after `stop`. */
+  conclude(): Promise<ModuleReport>;
+}
+
+export interface ModuleReport {
+  /** Appears in the JSON summary under the module's name. */
+  readonly summary: unknown;
+  /** The line in the summary for people. */
+  readonly text: string;
+}
+
+/** The part of an entry of the module list that the testnet needs. */
+export interface TestnetModuleEntry {
+  readonly api: { readonly name: string };
+  readonly testnet?: () => Promise<{ readonly testnet: ModuleTestnet }>;
+}
+
+export type TestnetModule = ModuleTestnet & { readonly name: string };
+
+export async function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
+  const loaded = await Promise.all(entries.map(async ({ api, testnet }) => testnet && { ...(await testnet()).testnet, name: api.name }));
+  return loaded.filter((each) => each !== undefined);
+}
+
+export function moduleOptionsOf(modules: readonly TestnetModule[]): OptionTable {
+  return Object.fromEntries(modules.flatMap(({ options }) => Object.entries(options)));
+}
+
+/** The plans of the modules whose traffic the options ask for. Throws CommandFailure "usage". */
+export function planModules(
+  modules: readonly TestnetModule[],
+  values: Readonly<Record<string, unknown>>,
+  network: PlannedNetwork,
+): readonly ModulePlan[] {
+  return modules.flatMap(({ name, plan }) => {
+    const needs = plan(values, network);
+    return needs === undefined ? [] : [{ ...needs, name }];
+  });
+}
+
+/** What genesis needs for the modules' traffic: how many extra assets there are, and how many of the last accounts own them. */
+export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: number; readonly owners: number } {
+  return {
+    count: Math.max(0, ...plans.map(({ extraAssets }) => extraAssets)),
+    owners: plans.reduce((sum, { accounts }) => sum + accounts, 0),
+  };
+}
+
+/** Starts the planned traffic in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */
+export async function* startModules(
+  modules: readonly TestnetModule[],
+  plans: readonly ModulePlan[],
+  chain: RunningChain,
+): AsyncGenerator<readonly [name: string, run: ModuleRun]> {
+  const { accounts } = chain.files;
+  let from = accounts.length - extraAssetsOf(plans).owners;
+  for (const plan of plans) {
+    const module = modules.find(({ name }) => name === plan.name);
+    assert(module !== undefined, `the module list has ${plan.name}`);
+    yield [plan.name, await module.start(plan.settings, { ...chain, accounts: accounts.slice(from, from + plan.accounts) })];
+    from += plan.accounts;
+  }
+}

@@ -1,0 +1,17 @@
+/** The options `--receipts` and `--no-receipts`, which `testnet` and `testnet up` share. X59: the state root may cover results. */
+
+import { CommandFailure } from "../node/command/failure.ts";
+import type { OptionValues } from "../node/command/options.ts";
+import type { PlannedNetwork } from "./module_testnet.ts";
+
+export const RECEIPTS_OPTIONS = {
+  receipts: { type: "boolean", about: "the validators certify the results of transactions, as they do on every new ledger chain" },
+  "no-receipts": { type: "boolean", about: "they certify only order and balances, as on a chain whose genesis has no markets" },
+} as const;
+
+/** Throws CommandFailure "usage". */
+export function receiptsOf(values: OptionValues<typeof RECEIPTS_OPTIONS>, { application, kept }: PlannedNetwork): boolean {
+  if (values.receipts !== true) return values["no-receipts"] !== true && (kept?.hasReceipts ?? application === "ledger");
+  if (application === "ledger") return true;
+  throw new CommandFailure("usage", "--receipts needs --application ledger: the null application has no results");
+}
