@@ -16,7 +16,7 @@ import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from ".
 import { hasAccountField } from "../../types/markets/market_operation.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import type { KeyId, Opening, SealingSuite } from "../../types/sealing/sealing.ts";
-import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import { OPERATION_BYTES, type Operation, operationFromSsz, operationType } from "../../types/transactions/transaction.ts";
 
 export interface ExecutedBlock {
   readonly block: Pick<Block, "header" | "transactions" | "bid">;
@@ -99,5 +99,11 @@ export function accountsOf({ sender, operations }: TransactionContent): Readonly
   accounts.delete(ZERO_HASH as string as AccountId);
   return accounts;
 }
+
+/** The slots of `TransactionContent.operations`, each decoded when it is asked for. */
+export const slotsOf = (bytes: Uint8Array): Pick<readonly Operation[], "length" | "at"> => ({
+  length: bytes.length / OPERATION_BYTES,
+  at: (index) => operationFromSsz(operationType.deserialize(bytes.subarray(index * OPERATION_BYTES, (index + 1) * OPERATION_BYTES))),
+});
 
 const accountAt = (bytes: Uint8Array, at: number): AccountId => toHex<AccountId>(bytes.subarray(at, at + ACCOUNT_BYTES));

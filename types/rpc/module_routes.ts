@@ -35,7 +35,7 @@ const plan = {
     t.object({
       ...version,
       name: t.nullable(t.string),
-      parameters: t.json.describe("By name; null if this node lacks the version."),
+      parameters: t.json.describe("By name; in hex if this node has no declaration that decodes them."),
       isInstalled: t.bool.describe("False: this node lacks the version, and stops before the plan's height."),
     }),
     PLAN_MODULES_MAX,

@@ -102,7 +102,8 @@ export const operationFields = t.object({
   account: t.account,
   amount: t.u128,
   reference: count.describe("of a pending transfer"),
-  terms: t.optional(t.record(t.either(t.string, count), 256)).describe("the fields of an operation on markets"),
+  terms: t.optional(t.record(t.json, 256)).describe("the fields of an operation on markets, or of a declared module"),
+  slots: t.optional(count).describe("of a declared module's operation, whose kind is MODULE.OPERATION: how many 64-byte slots it takes"),
 });
 
 export const executedOperation = t.object({
@@ -110,6 +111,7 @@ export const executedOperation = t.object({
   ...operationFields.shape,
   code: t.nullable(count).describe("0 is success; null: it did not run"),
   codeName: t.nullable(t.string),
+  advice: t.optional(t.string).describe("what to do about its failure; only on chains with declared modules"),
 });
 
 export const transactionContents = t.object({

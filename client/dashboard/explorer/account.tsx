@@ -135,12 +135,16 @@ function History({ node, account, assets }: AccountProps & { readonly assets: As
   );
 }
 
+const TERMS_CHARACTERS_MAX = 400;
+const shortened = (terms: string): string =>
+  terms.length > TERMS_CHARACTERS_MAX ? `${terms.slice(0, TERMS_CHARACTERS_MAX).toWellFormed()}…` : terms;
+
 function summaryOf({ operations, sender, hash }: Details, account: string, assets: Assets): string {
   const [first, ...more] = operations ?? [];
   if (first === undefined) return `transaction ${shortHash(hash)}`;
   const amount = amountText(first.amount, assets.decimals.get(first.asset) ?? 0);
   const rest = more.length === 0 ? "" : ` and ${more.length} more`;
-  if (first.terms !== undefined) return `${first.kind} ${first.terms}${rest}`;
+  if (first.terms !== undefined) return `${first.kind} ${shortened(first.terms)}${rest}`;
   if (first.kind !== "transfer") return `${first.kind} ${amount}${rest}`;
   return sender === account
     ? `paid ${amount} to ${shortHash(first.account)}${rest}`

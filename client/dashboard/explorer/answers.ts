@@ -51,7 +51,11 @@ export interface Operation {
   readonly asset: number;
   readonly account: string;
   readonly amount: bigint;
-  /** Of an operation on markets, in words: those have fields of their own. */
+  /** Of its first slot. */
+  readonly position: number | undefined;
+  /** What to do about its failure. */
+  readonly advice: string | undefined;
+  /** The fields of an operation on markets or of a declared module, in words. */
   readonly terms: string | undefined;
   /** Undefined: it did not run. */
   readonly code: number | undefined;
@@ -125,10 +129,14 @@ export function operationOf(value: unknown): Operation | undefined {
   const json = objectOf(value);
   const [kind, asset, account, amount] = [textOf(json?.kind), integerOf(json?.asset), textOf(json?.account), amountOf(json?.amount)];
   if (kind === undefined || asset === undefined || account === undefined || amount === undefined) return undefined;
-  const terms = Object.entries(objectOf(json?.terms) ?? {}).map(([name, term]) => `${name} ${String(term).slice(0, 64)}`);
+  const isDeclared = json?.slots !== undefined;
+  // Users write the text of a declared operation. It is shown whole and in quotes, so that it cannot pass for another field.
+  const termText = (term: unknown): string => (isDeclared ? JSON.stringify(term) : String(term).slice(0, 64));
+  const fields = Object.entries(objectOf(json?.terms) ?? {}).map(([name, term]) => `${name} ${termText(term)}`);
+  const terms = fields.length === 0 && !isDeclared ? undefined : fields.join(", ");
   const code = integerOf(json?.code);
   const codeName = code === undefined ? undefined : nameOfCode(code, json?.codeName);
-  return { kind, asset, account, amount, code, terms: terms.length === 0 ? undefined : terms.join(", "), codeName };
+  return { kind, asset, account, amount, code, terms, codeName, position: integerOf(json?.position), advice: textOf(json?.advice) };
 }
 
 export interface HistoryPage {

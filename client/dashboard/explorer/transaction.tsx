@@ -89,7 +89,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
     ({ value }) =>
       value.height === details.height &&
       value.code === details.code &&
-      (details.operations ?? []).every(({ code }, index) => code === value.operationCodes[index]),
+      (details.operations ?? []).every(({ code, position }, index) => code === value.operationCodes[position ?? index]),
   );
   return (
     <span class="result">
@@ -114,7 +114,7 @@ function Content({ node, hash, details: { sender, operations = [], operationCoun
     ({ value }) =>
       lane === "open" &&
       value.sender === sender &&
-      value.operations.length === operationCount &&
+      value.slotCount === operationCount &&
       textOfAll(value.operations.slice(0, operations.length).map(operationOf)) === textOfAll(operations),
   );
   if (sender === undefined) return <>nobody can tell who sent it</>;
@@ -187,7 +187,9 @@ function Operations({ details: { operations, operationCount }, node }: { readonl
   return (
     <div class="wide">
       <table>
-        <caption>{countOf(operationCount ?? operations.length, "operation")}</caption>
+        <caption>
+          {countOf(operationCount ?? operations.length, operations.some(({ kind }) => kind.includes(".")) ? "slot" : "operation")}
+        </caption>
         <thead>
           <tr>
             <th scope="col">What</th>
@@ -198,7 +200,7 @@ function Operations({ details: { operations, operationCount }, node }: { readonl
           </tr>
         </thead>
         <tbody>
-          {operations.map(({ kind, amount, asset, account, terms, codeName }, index) => (
+          {operations.map(({ kind, amount, asset, account, terms, codeName, advice }, index) => (
             <tr key={`${index} ${kind}`}>
               <th scope="row">{kind}</th>
               {terms === undefined ? (
@@ -214,7 +216,10 @@ function Operations({ details: { operations, operationCount }, node }: { readonl
                   {terms}
                 </td>
               )}
-              <td>{codeName ?? "did not run"}</td>
+              <td>
+                {codeName ?? "did not run"}
+                {advice !== undefined && <small class="soft"> {advice}</small>}
+              </td>
             </tr>
           ))}
         </tbody>

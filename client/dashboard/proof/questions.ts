@@ -20,7 +20,7 @@ export interface Values {
   readonly balance: bigint | undefined;
   readonly receipt: { readonly height: Height } & NonNullable<ProvenOutcome["codes"]>;
   /** Operations as a node tells them. */
-  readonly content: { readonly sender: AccountId; readonly operations: readonly unknown[] };
+  readonly content: { readonly sender: AccountId; readonly slotCount: number; readonly operations: readonly unknown[] };
 }
 
 export type Verdict<Value> =

@@ -2,10 +2,16 @@
  *  the first genesis that it sees; the page shows that chain's id for the user to compare. */
 
 import type { ChainId } from "../../../types/ids.ts";
-import { operationJson } from "../../../types/transactions/operation_json.ts";
+import type { ModuleApi } from "../../../types/modules/declaration.ts";
+import { declarationFromJson } from "../../../types/modules/declaration_json.ts";
+import { isLongKind } from "../../../types/modules/long_operation.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
+import { operationFields } from "../../../types/rpc/transactions.ts";
+import { shownOperations } from "../../../types/transactions/operation_json.ts";
 import { hashHeader } from "../../certified_header.ts";
 import { createChainKnowledge } from "../../chain_knowledge.ts";
 import { createNodeLightClient, type LightClient } from "../../light_client.ts";
+import { type CallRoute, createRouteCaller } from "../../route_caller.ts";
 import { createRpc, type Rpc } from "../../rpc.ts";
 import type { Checked, Question, Unanswered, WorkerRequest, WorkerResponse } from "./questions.ts";
 
@@ -17,6 +23,7 @@ const own = globalThis as unknown as {
 
 export interface Node {
   readonly rpc: Rpc;
+  readonly call: CallRoute;
   readonly chainId: ChainId;
   readonly light: LightClient;
 }
@@ -39,7 +46,8 @@ async function open(path: string): Promise<Node | undefined> {
   const known: Rpc = { ...rpc, genesis: async () => genesis };
   // A node of another chain shares nothing, so that it is told apart by its genesis.
   const shared = genesis.value.chainId === chainId ? knowledge : createChainKnowledge();
-  return { rpc: known, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
+  const call = createRouteCaller({ baseUrl: path, deadlineMs: DEADLINE_MS });
+  return { rpc: known, call, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
 }
 
 async function run({ path, task }: WorkerRequest, tasks: ReadonlyMap<string, Tasks[string]>): Promise<unknown> {
@@ -51,7 +59,7 @@ async function run({ path, task }: WorkerRequest, tasks: ReadonlyMap<string, Tas
   return unanswered("the node does not answer");
 }
 
-async function check(question: Question, { light }: Node): Promise<Checked<Question["type"]>> {
+async function check(question: Question, { light, call }: Node): Promise<Checked<Question["type"]>> {
   switch (question.type) {
     case "head":
       return light.head();
@@ -72,12 +80,22 @@ async function check(question: Question, { light }: Node): Promise<Checked<Quest
     case "content": {
       const proven = await light.content(question.hash);
       if (!proven.ok) return proven;
-      const { value } = proven;
-      return value === undefined ? NO_PROOF : { ...proven, value: { ...value, operations: value.operations.map(operationJson) } };
+      if (proven.value === undefined) return NO_PROOF;
+      const { sender, operations: slots } = proven.value;
+      const apis = slots.some(({ kind }) => isLongKind(kind)) ? await declarationsOf(call) : undefined;
+      const operations = [...shownOperations(slots, apis)].map(({ fields }) => operationFields.write(fields));
+      return { ...proven, value: { sender, slotCount: slots.length, operations } };
     }
     default:
       return question satisfies never;
   }
+}
+
+/** The bytes of an operation are proven; the declarations by which they are decoded are the node's word. Undefined on a chain without upgrade plans. */
+async function declarationsOf(call: CallRoute): Promise<readonly ModuleApi[] | undefined> {
+  const list = await call(modulesRoute, {});
+  if (!list.ok || (list.value.modules.length === 0 && list.value.nextSequence === 1)) return undefined;
+  return list.value.modules.map(({ declaration }) => declarationFromJson(declaration)).flatMap((read) => ("api" in read ? [read.api] : []));
 }
 
 /** Answers the page's questions, and the tasks that panels add. */

@@ -5,9 +5,9 @@ import type { TransactionLocation } from "../../../storage/interface.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { type executedOperation, historyRoute, type transactionContents } from "../../../types/rpc/transactions.ts";
 import type { Infer } from "../../../types/schema/index.ts";
-import { describeOperation } from "../../../types/transactions/operation_json.ts";
-import { OPERATION_BYTES, operationFromSsz, operationType } from "../../../types/transactions/transaction.ts";
-import type { TransactionContent } from "../../history/contents.ts";
+import { shownOperations } from "../../../types/transactions/operation_json.ts";
+import { OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
+import { slotsOf, type TransactionContent } from "../../history/contents.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -79,17 +79,11 @@ function operationsOf(
   const { operations: bytes, sender } = content;
   if (bytes === undefined) return undefined;
   const shown: Infer<typeof executedOperation>[] = [];
-  for (let position = 0; position * OPERATION_BYTES < bytes.length && shown.length < HISTORY_OPERATIONS_MAX; position++) {
-    const encoded = bytes.subarray(position * OPERATION_BYTES, (position + 1) * OPERATION_BYTES);
-    const operation = operationFromSsz(operationType.deserialize(encoded));
-    if (account !== undefined && sender !== account && operation.account !== account) continue;
+  for (const { position, fields, accounts } of shownOperations(slotsOf(bytes), undefined)) {
+    if (account !== undefined && sender !== account && !accounts.includes(account)) continue;
     const code = codes[position];
-    shown.push({
-      position,
-      ...describeOperation(operation),
-      code: code ?? null,
-      codeName: code === undefined ? null : core.describeCode(code),
-    });
+    shown.push({ position, ...fields, code: code ?? null, codeName: code === undefined ? null : core.describeCode(code) });
+    if (shown.length === HISTORY_OPERATIONS_MAX) break;
   }
   return shown;
 }
