@@ -2,38 +2,28 @@
  *  where there is one that works, else over server-sent events; connections that break are made again where they broke. All but certificates is the word of
  *  the node. */
 
-import type { AccountId, BlockHash, Height, TimestampMs, TransactionHash } from "../types/ids.ts";
+import type { AccountId, Height } from "../types/ids.ts";
+import { chainEvent } from "../types/rpc/events.ts";
+import { type Infer, select } from "../types/schema/index.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
 import { type Answer, BAD_ADDRESS, canRetry, type Fetch, malformed, type RpcFailure, refusalOf, request, retryAfterMsOf } from "./http.ts";
-import { bytesOf, hashOf, integerOf, type JsonObject, listOf, objectOf, textOf } from "./json.ts";
+import { integerOf, type JsonObject, objectOf } from "./json.ts";
 import { type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 
+const BLOCK = ["type", "height", "hash", "timeMs", "transactionCount"] as const;
+const streamed = select(chainEvent, [...BLOCK, "index", "sender?", "code", "codeName?", "operationCodes", "header", "certificate"]);
+type Streamed<Type> = Extract<Infer<typeof streamed>, { type: Type }>;
+
 export type ChainEvent =
   /** The last event of its height. */
-  | {
-      readonly type: "block";
-      readonly height: Height;
-      readonly hash: BlockHash;
-      readonly timeMs: TimestampMs;
-      readonly transactionCount: number;
-    }
-  | {
-      readonly type: "receipt";
-      readonly height: Height;
-      /** In its block. */
-      readonly index: number;
-      readonly hash: TransactionHash;
-      readonly sender: AccountId | undefined;
-      /** 0: success. */
-      readonly code: number;
-      readonly codeName: string;
-      readonly operationCodes: readonly number[];
-    }
-  /** `verifyFill` and `verifyMarketEvent` prove it to whoever does not trust the node. */
+  | Streamed<"block">
+  /** `index` is the position in its block, and `code` 0 is success. */
+  | (Streamed<"receipt"> & { readonly codeName: string })
+  /** `verifyFill` and `verifyMarketEvent` prove it without trust in the node. */
   | MarketChange
-  /** Encoded header and the commit certificate over it: `verify` of a light client judges them. */
-  | { readonly type: "finality"; readonly height: Height; readonly header: Uint8Array; readonly certificate: Uint8Array }
+  /** An encoded header and its commit certificate, for `verify` of a light client. */
+  | Streamed<"finality">
   /** The last event: asking again would not help, as with a wrong address or password, or a node that no longer has the blocks. */
   | { readonly type: "refused"; readonly failure: RpcFailure };
 
@@ -60,8 +50,6 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 5_000;
 /** A proxy may answer 404 or a page while its node restarts. With the pauses between them, these take about six seconds. */
 const STATUS_RETRIES_MAX = 6;
-const ENCODING_BYTES_MAX = 4_096;
-const OPERATIONS_MAX = 4_096;
 
 /** Goes on until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl })) …`. Never throws. */
 export async function* followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
@@ -72,7 +60,7 @@ export async function* followEvents(options: FollowEventsOptions): AsyncGenerato
   if (events === undefined || !isReachable(events, options)) return yield { type: "refused", failure: BAD_ADDRESS };
   const Socket =
     "authorization" in events.headers ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
-  const place = createEpochContext(options.from);
+  const place = createCursor(options.from);
   let pauseMs = PAUSE_MS_MIN;
   let statusRetries = 0;
   let isSocketGood = Socket !== undefined;
@@ -133,7 +121,7 @@ async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | 
 }
 
 /** How far events were handed on. After half of a height all of it comes again. */
-function createEpochContext(from: Height | undefined) {
+function createCursor(from: Height | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,
@@ -143,7 +131,7 @@ function createEpochContext(from: Height | undefined) {
       if (height === undefined) return undefined;
       if (json.type === "block" || json.type === "upTo") place.next = (height + 1) as Height;
       else if (place.next === undefined || height > place.next) place.next = height as Height;
-      const event = eventOf(json, height as Height);
+      const event = eventOf(json);
       const order = event === undefined ? 0 : orderOf(event);
       if (event === undefined || height < last.height || (height === last.height && order <= last.order)) return undefined;
       last = { height, order };
@@ -164,28 +152,10 @@ function orderOf(event: ChainEvent): number {
   return event.type === "finality" ? AFTER_MARKETS : AFTER_MARKETS + 1;
 }
 
-function eventOf(json: JsonObject, height: Height): ChainEvent | undefined {
-  const hash = hashOf<TransactionHash>(json.hash);
-  switch (json.type) {
-    case "block": {
-      const [timeMs, transactionCount] = [integerOf(json.timeMs), integerOf(json.transactionCount)];
-      if (hash === undefined || timeMs === undefined || transactionCount === undefined) return undefined;
-      return { type: "block", height, hash: hash as string as BlockHash, timeMs: timeMs as TimestampMs, transactionCount };
-    }
-    case "receipt": {
-      const [index, code] = [integerOf(json.index), integerOf(json.code)];
-      const operationCodes = listOf(json.operationCodes, integerOf, OPERATIONS_MAX);
-      if (hash === undefined || index === undefined || code === undefined || operationCodes === undefined) return undefined;
-      const codeName = textOf(json.codeName) ?? `code ${code}`;
-      return { type: "receipt", height, index, hash, sender: hashOf<AccountId>(json.sender), code, codeName, operationCodes };
-    }
-    case "finality": {
-      const [header, certificate] = [bytesOf(json.header, ENCODING_BYTES_MAX), bytesOf(json.certificate, ENCODING_BYTES_MAX)];
-      return header === undefined || certificate === undefined ? undefined : { type: "finality", height, header, certificate };
-    }
-    default:
-      return marketChangeOf(json.type, json);
-  }
+function eventOf(json: JsonObject): ChainEvent | undefined {
+  const event = streamed.read(json);
+  if (event?.type === "receipt") return { ...event, codeName: event.codeName ?? `code ${event.code}` };
+  return event ?? marketChangeOf(json.type, json);
 }
 
 function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {

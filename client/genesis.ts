@@ -1,5 +1,5 @@
-/** Genesis from its JSON, as files and nodes give it. The chain id is the hash of all of it, so who knows the chain id can take the
- *  rest from anybody: a genesis that hashes to another id is refused. Only `members.epochRules2FromHeight` is outside the hash, and no client relies on it. */
+/** Reads a genesis from its JSON, as files and nodes give it. The chain id is its hash, so a client that knows the chain id can take the genesis
+ *  from anybody. Only `members.epochRules2FromHeight` is outside the hash, and no client relies on it. */
 
 import "./codecs.ts";
 
@@ -11,18 +11,71 @@ import {
   GENESIS_ASSETS_MAX,
   GENESIS_BALANCES_MAX,
   type Genesis,
-  type GenesisOrigin,
   genesisCodec,
 } from "../types/genesis.ts";
-import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "../types/ids.ts";
+import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
-import type { FeeLevel, MarketParameters } from "../types/markets/markets.ts";
-import type { MembersParameters } from "../types/members/members.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
-import type { Validator, ValidatorSetContext } from "../types/votes/validator_set.ts";
-import { amountOf, bytesOf, hashOf, integerOf, type JsonObject, listOf, objectOf, textOf } from "./json.ts";
+import { genesisRoute } from "../types/rpc/chain.ts";
+import { count, height, timestamp } from "../types/rpc/values.ts";
+import { t } from "../types/schema/index.ts";
+import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
+import { objectOf } from "./json.ts";
 
-/** A chain to deal with: what is signed names its id, what is certified is signed by its validators. */
+const name = t.matching(/^[ -~]{1,64}$/);
+const percent = t.integer(0, 100);
+const ppm = t.integer(-1_000_000, 1_000_000);
+
+const parameters = t.object({
+  deltaMsMin: t.u32,
+  deltaMsMax: t.u32,
+  heartbeatMs: t.u32,
+  feeAsset: t.u32,
+  feePerTransaction: t.u32,
+  feePerOperation: t.u32,
+  sealingSuite: t.u8,
+  keygenWindowMs: t.u32,
+  builderBondMin: t.u128,
+});
+/** A chain that begins with the first rules of the protocol has none of these parameters. */
+const laterParameters = t.object({ rules: count, accountDeposit: t.u128, assetDeposit: t.u128, feeBurnPercent: percent });
+const validator = t.object({
+  blsPublicKey: t.hex(48),
+  blsPossession: t.hex(96),
+  ed25519PublicKey: t.hash,
+  sealingPublicKey: t.hex(32),
+  weight: count,
+});
+const members = t.object({
+  epochMsMin: count,
+  answerMs: count,
+  absentMs: count,
+  voiceMs: count,
+  seatsMax: t.integer(0, VALIDATORS_MAX),
+  evidenceMs: count,
+  jailMs: count,
+  finePercent: percent,
+  absenceHeights: count,
+  epochRules2FromHeight: t.optional(count),
+  bondMin: t.optional(t.u128),
+});
+const feeLevels = t.list(t.object({ fromUnits: count, takerPpm: ppm, makerPpm: ppm }), FEE_LEVELS_MAX);
+
+const genesisJson = t.object({
+  name,
+  application: name,
+  timeMs: timestamp,
+  epoch: t.integer<Epoch>(),
+  parameters,
+  validators: t.list(validator, VALIDATORS_MAX),
+  assets: t.list(t.object({ asset: t.u32, decimals: t.u8, issuer: t.account }), GENESIS_ASSETS_MAX),
+  balances: t.list(t.object({ account: t.account, asset: t.u32, amount: t.u128 }), GENESIS_BALANCES_MAX),
+  members: t.optional(members),
+  markets: t.optional(t.object({ venue: t.account, subaccountFee: t.u128, orderUnitsMin: t.u32, bandPpm: t.u32, feeLevels })),
+  origin: t.optional(t.object({ chainId: t.id<ChainId>(), height, stateRoot: t.id<StateRoot>() })),
+});
+
+/** A chain's id, which every signature covers, and its genesis, which names the first validators. */
 export interface GenesisAnswer {
   readonly chainId: ChainId;
   readonly genesis: Genesis;
@@ -35,163 +88,26 @@ export function validatorsOf({ epoch, validators }: Genesis): ValidatorSetContex
 
 /** Undefined when a field is missing or out of range, or when the codec would not take it. */
 export function genesisOf(json: unknown): Genesis | undefined {
-  const answer = objectOf(json);
-  const genesis = answer === undefined ? undefined : withOrigin(read(answer), answer.origin);
-  if (genesis === undefined || !areParametersOfOneFormat(genesis.parameters)) return undefined;
-  return genesisCodec.decode(genesisCodec.encode(genesis)).ok ? genesis : undefined;
+  const fields = genesisJson.read(json);
+  const later = laterParametersOf(objectOf(json)?.parameters);
+  if (fields === undefined || later === undefined || !fields.validators.every(hasWholeKeys)) return undefined;
+  const genesis = { ...fields, parameters: { ...fields.parameters, ...later } };
+  return areParametersOfOneFormat(genesis.parameters) && genesisCodec.decode(genesisCodec.encode(genesis)).ok ? genesis : undefined;
 }
 
-/** `{ chainId, genesis }`; refused when the genesis has another id than the answer says. */
+/** Reads `{ chainId, genesis }`. Undefined also if the genesis does not hash to that id. */
 export function genesisAnswerOf(json: unknown): GenesisAnswer | undefined {
-  const answer = objectOf(json);
-  const chainId = hashOf<ChainId>(answer?.chainId);
-  const genesis = genesisOf(answer?.genesis);
-  return genesis === undefined || chainId === undefined || chainIdOf(genesis) !== chainId ? undefined : { chainId, genesis };
+  const response = genesisRoute.response.read(json);
+  const genesis = genesisOf(response?.genesis);
+  return genesis !== undefined && chainIdOf(genesis) === response?.chainId ? { chainId: response.chainId, genesis } : undefined;
 }
 
-const UINT32_MAX = 2 ** 32 - 1;
-const NAME_CHARACTERS_MAX = 64;
+const hasWholeKeys = ({ blsPublicKey, blsPossession, sealingPublicKey }: Genesis["validators"][number]): boolean =>
+  blsPublicKey.length === 48 && blsPossession.length === 96 && sealingPublicKey.length === 32;
 
-function read(answer: JsonObject): Genesis | undefined {
-  const name = nameOf(answer.name);
-  const application = nameOf(answer.application);
-  const timeMs = integerOf(answer.timeMs);
-  const epoch = integerOf(answer.epoch);
-  const parameters = parametersOf(objectOf(answer.parameters));
-  const validators = listOf(answer.validators, validatorOf, VALIDATORS_MAX);
-  const assets = listOf(answer.assets, assetOf, GENESIS_ASSETS_MAX);
-  const balances = listOf(answer.balances, balanceOf, GENESIS_BALANCES_MAX);
-  if (name === undefined || application === undefined || timeMs === undefined || epoch === undefined) return undefined;
-  if (parameters === undefined || validators === undefined || assets === undefined || balances === undefined) return undefined;
-  const members = answer.members === undefined ? undefined : membersOf(objectOf(answer.members));
-  if (answer.members !== undefined && members === undefined) return undefined;
-  const genesis = {
-    ...{ name, application, timeMs: TimestampMs.of(timeMs), epoch: Epoch.of(epoch), parameters, validators, assets, balances },
-    ...(members === undefined ? {} : { members }),
-  };
-  if (answer.markets === undefined) return genesis;
-  const markets = marketsOf(objectOf(answer.markets));
-  return markets && { ...genesis, markets };
-}
-
-function membersOf(json: JsonObject | undefined): MembersParameters | undefined {
-  const [epochMsMin, answerMs, absentMs] = [integerOf(json?.epochMsMin), integerOf(json?.answerMs), integerOf(json?.absentMs)];
-  const [voiceMs, seatsMax] = [integerOf(json?.voiceMs), uint(json?.seatsMax, VALIDATORS_MAX)];
-  if (epochMsMin === undefined || answerMs === undefined || absentMs === undefined) return undefined;
-  const [evidenceMs, jailMs, absenceHeights] = [integerOf(json?.evidenceMs), integerOf(json?.jailMs), integerOf(json?.absenceHeights)];
-  const [finePercent, bondMin] = [uint(json?.finePercent, 100), amountOf(json?.bondMin)];
-  if (voiceMs === undefined || seatsMax === undefined || finePercent === undefined) return undefined;
-  if (evidenceMs === undefined || jailMs === undefined || absenceHeights === undefined) return undefined;
-  const epochRules2FromHeight = integerOf(json?.epochRules2FromHeight);
-  if (json?.epochRules2FromHeight !== undefined && epochRules2FromHeight === undefined) return undefined;
-  const hashed = { epochMsMin, answerMs, absentMs, voiceMs, seatsMax, evidenceMs, jailMs, finePercent, absenceHeights };
-  const figures = epochRules2FromHeight === undefined ? hashed : { ...hashed, epochRules2FromHeight };
-  if (json?.bondMin === undefined) return figures;
-  return bondMin === undefined ? undefined : { ...figures, bondMin };
-}
-
-function withOrigin(genesis: Genesis | undefined, given: unknown): Genesis | undefined {
-  if (genesis === undefined || given === undefined) return genesis;
-  const json = objectOf(given);
-  const [chainId, height, stateRoot] = [hashOf<ChainId>(json?.chainId), integerOf(json?.height), hashOf<StateRoot>(json?.stateRoot)];
-  if (chainId === undefined || height === undefined || stateRoot === undefined) return undefined;
-  const origin: GenesisOrigin = { chainId, height: Height.of(height), stateRoot };
-  return { ...genesis, origin };
-}
-
-function marketsOf(json: JsonObject | undefined): MarketParameters | undefined {
-  const venue = hashOf<AccountId>(json?.venue);
-  const subaccountFee = amountOf(json?.subaccountFee);
-  const orderUnitsMin = uint(json?.orderUnitsMin, UINT32_MAX);
-  const bandPpm = uint(json?.bandPpm, UINT32_MAX);
-  const feeLevels = listOf(json?.feeLevels, feeLevelOf, FEE_LEVELS_MAX);
-  if (venue === undefined || subaccountFee === undefined || feeLevels === undefined) return undefined;
-  return orderUnitsMin === undefined || bandPpm === undefined ? undefined : { venue, subaccountFee, orderUnitsMin, bandPpm, feeLevels };
-}
-
-function feeLevelOf(item: unknown): FeeLevel | undefined {
-  const json = objectOf(item);
-  const fromUnits = integerOf(json?.fromUnits);
-  const [takerPpm, makerPpm] = [ppmOf(json?.takerPpm), ppmOf(json?.makerPpm)];
-  return fromUnits === undefined || takerPpm === undefined || makerPpm === undefined ? undefined : { fromUnits, takerPpm, makerPpm };
-}
-
-/** Millionths, from −100 to 100 %. */
-const ppmOf = (value: unknown): number | undefined =>
-  typeof value === "number" && Number.isInteger(value) && Math.abs(value) <= 1_000_000 ? value : undefined;
-
-function nameOf(value: unknown): string | undefined {
-  const text = textOf(value);
-  return text !== undefined && text.length <= NAME_CHARACTERS_MAX && /^[ -~]+$/.test(text) ? text : undefined;
-}
-
-function uint(value: unknown, max: number): number | undefined {
-  const integer = integerOf(value);
-  return integer !== undefined && integer <= max ? integer : undefined;
-}
-
-/** NaN marks what is missing, so that one look at all numbers is enough. */
-function parametersOf(json: JsonObject | undefined): Genesis["parameters"] | undefined {
-  const field = (name: keyof Genesis["parameters"], max = UINT32_MAX): number => uint(json?.[name], max) ?? Number.NaN;
-  const builderBondMin = amountOf(json?.builderBondMin);
-  const later = laterParametersOf(json);
-  if (builderBondMin === undefined || later === undefined) return undefined;
-  const parameters = {
-    deltaMsMin: field("deltaMsMin"),
-    deltaMsMax: field("deltaMsMax"),
-    heartbeatMs: field("heartbeatMs"),
-    feeAsset: field("feeAsset"),
-    feePerTransaction: field("feePerTransaction"),
-    feePerOperation: field("feePerOperation"),
-    sealingSuite: field("sealingSuite", 255),
-    keygenWindowMs: field("keygenWindowMs"),
-    builderBondMin,
-    ...later,
-  };
-  return Object.values(parameters).some(Number.isNaN) ? undefined : parameters;
-}
-
-type LaterParameters = Pick<Genesis["parameters"], keyof typeof FIRST_RULES_PARAMETERS>;
-
-/** A chain that begins with the first rules of the protocol names none of these. */
-function laterParametersOf(json: JsonObject | undefined): LaterParameters | undefined {
-  if (json?.rules === undefined) return FIRST_RULES_PARAMETERS;
-  const rules = protocolRulesOf(integerOf(json.rules) ?? 0);
-  const accountDeposit = amountOf(json.accountDeposit);
-  const assetDeposit = amountOf(json.assetDeposit);
-  const feeBurnPercent = uint(json.feeBurnPercent, 100);
-  if (rules === undefined || accountDeposit === undefined || assetDeposit === undefined || feeBurnPercent === undefined) return undefined;
-  return { rules, accountDeposit, assetDeposit, feeBurnPercent };
-}
-
-function validatorOf(item: unknown): Validator | undefined {
-  const json = objectOf(item);
-  const exact = (value: unknown, length: number): Uint8Array | undefined => {
-    const bytes = bytesOf(value, length);
-    return bytes?.length === length ? bytes : undefined;
-  };
-  const blsPublicKey = exact(json?.blsPublicKey, 48);
-  const blsPossession = exact(json?.blsPossession, 96);
-  const sealingPublicKey = exact(json?.sealingPublicKey, 32);
-  const ed25519PublicKey = hashOf<string>(json?.ed25519PublicKey);
-  const weight = integerOf(json?.weight);
-  if (blsPublicKey === undefined || blsPossession === undefined || sealingPublicKey === undefined) return undefined;
-  if (ed25519PublicKey === undefined || weight === undefined) return undefined;
-  return { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey, weight };
-}
-
-function assetOf(item: unknown): Genesis["assets"][number] | undefined {
-  const json = objectOf(item);
-  const asset = uint(json?.asset, UINT32_MAX);
-  const decimals = uint(json?.decimals, 255);
-  const issuer = hashOf<AccountId>(json?.issuer);
-  return asset === undefined || decimals === undefined || issuer === undefined ? undefined : { asset, decimals, issuer };
-}
-
-function balanceOf(item: unknown): Genesis["balances"][number] | undefined {
-  const json = objectOf(item);
-  const account = hashOf<AccountId>(json?.account);
-  const asset = uint(json?.asset, UINT32_MAX);
-  const amount = amountOf(json?.amount);
-  return account === undefined || asset === undefined || amount === undefined ? undefined : { account, asset, amount };
+function laterParametersOf(json: unknown): Pick<Genesis["parameters"], keyof typeof FIRST_RULES_PARAMETERS> | undefined {
+  if (objectOf(json)?.rules === undefined) return FIRST_RULES_PARAMETERS;
+  const later = laterParameters.read(json);
+  const rules = later && protocolRulesOf(later.rules);
+  return later && rules && { ...later, rules };
 }

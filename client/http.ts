@@ -2,8 +2,9 @@
 
 import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
-import { Height } from "../types/ids.ts";
-import { integerOf, objectOf, textOf } from "./json.ts";
+import type { Height } from "../types/ids.ts";
+import { failure as failureBody } from "../types/rpc/values.ts";
+import { select } from "../types/schema/index.ts";
 import { NO_ADDRESS, targetOf } from "./node_address.ts";
 
 /** What `fetch` is used for; a test brings its own. */
@@ -173,35 +174,28 @@ export function malformed(message: string): { readonly ok: false; readonly failu
   return { ok: false, failure: { type: "malformed", message } };
 }
 
-/** What a node answers when it says no: `{ error: { code, message, canRetry, advice } }`. A proxy's own 5xx may be tried again. */
+const HINT = ["oldestHeight", "holders", "archives?"] as const;
+const errorBody = select(failureBody, [{ error: ["code?", "message?", "canRetry?", "advice?", "retryAfterMs?", { "history?": HINT }] }]);
+
+/** Reads a node's error response. A 5xx or 429 of a proxy, which has no such body, may be retried. */
 export function refusalOf({ httpStatus, json, retryAfterMs: ofHeader }: HttpAnswer): RpcFailure {
-  const error = objectOf(objectOf(json)?.error) ?? {};
+  const error = errorBody.read(json)?.error;
   // The header has whole seconds only.
-  const retryAfterMs = integerOf(error.retryAfterMs) ?? ofHeader;
+  const retryAfterMs = error?.retryAfterMs ?? ofHeader;
   return {
     type: "refused",
     httpStatus,
-    code: textOf(error.code) ?? `http${httpStatus}`,
-    message: textOf(error.message) ?? `the node answered HTTP ${httpStatus}`,
-    canRetry: typeof error.canRetry === "boolean" ? error.canRetry : httpStatus >= 500 || httpStatus === 429,
-    advice: textOf(error.advice) ?? "see the node's log",
+    code: error?.code ?? `http${httpStatus}`,
+    message: error?.message ?? `the node answered HTTP ${httpStatus}`,
+    canRetry: error?.canRetry ?? (httpStatus >= 500 || httpStatus === 429),
+    advice: error?.advice ?? "see the node's log",
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-    ...historyHintOf(error.history),
+    ...(error?.history && { history: historyHintOf(error.history) }),
   };
 }
 
-function historyHintOf(json: unknown): { readonly history?: HistoryHint } {
-  const { oldestHeight, holders, archives } = objectOf(json) ?? {};
-  const oldest = integerOf(oldestHeight);
-  if (oldest === undefined || !Array.isArray(holders)) return {};
-  const known = holders.flatMap((each: unknown) => {
-    const holder = objectOf(each);
-    const height = integerOf(holder?.oldestHeight);
-    const addresses = Array.isArray(holder?.addresses) ? holder.addresses.filter((address: unknown) => typeof address === "string") : [];
-    return height === undefined ? [] : [{ oldestHeight: Height.of(height), addresses }];
-  });
-  const urls = Array.isArray(archives) ? archives.filter((url: unknown) => typeof url === "string") : [];
-  return { history: { oldestHeight: Height.of(oldest), holders: known, ...(urls.length === 0 ? {} : { archives: urls }) } };
+function historyHintOf({ archives = [], ...hint }: Omit<HistoryHint, "archives"> & { readonly archives: readonly string[] | undefined }) {
+  return archives.length === 0 ? hint : { ...hint, archives };
 }
 
 async function readText(response: Response, bytesMax: number): Promise<string | undefined> {

@@ -1,7 +1,9 @@
-/** The questions about markets that a node answers. */
+/** The SDK's methods for the RPC routes of markets. */
 
 import type { AccountId, TransactionHash } from "../types/ids.ts";
 import type { SubaccountId } from "../types/markets/markets.ts";
+import * as routes from "../types/markets/routes.ts";
+import { type ArgumentsOf, type Route, urlOf } from "../types/rpc/route.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import type { Answer } from "./http.ts";
 import {
@@ -25,7 +27,7 @@ interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Chains without markets refuse all of it with the code "notFound", and so do nodes without a history what is no newest state. */
+/** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state. */
 export interface MarketRpc {
   markets(options?: CallOptions): Promise<Answer<MarketList>>;
   /** `depth`: prices of each side; left out: 20. */
@@ -57,25 +59,23 @@ export interface MarketRpc {
   orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
 
+/** `path` is what follows `/v1`. */
 type Get = <Value>(path: string, read: (json: unknown) => Value | undefined, options: CallOptions | undefined) => Promise<Answer<Value>>;
+
+const pathOf = <R extends Route>(route: R, given: ArgumentsOf<R>): string => urlOf(route, given).slice("/v1".length);
 
 export function createMarketRpc(get: Get): MarketRpc {
   return {
-    markets: (options) => get("/markets", marketListOf, options),
-    book: ({ market, depth }, options) => get(`/markets/${market}/book${queryOf({ depth })}`, bookOf, options),
-    candles: ({ market, span, beforeMs, count }, options) =>
-      get(`/markets/${market}/candles${queryOf({ span, before: beforeMs, count })}`, candlesOf, options),
-    subaccount: ({ owner, number }, options) => get(`/accounts/${owner}/subaccounts/${number}`, subaccountOf, options),
-    order: ({ owner, number, id }, options) => get(`/accounts/${owner}/subaccounts/${number}/orders/${id}`, orderStatusOf, options),
-    fills: ({ account, before, count }, options) => get(`/accounts/${account}/fills${queryOf({ before, count })}`, fillsPageOf, options),
-    marketEvent: ({ height, index }, options) => get(`/markets/events/${height}.${index}`, marketProofOf, options),
-    receiptProof: (hash, options) => get(`/transactions/${hash}/proof`, marketProofOf, options),
+    markets: (options) => get(pathOf(routes.marketsRoute, {}), marketListOf, options),
+    book: (query, options) => get(pathOf(routes.bookRoute, query), bookOf, options),
+    candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
+    subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number }), subaccountOf, options),
+    order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),
+    fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
+    marketEvent: ({ height, index }, options) =>
+      get(pathOf(routes.marketEventRoute, { place: `${height}.${index}` }), marketProofOf, options),
+    receiptProof: (hash, options) => get(pathOf(routes.receiptProofRoute, { hash }), marketProofOf, options),
     orderProof: ({ owner, number, id }, options) =>
-      get(`/accounts/${owner}/subaccounts/${number}/orders/${id}/proof`, marketProofOf, options),
+      get(pathOf(routes.orderProofRoute, { id: owner, number, order: id }), marketProofOf, options),
   };
-}
-
-function queryOf(fields: Readonly<Record<string, string | number | undefined>>): string {
-  const given = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
-  return given.length === 0 ? "" : `?${new URLSearchParams(given)}`;
 }

@@ -27,19 +27,30 @@ export type CallRoute = <R extends Route, T = ResponseOf<R>>(
   options?: RouteCallOptions<T>,
 ) => Promise<Answer<T>>;
 
-export function createRouteCaller(options: RpcOptions): CallRoute {
-  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
-  const base = options.baseUrl.replace(/\/+$/, "");
-  return async <R extends Route, T>(route: R, given: ArgumentsOf<R>, { read, body, waitMs = 0, signal }: RouteCallOptions<T> = {}) => {
-    const path = urlOf(route, given);
-    const answer = await request(fetchLike, { url: `${base}${path}`, body, deadlineMs: options.deadlineMs + waitMs, signal });
-    if (!answer.ok) return answer;
-    const { httpStatus, json } = answer.value;
-    const isSuccess = httpStatus >= 200 && httpStatus < 300;
-    const isDeclared = isSuccess || route.otherResponses?.[httpStatus] !== undefined;
-    const value = isDeclared ? (read ?? route.response.read)(json) : undefined;
-    if (value !== undefined) return { ok: true, value: value as T };
-    if (!isSuccess) return { ok: false, failure: refusalOf(answer.value) };
-    return malformed(`the answer to ${path.replace(/^\/v1/, "")} is of another shape`);
+export function createRouteCaller(node: RpcOptions): CallRoute {
+  return <R extends Route, T>(route: R, given: ArgumentsOf<R>, options: RouteCallOptions<T> = {}) => {
+    const { read = route.response.read as (json: unknown) => T | undefined } = options;
+    return callPath(node, urlOf(route, given), { ...options, read, otherResponses: route.otherResponses });
   };
+}
+
+type PathCall<T> = RouteCallOptions<T> & {
+  readonly read: (json: unknown) => T | undefined;
+  readonly otherResponses?: Route["otherResponses"];
+};
+
+/** A response with a status among `otherResponses` is read like a success, and is a refusal only if that fails. */
+export async function callPath<T>(node: RpcOptions, path: string, options: PathCall<T>): Promise<Answer<T>> {
+  const { read, body, waitMs = 0, signal, otherResponses } = options;
+  const fetchLike: Fetch = node.fetch ?? ((url, init) => fetch(url, init));
+  const url = `${node.baseUrl.replace(/\/+$/, "")}${path}`;
+  const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal });
+  if (!answer.ok) return answer;
+  const { httpStatus, json } = answer.value;
+  const isSuccess = httpStatus >= 200 && httpStatus < 300;
+  const value = isSuccess || otherResponses?.[httpStatus] !== undefined ? read(json) : undefined;
+  if (value !== undefined) return { ok: true, value };
+  return isSuccess
+    ? malformed(`the answer to ${path.replace(/^\/v1/, "")} is of another shape`)
+    : { ok: false, failure: refusalOf(answer.value) };
 }

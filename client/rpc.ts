@@ -1,11 +1,16 @@
-/** The RPC of one node, a validator's or a builder's. Every answer is a value: what was asked for, or why not. Nothing is sent twice on its own (CL5). */
+/** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and no request is sent twice (CL5). */
 
 import "./codecs.ts";
 
-import { BOUNDARIES_MAX, boundaryCodec } from "../types/blocks/boundary.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
-import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
+import { boundariesRoute } from "../types/members/routes.ts";
 import { transactionBatchCodec } from "../types/message.ts";
+import { builderRoute, bundleRoute, submitBundleRoute } from "../types/rpc/bundles.ts";
+import { accountRoute, blockRoute, certificateRoute, genesisRoute } from "../types/rpc/chain.ts";
+import { sealingRoute } from "../types/rpc/sealing.ts";
+import { statusRoute } from "../types/rpc/status.ts";
+import { detailsRoute, historyRoute, submitBatchRoute, submitRoute, transactionRoute } from "../types/rpc/transactions.ts";
+import { select } from "../types/schema/index.ts";
 import {
   type AccountStatus,
   acceptedOf,
@@ -27,19 +32,12 @@ import { encodeBundleRequest, type PreparedBundle } from "./bundles.ts";
 import { noteRules } from "./chain_rules.ts";
 import { type GenesisAnswer, genesisAnswerOf } from "./genesis.ts";
 import { type HistoryPage, historyPageOf } from "./history.ts";
-import { type Answer, type Fetch, type HttpAnswer, malformed, type RequestBody, refusalOf, request } from "./http.ts";
-import { bytesOf, listOf, objectOf } from "./json.ts";
+import type { Answer, RequestBody } from "./http.ts";
 import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
+import { callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
 
-export interface RpcOptions {
-  /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept, and `user:password@` is sent as basic authentication. */
-  readonly baseUrl: string;
-  /** For each request, its answer included; `waitMs` comes on top. */
-  readonly deadlineMs: number;
-  /** Left out: the runtime's `fetch`. */
-  readonly fetch?: Fetch | undefined;
-}
+export type { RpcOptions };
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
@@ -84,95 +82,57 @@ export interface Rpc extends MarketRpc {
 }
 
 export function createRpc(options: RpcOptions): Rpc {
-  const { deadlineMs } = options;
-  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
-  const base = options.baseUrl.replace(/\/+$/, "");
-
-  async function call<T>(given: Call<T>): Promise<Answer<T>> {
-    const { path, body, read, waitMs, signal } = given;
-    const answer = await request(fetchLike, { url: `${base}/v1${path}`, body, deadlineMs: deadlineMs + waitMs, signal });
-    if (!answer.ok) return answer;
-    const isTaken = isSuccess(answer.value) || given.takesStatus === answer.value.httpStatus;
-    const value = isTaken ? read(answer.value.json) : undefined;
-    if (value !== undefined) return { ok: true, value };
-    return isSuccess(answer.value)
-      ? malformed(`the answer to ${path} is of another shape`)
-      : { ok: false, failure: refusalOf(answer.value) };
-  }
-
+  const node = { baseUrl: options.baseUrl, deadlineMs: options.deadlineMs, fetch: options.fetch };
+  const call = createRouteCaller(node);
   return {
-    ...createMarketRpc((path, read, { signal } = {}) => call({ path, body: undefined, read, waitMs: 0, signal })),
-    submit: (bytes, { signal } = {}) => call({ path: "/transactions", body: octets(bytes), read: acceptedOf, waitMs: 0, signal }),
+    ...createMarketRpc((path, read, { signal } = {}) => callPath(node, `/v1${path}`, { read, signal })),
+    submit: (bytes, { signal } = {}) => call(submitRoute, {}, { body: octets(bytes), read: acceptedOf, signal }),
     submitMany: (transactions, { signal } = {}) => {
       const read = (json: unknown) => {
         const outcomes = outcomesOf(json);
         return outcomes?.length === transactions.length ? outcomes : undefined;
       };
-      return call({ path: "/transactions/batch", body: octets(transactionBatchCodec.encode(transactions)), read, waitMs: 0, signal });
+      return call(submitBatchRoute, {}, { body: octets(transactionBatchCodec.encode(transactions)), read, signal });
     },
-    transaction: (hash, { waitMs = 0, signal } = {}) => {
-      const query = waitMs > 0 ? `?waitMs=${Math.floor(waitMs)}` : "";
-      return call({ path: `/transactions/${hash}${query}`, body: undefined, read: transactionStatusOf, waitMs, signal });
-    },
-    // While the key is being generated the node answers 503 with its state, which is an answer and no failure.
-    sealing: ({ signal } = {}) => call({ path: "/sealing", body: undefined, read: sealingOf, takesStatus: 503, waitMs: 0, signal }),
+    transaction: (hash, { waitMs = 0, signal } = {}) =>
+      call(transactionRoute, { hash, waitMs: waitMs > 0 ? Math.floor(waitMs) : undefined }, { read: transactionStatusOf, waitMs, signal }),
+    sealing: ({ signal } = {}) => call(sealingRoute, {}, { read: sealingOf, signal }),
     account: ({ account, asset }, { signal, nonces = 1 } = {}) => {
       const read = (json: unknown): AccountStatus | undefined => {
         const status = accountStatusOf(json);
         if (status?.nonces === undefined) return status;
         return { ...status, nonces: handOutNonces(status.account, status.nonces, nonces) };
       };
-      return call({ path: `/accounts/${account}?asset=${asset}`, body: undefined, read, waitMs: 0, signal });
+      // A program without types may forget the asset. It must get an error, not the balance in asset 0.
+      return call(accountRoute, { id: account, asset: asset ?? Number.NaN }, { read, signal });
     },
-    history: ({ account, before, count }, { signal } = {}) => {
-      const query = new URLSearchParams({
-        ...(before === undefined ? {} : { before }),
-        ...(count === undefined ? {} : { count: String(count) }),
-      });
-      return call({ path: `/accounts/${account}/history?${query}`, body: undefined, read: historyPageOf, waitMs: 0, signal });
-    },
-    status: ({ signal } = {}) => call({ path: "/status", body: undefined, read: nodeStatusOf, waitMs: 0, signal }),
-    genesis: ({ signal } = {}) => call({ path: "/genesis", body: undefined, read: readGenesis, waitMs: 0, signal }),
-    certificate: (height, { signal } = {}) =>
-      call({ path: `/certificates/${height}`, body: undefined, read: certifiedBlockOf, waitMs: 0, signal }),
-    boundaries: (from, { signal } = {}) =>
-      call({ path: `/boundaries?from=${from}`, body: undefined, read: boundariesOf, waitMs: 0, signal }),
-    blockTransactions: (height, { signal } = {}) =>
-      call({ path: `/blocks/${height}`, body: undefined, read: transactionsOf, waitMs: 0, signal }),
+    history: ({ account, before, count }, { signal } = {}) =>
+      call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),
+    status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
+    genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
+    certificate: (height, { signal } = {}) => call(certificateRoute, { height }, { read: certifiedBlockOf, signal }),
+    boundaries: (from, { signal } = {}) => call(boundariesRoute, { from }, { read: (json) => boundaries.read(json)?.boundaries, signal }),
+    blockTransactions: (height, { signal } = {}) => call(blockRoute, { heightOrHash: String(height) }, { read: transactionsOf, signal }),
     transactionBytes: (hash, { signal } = {}) =>
-      call({ path: `/transactions/${hash}/details`, body: undefined, read: encodedOf, waitMs: 0, signal }),
+      call(detailsRoute, { hash }, { read: (json) => encoded.read(json)?.encoded ?? new Uint8Array(0), signal }),
     submitBundle: (bundle, { signal } = {}) => {
       const body = { contentType: "application/json", bytes: encodeBundleRequest(bundle) } as const;
       const read = (json: unknown) => (acceptedBundleOf(json) === bundle.id ? bundle.id : undefined);
-      return call({ path: "/bundles", body, read, waitMs: 0, signal });
+      return call(submitBundleRoute, {}, { body, read, signal });
     },
-    bundle: (id, { signal } = {}) =>
-      call({ path: `/bundles/${id}`, body: undefined, read: (json) => bundleStatusOf(json, id), waitMs: 0, signal }),
-    builder: ({ signal } = {}) => call({ path: "/builder", body: undefined, read: builderOf, waitMs: 0, signal }),
+    bundle: (id, { signal } = {}) => call(bundleRoute, { id }, { read: (json) => bundleStatusOf(json, id), signal }),
+    builder: ({ signal } = {}) => call(builderRoute, {}, { read: builderOf, signal }),
   };
 }
 
-const boundariesOf = (json: unknown): readonly Uint8Array[] | undefined =>
-  listOf(objectOf(json)?.boundaries, (item) => bytesOf(item, boundaryCodec.bytesMax), BOUNDARIES_MAX);
+const boundaries = select(boundariesRoute.response, ["boundaries"]);
+const encoded = select(detailsRoute.response, ["encoded"]);
 
-const encodedOf = (json: unknown): Uint8Array => bytesOf(objectOf(json)?.encoded, TRANSACTION_BYTES_MAX) ?? new Uint8Array(0);
-
-/** What the chain began with is known from here on to whoever signs for it. */
+/** Remembers the chain's first protocol rules for the functions that sign transactions. */
 function readGenesis(json: unknown): GenesisAnswer | undefined {
   const answer = genesisAnswerOf(json);
   if (answer !== undefined) noteRules(answer.chainId, answer.genesis.parameters.rules);
   return answer;
 }
 
-interface Call<T> {
-  readonly path: string;
-  readonly body: RequestBody | undefined;
-  readonly read: (json: unknown) => T | undefined;
-  /** A status that is not a success and still carries an answer. */
-  readonly takesStatus?: number;
-  readonly waitMs: number;
-  readonly signal: AbortSignal | undefined;
-}
-
 const octets = (bytes: Uint8Array): RequestBody => ({ contentType: "application/octet-stream", bytes });
-const isSuccess = ({ httpStatus }: HttpAnswer): boolean => httpStatus >= 200 && httpStatus < 300;
