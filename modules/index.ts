@@ -15,6 +15,7 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: markets,
     state: () => import("./markets/state/index.ts"),
+    node: () => import("./markets/node/index.ts"),
     sim: () => import("./markets/sim/index.ts"),
     testnet: () => import("./markets/sim/testnet/index.ts"),
     commands: () => import("./markets/commands/index.ts"),
@@ -22,12 +23,14 @@ export const MODULES: readonly ModuleEntry[] = [
   {
     api: members,
     state: () => import("./members/state/index.ts"),
+    node: () => import("./members/node.ts"),
     sim: () => import("./members/sim/index.ts"),
     commands: () => import("./members/commands/index.ts"),
   },
   {
     api: builders,
     state: () => import("./builders/state/index.ts"),
+    node: () => import("./builders/node.ts"),
     sim: () => import("./builders/sim/index.ts"),
     commands: () => import("./builders/commands/index.ts"),
   },

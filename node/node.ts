@@ -112,7 +112,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
       store: machine.store,
       historyGb: config.history,
       evidenceMs,
-      beside: [history.indexer, machine.markets],
+      beside: [history.indexer, machine.modules],
       log,
     });
     cleanups.push({ name: "pruner", run: () => pruner.stop() });
@@ -309,7 +309,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       built.noteFinal(blocks);
       views.noteExecuted(blocks, performance.now());
       base.history.indexer?.noteFinal();
-      machine.markets?.noteFinal();
+      machine.modules.onFinal();
       follow?.();
       builder?.agent.onFinal(blocks);
     },
@@ -365,7 +365,7 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     views,
     summaries: base.summaries,
     ...{ meters: machine.meters, dataDirectory: config.dataDirectory, archives: config.rpc.archives },
-    markets: machine.markets,
+    fileKinds: machine.modules.hosted.flatMap(({ node }) => node.fileKinds ?? []),
     epochs: machine.epochs,
     contents: history.contents,
     history: history.indexer,
@@ -373,7 +373,13 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     joining,
   });
   const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
-  const app = createRpcApp({ core, ...RPC_LIMITS, connectionsMax, onError: (error) => log.error({ err: error }, "request failed") });
+  const app = createRpcApp({
+    core,
+    modules: machine.modules.hosted,
+    ...RPC_LIMITS,
+    connectionsMax,
+    onError: (error) => log.error({ err: error }, "request failed"),
+  });
   if (config.rpc.dashboard) addDashboard(app);
   const server = await startRpcServer({ app, ...config.rpc, connectionsMax });
   const stop = (): Promise<void> => {

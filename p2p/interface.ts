@@ -1,11 +1,22 @@
 /** The network as `node/` sees it: frames to validators and builders, gossip to all, requests with deadlines. Moves bytes, decides nothing. */
 
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
-import type { ReportedMarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../types/sync/sync.ts";
 import type { SyncRequest } from "../types/sync/sync_request.ts";
+
+/** A question that a node asks each validator once per connection, for its operator to read. */
+export interface Inquiry {
+  /** `PeerInfo` gets a field of this name: what `read` returned, or "olderRelease" if the peer lacks the protocol. */
+  readonly name: string;
+  readonly protocol: string;
+  readonly responseBytes: number;
+  /** What this node responds. */
+  readonly response: Uint8Array;
+  /** Returns undefined for a response that makes no sense. */
+  readonly read: (response: Uint8Array) => unknown;
+}
 
 export interface PeerInfo {
   readonly peer: PeerKey;
@@ -21,8 +32,6 @@ export interface PeerInfo {
   readonly roundTripMs: number | undefined;
   /** How far a validator's wall clock is ahead of ours; undefined while it has not said. */
   readonly clockAheadMs: number | undefined;
-  /** X8: what a validator says of its markets; undefined while it has not said. */
-  readonly markets?: ReportedMarketsPlan | undefined;
   readonly queuedBytes: number;
   readonly status: PeerStatus | undefined;
 }

@@ -27,7 +27,7 @@ import { createScoreTable, type ScoreTable } from "./peers/scores.ts";
 import { createSessions, type Sessions } from "./peers/sessions.ts";
 import { silentMs } from "./peers/silence.ts";
 import { createStatusExchange, type StatusExchange } from "./peers/status_exchange.ts";
-import { createInquiries, INQUIRY_PROTOCOLS, type Inquiries } from "./requests/inquiries.ts";
+import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
 import { createHost, type Host } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
@@ -113,7 +113,7 @@ class LibP2pNetwork implements Network {
       gossip: this.#gossip,
       request: (peer, request, bounds) => this.request(peer, request, bounds),
     });
-    this.#inquiries = createInquiries({ ...shared, wallMs: options.wallMs ?? Date.now, marketsPlan: options.marketsPlan });
+    this.#inquiries = createInquiries({ ...shared, wallMs: options.wallMs ?? Date.now, inquiries: options.inquiries ?? [] });
     this.#builderRelay = createBuilderRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     const admission = createAdmission({ ...shared, scores, isBuilder });
     this.#sessions = createSessions({
@@ -178,7 +178,9 @@ class LibP2pNetwork implements Network {
     const { limits } = this.#options;
     // Own limits say no with a reason; those of libp2p stand just above them.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
-    await host.handle([...INQUIRY_PROTOCOLS], (stream, connection) => this.#inquiries.serve(stream, connection), { maxInboundStreams: 1 });
+    await host.handle([...this.#inquiries.protocols], (stream, connection) => this.#inquiries.serve(stream, connection), {
+      maxInboundStreams: 1,
+    });
     await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), {
       maxInboundStreams: 1,
     });

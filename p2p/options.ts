@@ -1,12 +1,11 @@
 /** What `createNetwork` needs. */
 
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
-import type { MarketsPlan } from "../types/markets/markets_plan.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
-import type { NetworkHandlers, PeerAddresses } from "./interface.ts";
+import type { Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
 
 /** By which number each validator is known, where they change while the network runs (E12). Those of the set keep theirs; who came later proves its key as a
@@ -42,8 +41,8 @@ export interface NetworkOptions {
   readonly peers: readonly PeerAddresses[];
   /** Addresses at which anybody of the chain may answer, for a node that reaches no validator; left out: none. */
   readonly contacts?: readonly string[] | undefined;
-  /** X8: told to whoever asks. Left out: this node has no markets, now or later. */
-  readonly marketsPlan?: MarketsPlan | undefined;
+  /** Asked and answered beside the time. Left out: none. */
+  readonly inquiries?: readonly Inquiry[] | undefined;
   readonly handlers: NetworkHandlers;
   readonly limits: NetworkLimits;
   readonly randomBytes: (length: number) => Uint8Array;

@@ -7,7 +7,6 @@ import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join, resolve, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { MARKETS_FILE } from "../modules/markets/node/event_store.ts";
 import { checkContents, describeFile } from "./backup_contents.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
@@ -24,8 +23,14 @@ const BUSY_MS = 5_000;
 /** A new ext4 volume has this directory, and only root may read it. */
 export const LOST_AND_FOUND = "lost+found";
 
+export interface CopyOptions {
+  readonly acceptsDamage?: boolean;
+  /** NM4: SQLite files beside the store that its blocks do not give back. Those that exist are copied too. */
+  readonly databases?: readonly string[];
+}
+
 /** `to` must be empty or not exist. On an error, nothing of the copy is left. */
-export async function copyStore(from: string, to: string, { acceptsDamage = false } = {}): Promise<void> {
+export async function copyStore(from: string, to: string, { acceptsDamage = false, databases = [] }: CopyOptions = {}): Promise<void> {
   const files = createRealFiles({ isReadOnly: true });
   const identity = readIdentity(files, from);
   if (identity === undefined) throw noStoreError(from);
@@ -41,7 +46,7 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
   }
   await mkdir(to, { recursive: true, mode: 0o700 });
   try {
-    await copyAll(from, to);
+    await copyAll(from, to, databases);
   } catch (error) {
     const names = await namesIn(to);
     await Promise.all(names.map((name) => rm(join(to, name), { recursive: true })));
@@ -51,10 +56,14 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
 }
 
 /** Makes a store of a copy: it opens like any other, and its validator follows the chain and does not sign until an operator lets it. */
-export async function restoreStore(copy: string, directory: string, { acceptsDamage = false } = {}): Promise<void> {
+export async function restoreStore(
+  copy: string,
+  directory: string,
+  { acceptsDamage = false, databases = [] }: CopyOptions = {},
+): Promise<void> {
   // A start reads only the ends of the logs: damage elsewhere would show much later, when other backups are gone.
   inspectStore(copy, { checksAll: !acceptsDamage });
-  await copyStore(copy, directory, { acceptsDamage });
+  await copyStore(copy, directory, { acceptsDamage, databases });
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);
   const store = await openFileStore({ directory, identity, acceptOldCopy: true });
@@ -64,7 +73,7 @@ export async function restoreStore(copy: string, directory: string, { acceptsDam
 const wrongPosition = (what: string, advice: string): StoreError =>
   new StoreError({ code: "invalidCall", message: `${what}. It is the operator's move: ${advice}.` });
 
-async function copyAll(from: string, to: string): Promise<void> {
+async function copyAll(from: string, to: string, databases: readonly string[]): Promise<void> {
   // The bulk, which may take longer than the node keeps any snapshot.
   await copyLogs(from, to);
   for (let attempt = 1; !(await copyRest(from, to)); attempt++) {
@@ -75,7 +84,7 @@ async function copyAll(from: string, to: string): Promise<void> {
   // E7: after the journal, since a proof is written before the finality that it belongs to.
   await copyOne(from, to, BOUNDARY_FILE).catch(unlessMissing);
   // After the snapshots: a start executes only what follows them, and events with a gap would begin anew.
-  await copyMarkets(from, to);
+  for (const name of databases) await copyDatabase(from, to, name);
   await syncNow(to);
   // Last, as at creation: it proves that the copy is whole.
   await writeListedIdentity(from, to);
@@ -171,9 +180,9 @@ async function manifestsIn(directory: string): Promise<readonly string[]> {
   return ((await readdir(directory).catch(unlessMissing)) ?? []).filter((name) => MANIFEST_NAME.test(name));
 }
 
-/** As of one moment, whatever the node writes meanwhile. */
-async function copyMarkets(from: string, to: string): Promise<void> {
-  const [file, copy] = [join(from, MARKETS_FILE), join(to, MARKETS_FILE)];
+/** Copies a consistent state, whatever the node writes meanwhile. */
+async function copyDatabase(from: string, to: string, name: string): Promise<void> {
+  const [file, copy] = [join(from, name), join(to, name)];
   if ((await stat(file).catch(unlessMissing)) === undefined) return;
   let database: DatabaseSync | undefined;
   try {
@@ -183,7 +192,7 @@ async function copyMarkets(from: string, to: string): Promise<void> {
   } catch (cause) {
     const message =
       `${file} could not be copied (${cause instanceof Error ? cause.message : String(cause)}). It is the operator's move: see that ${to} has room. ` +
-      "If the file is damaged, stop the node and remove it: the history of the markets then begins anew.";
+      "If the file is damaged, stop the node and remove it: the history in it then begins anew.";
     throw new StoreError({ code: "writeFailed", message, cause });
   } finally {
     database?.close();

@@ -1,59 +1,61 @@
-/** `GET /v1/members`: who has seats, who is to get one, and who asks for one (E13). `GET /v1/boundaries`: the proofs by which clients follow the sets (E25). */
+/** The members in a node. `GET /v1/members` lists the validator set, the next one and the candidates (E13). `GET /v1/boundaries` has the proofs by which
+ *  light clients follow the set (E25). */
 
-import type { Hono } from "hono";
-import * as z from "zod";
 import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
-import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
-import { isOwnValidator, type OwnKeys } from "../../engine/replica/epochs/epochs.ts";
-import type { NodeCore } from "../../node/rpc/core.ts";
+import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
+import type { NodeModule } from "../../node/modules/interface.ts";
+import type { ServiceContext } from "../../node/modules/service.ts";
+import type { EpochsCore, NodeCore } from "../../node/rpc/core.ts";
 import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
-import { readParameters, wholeNumber } from "../../node/rpc/http/parameters.ts";
-import { BOUNDARIES_MAX, type BoundaryProof, boundaryCodec } from "../../types/blocks/boundary.ts";
-import { toHex } from "../../types/bytes.ts";
-import { Epoch } from "../../types/ids.ts";
-import type { SlashRecord } from "../../types/members/member_table.ts";
-import type { Member, Standing } from "../../types/members/members.ts";
+import { serve } from "../../node/rpc/http/serve.ts";
+import { BOUNDARIES_MAX, boundaryCodec } from "../../types/blocks/boundary.ts";
+import { Epoch, Height } from "../../types/ids.ts";
+import type { Member } from "../../types/members/members.ts";
+import { boundariesRoute, membersRoute } from "../../types/members/routes.ts";
+import type { ResponseOf } from "../../types/rpc/route.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
-
-export interface MembersCore {
-  readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
-  /** After the last executed block. */
-  readonly members: readonly Member[];
-  readonly convictions: readonly SlashRecord[];
-  /** Undefined: this node follows the chain and never signs. */
-  readonly own: Omit<OwnKeys, "sign"> | undefined;
-  boundary(epoch: Epoch): BoundaryProof | undefined;
-}
+import { type MembersSwitch, markOfSwitch } from "./state/members_switch.ts";
 
 type Progress = Pick<NodeCore["replica"], "executedHeight" | "isCatchingUp">;
 
-const FROM = "from must be an epoch";
-export const boundariesParameters = {
-  query: z.object({ from: wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER, error: FROM }).default(0) }),
-};
-
 const ONE_SET = notFound("this chain has one validator set for good", "GET /v1/genesis tells its validators");
 
-export function addMemberRoutes(app: Hono, core: NodeCore): void {
-  app.get("/v1/members", (context) => {
-    return core.members === undefined ? failureResponse(ONE_SET) : context.json(membersJson(core.members, core.replica));
-  });
-  app.get("/v1/boundaries", (context) => {
-    const { members } = core;
-    if (members === undefined) return failureResponse(ONE_SET);
-    const asked = readParameters(context, boundariesParameters, "for example ?from=0");
-    if (asked instanceof Response) return asked;
-    const proofs: string[] = [];
-    for (let epoch = Epoch.of(asked.from); proofs.length < BOUNDARIES_MAX; epoch = Epoch.next(epoch)) {
-      const proof = members.boundary(epoch);
-      if (proof === undefined) break;
-      proofs.push(toHex(boundaryCodec.encode(proof)));
-    }
-    return context.json({ epoch: members.machine.state.set.epoch, boundaries: proofs });
-  });
+export const node: NodeModule = {
+  start: logConfiguration,
+  routes: ({ core }) => [
+    serve(membersRoute, () => (core.epochs === undefined ? failureResponse(ONE_SET) : membersOf(core.epochs, core.replica))),
+    serve(boundariesRoute, ({ from }) => (core.epochs === undefined ? failureResponse(ONE_SET) : boundariesOf(core.epochs, from))),
+  ],
+};
+
+/** E38, E41: logs what operators must compare between their nodes. The routes need no service, since the engine keeps the epochs. */
+function logConfiguration({ genesis, log, ...context }: ServiceContext): undefined {
+  const configured = context.configured as MembersSwitch | undefined;
+  if (configured !== undefined) {
+    const mark = markOfSwitch(genesis, configured).toString(16);
+    log.info({ fromHeight: configured.fromHeight, mark }, "this chain gets members; all nodes must say the same");
+  }
+  const parameters = configured?.parameters ?? genesis.members;
+  if (parameters === undefined) return;
+  const fromHeight = parameters.epochRules2FromHeight;
+  if (fromHeight !== undefined) log.info({ fromHeight }, "this chain follows epoch rules 2; all nodes must name the same height");
+  else log.warn('this chain follows epoch rules 1; see "Epoch rules" in docs/operate/members.md for why and how to switch');
 }
 
-export function membersJson({ machine: { state, next, validators }, members, convictions, own }: MembersCore, replica: Progress) {
+function boundariesOf(epochs: EpochsCore, from: number): ResponseOf<typeof boundariesRoute> {
+  const boundaries: Uint8Array[] = [];
+  for (let epoch = Epoch.of(from); boundaries.length < BOUNDARIES_MAX; epoch = Epoch.next(epoch)) {
+    const proof = epochs.boundary(epoch);
+    if (proof === undefined) break;
+    boundaries.push(boundaryCodec.encode(proof));
+  }
+  return { epoch: epochs.machine.state.set.epoch, boundaries };
+}
+
+export function membersOf(
+  { machine: { state, next, validators }, members, convictions, own }: EpochsCore,
+  replica: Progress,
+): ResponseOf<typeof membersRoute> {
   const seats = state.set.validators.map(validatorJson);
   const seat = state.set.validators.findIndex((validator) => isOwnValidator(own, validator));
   const isNeeded = seat >= 0 || next?.set.validators.some((validator) => isOwnValidator(own, validator)) === true;
@@ -66,15 +68,14 @@ export function membersJson({ machine: { state, next, validators }, members, con
     startTimeMs: state.startMs,
     seats,
     next: next === undefined ? null : { seats: next.set.validators.map(validatorJson), readyHeight: state.cut?.readyHeight ?? null },
-    members: members.map(({ id, owner, address, keys, store, requestedMs, leavingMs, isSeated, admitting, expelling, ...standing }) => ({
-      ...{ member: id, owner, address, key: keys.ed25519PublicKey, store, isSeated, requestedMs },
-      leavingMs: leavingMs === 0 ? null : leavingMs,
-      admitting: admitting.map(({ member }) => member),
-      expelling: expelling.map(({ member }) => member),
-      ...standingJson(standing),
-    })),
+    members: members.map(memberJson),
     convictions: convictions.map(({ member, ed25519PublicKey: key, epoch, view, height, fine }) => ({
-      ...{ member, key, epoch, view, height, fine: fine.toString() },
+      member,
+      key,
+      epoch,
+      view,
+      height: Height.of(height),
+      fine,
     })),
     own: own === undefined ? null : { key: own.ed25519PublicKey, store: own.store, seat: seat < 0 ? null : seat, mayStop },
   };
@@ -85,10 +86,25 @@ function validatorJson(validator: Validator) {
   return { member, key: validator.ed25519PublicKey, store, weight: validator.weight };
 }
 
-function standingJson({ bond, unbonding, payableMs, convictedMs, lostTurns, absentMs }: Standing) {
+function memberJson(member: Member) {
   const when = (timeMs: number): number | null => (timeMs === 0 ? null : timeMs);
+  const { id, owner, address, keys, store, isSeated, requestedMs, bond, unbonding, lostTurns } = member;
   return {
-    ...{ bond: bond.toString(), unbonding: unbonding.toString(), payableMs: when(payableMs) },
-    ...{ convictedMs: when(convictedMs), lostTurns, absentMs: when(absentMs) },
+    member: id,
+    owner,
+    address,
+    key: keys.ed25519PublicKey,
+    store,
+    isSeated,
+    requestedMs,
+    leavingMs: when(member.leavingMs),
+    admitting: member.admitting.map((vote) => vote.member),
+    expelling: member.expelling.map((vote) => vote.member),
+    bond,
+    unbonding,
+    payableMs: when(member.payableMs),
+    convictedMs: when(member.convictedMs),
+    lostTurns,
+    absentMs: when(member.absentMs),
   };
 }

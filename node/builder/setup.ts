@@ -35,7 +35,7 @@ export function createBuilderParts(options: {
   readonly machine: {
     readonly identity: NodeIdentity;
     readonly domain: SigningDomain;
-    readonly application: Pick<NodeApplication, "application" | "account">;
+    readonly application: Pick<NodeApplication, "application" | "ledger">;
     readonly replica: Replica;
   };
   readonly config: BuilderConfig | undefined;
@@ -73,10 +73,7 @@ export function createBuilderParts(options: {
   });
   const ingress = startIngress({ replica, application, workers, builder, onTaken: agent.onArrival });
   const { builderBondMin: bondMin, feeAsset: asset } = identity.genesis.parameters;
-  const isOpen = (owner: AccountId): boolean => {
-    const answer = machine.application.account({ account: owner, asset });
-    return answer.ok && answer.account.record !== null;
-  };
+  const isOpen = (owner: AccountId): boolean => machine.application.ledger?.readAccount({ account: owner, asset }).record !== undefined;
   const core: BuilderCore = {
     account,
     get registered() {

@@ -6,12 +6,13 @@ import { isIPv4, isIPv6 } from "node:net";
 import * as z from "zod";
 import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
-import type { MarketsSwitch } from "../../modules/markets/state/index.ts";
-import type { MembersSwitch } from "../../modules/members/state/members_switch.ts";
+import type { Activation } from "../../ledger/modules/legacy.ts";
 import type { BoundariesHash } from "../../types/blocks/boundary.ts";
 import type { BuilderEndpoint } from "../../types/blocks/builder.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
+import type { MarketParameters } from "../../types/markets/markets.ts";
+import type { MembersParameters } from "../../types/members/members.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "../operator/returned_lanes.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
@@ -52,9 +53,9 @@ export interface NodeConfig {
   /** E33: how much of the chain's history is kept, in GB (10^9 bytes) on disk; "all": an archive. */
   readonly history: "all" | number;
   /** X8: when this chain, which began without markets, gets them, and which; the same for all nodes of the chain. */
-  readonly markets: MarketsSwitch | undefined;
+  readonly markets: Activation<MarketParameters> | undefined;
   /** E38: from when on the validators of this chain, which began without members, can change, and how; the same for all nodes of the chain. */
-  readonly members: MembersSwitch | undefined;
+  readonly members: Activation<MembersParameters> | undefined;
   /** E25: a final block of the chain, from somebody whom the operator trusts: what is loaded from peers has to be on its chain. "genesis": all that its
    *  validators and their successors have signed is believed, however long ago they changed. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
@@ -230,7 +231,7 @@ export const configSchema = strict({
     .default("all"),
   markets: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...marketsSchema.shape }).optional(),
   members: strict({ fromHeight: integer(1, Number.MAX_SAFE_INTEGER), ...membersSchema.shape })
-    .transform(({ fromHeight, ...parameters }): MembersSwitch => ({ fromHeight, parameters }))
+    .transform(({ fromHeight, ...parameters }): Activation<MembersParameters> => ({ fromHeight, parameters }))
     .optional(),
   checkpoint: z.union([z.literal("genesis"), checkpoint], { error: 'must be what `sealstone checkpoint` prints, or "genesis"' }).optional(),
   observer: z.boolean({ error: "must be true or false" }).default(false),
@@ -271,6 +272,9 @@ export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig>
   };
 }
 
-function switchOf({ fromHeight, ...markets }: z.output<typeof marketsSchema> & { readonly fromHeight: number }): MarketsSwitch {
+function switchOf({
+  fromHeight,
+  ...markets
+}: z.output<typeof marketsSchema> & { readonly fromHeight: number }): Activation<MarketParameters> {
   return { fromHeight, parameters: marketsFromJson(markets) };
 }

@@ -14,11 +14,11 @@ import { loadBlsSuite } from "../machine/bls_suite.ts";
 import { type NodeSealing, requireSealable, sealingSecretKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import type { Logger } from "../operator/logger.ts";
-import { withMembers } from "./chain_members.ts";
 import type { NodeConfig } from "./config.ts";
 import { readGenesis } from "./genesis_file.ts";
 import { readKeyFile } from "./key_store.ts";
 import type { Passphrase } from "./passphrase.ts";
+import { withMembers } from "./switches.ts";
 
 export interface NodeIdentity {
   readonly genesis: Genesis;

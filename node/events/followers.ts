@@ -1,21 +1,20 @@
-/** Brings events to all who follow, each from its own height on and at its own pace, so that nothing is queued for anybody and nobody misses a height.
- *  Followers are served one after the other, a few milliseconds at a time with rests between: the more there are, the more blocks each of them gets at
- *  once, and consensus does not wait for them. */
+/** Sends events to followers. Each has its own next height and its own pace, so nothing is queued and no height is skipped. Followers are served in
+ *  turn, a few milliseconds at a time with pauses between, so consensus never waits for them. With more followers, each write carries more blocks. */
 
 import { nextTick } from "node:process";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
-import type { ChainEvent, EventSource, Wish } from "./source.ts";
+import type { ChainEvent, EventFilter, EventSource } from "./source.ts";
 
-/** How events travel: each connection of one kind gets the same bytes for the same events. */
+/** The encoding of one kind of connection. Equal events give equal bytes, so followers can share a write. */
 export interface Format {
   readonly name: string;
-  /** `upTo`: the last height of which they are all, told where no block says it. */
+  /** `upTo` is the last complete height. It is given when no block event says so. */
   encode(events: readonly ChainEvent[], upTo: Height | undefined): Uint8Array;
 }
 
 export interface Connection {
-  /** Has it taken all that it got? */
+  /** Whether it has consumed all earlier writes. */
   readonly isReady: boolean;
   write(bytes: Uint8Array): void;
   /** Nothing happened for a while. `upTo` as in `Format`. */
@@ -26,7 +25,7 @@ export interface Connection {
 
 export interface Follower {
   readonly from: Height;
-  readonly wish: Wish;
+  readonly filter: EventFilter;
   readonly format: Format;
   readonly connection: Connection;
 }
@@ -50,14 +49,14 @@ const STEP_WRITES_MAX = 32;
 const REST_FACTOR = 6;
 /** A step that the system interrupted does not keep everybody waiting. */
 const REST_MS_MAX = 100;
-/** When nothing is new, everybody is looked after so often. */
+/** Without new blocks, all followers are checked at this interval. */
 const IDLE_ROUND_MS = 1_000;
 /** Of one write, unless a single height has more. */
 const CHARACTERS_MAX = 64 * 1024;
 const HEIGHTS_MAX = 64;
 /** Proxies end a connection on which nothing happens. */
 const SILENCE_MS_MAX = 15_000;
-/** Whoever takes nothing for so long is gone, or too slow. */
+/** A follower that consumes nothing for this long is disconnected. */
 const SLOW_MS_MAX = 30_000;
 /** Writes that others may need as well. */
 const WRITES_KEPT = 32;
@@ -77,16 +76,16 @@ export function createFollowers(options: {
   readonly heights: () => { readonly executedHeight: Height; readonly oldestHeight: Height };
 }): Followers {
   const { source, heights } = options;
-  const places = new Set<Subscription>();
+  const subscriptions = new Set<Subscription>();
   const writes = createBoundedMap<string, Write>(WRITES_KEPT);
   /** Those that this round has still to serve. */
   let round: Iterator<Subscription> | undefined;
   let lastRound = { height: -1, startMs: 0 };
   let isScheduled = false;
 
-  function writeFor({ next, wish, format }: Subscription, executedHeight: Height): Write {
-    const isShared = wish.account === undefined && wish.market === undefined && wish.after?.height !== next;
-    const key = isShared ? `${format.name} ${next} ${executedHeight} ${wish.types}` : undefined;
+  function writeFor({ next, filter, format }: Subscription, executedHeight: Height): Write {
+    const isShared = filter.account === undefined && filter.filters.length === 0 && filter.after?.height !== next;
+    const key = isShared ? `${format.name} ${next} ${executedHeight} ${filter.types}` : undefined;
     const known = key === undefined ? undefined : writes.get(key);
     if (known !== undefined) return known;
     const events: ChainEvent[] = [];
@@ -99,49 +98,49 @@ export function createFollowers(options: {
       characters < CHARACTERS_MAX &&
       performance.now() - startMs < STEP_MS
     ) {
-      const found = source.eventsAt(height, wish);
+      const found = source.eventsAt(height, filter);
       if (found === undefined) break;
       for (const event of found) characters += event.json.length;
       events.push(...found);
       height = Height.next(height);
     }
-    const upTo = wish.types.includes("block") ? undefined : Height.previous(height);
+    const upTo = filter.types.includes("block") ? undefined : Height.previous(height);
     const write = { bytes: events.length === 0 ? undefined : format.encode(events, upTo), next: height };
     if (key !== undefined) writes.set(key, write);
     return write;
   }
 
   /** True: something was written. */
-  function serve(place: Subscription, nowMs: number): boolean {
-    const { connection } = place;
+  function serve(subscription: Subscription, nowMs: number): boolean {
+    const { connection } = subscription;
     const { executedHeight, oldestHeight } = heights();
-    const silentMs = nowMs - place.writtenMs;
+    const silentMs = nowMs - subscription.writtenMs;
     if (!connection.isReady) {
-      if (silentMs > SLOW_MS_MAX) leave(place, "ended");
+      if (silentMs > SLOW_MS_MAX) leave(subscription, "ended");
       return false;
     }
-    if (place.next < oldestHeight) {
-      leave(place, "ended");
+    if (subscription.next < oldestHeight) {
+      leave(subscription, "ended");
       return false;
     }
-    const { bytes, next } = writeFor(place, executedHeight);
-    place.next = next;
+    const { bytes, next } = writeFor(subscription, executedHeight);
+    subscription.next = next;
     if (bytes !== undefined) connection.write(bytes);
     else if (silentMs >= SILENCE_MS_MAX) connection.keepAlive(Height.previous(next));
     else return false;
-    place.writtenMs = nowMs;
+    subscription.writtenMs = nowMs;
     return true;
   }
 
-  function leave(place: Subscription, how: "left" | "ended"): void {
-    if (places.delete(place) && how === "ended") place.connection.end();
+  function leave(subscription: Subscription, how: "left" | "ended"): void {
+    if (subscriptions.delete(subscription) && how === "ended") subscription.connection.end();
   }
 
   function beginRound(startMs: number): void {
     const height = heights().executedHeight;
     if (height === lastRound.height && startMs - lastRound.startMs < IDLE_ROUND_MS) return;
     lastRound = { height, startMs };
-    round = [...places].values();
+    round = [...subscriptions].values();
   }
 
   function step(): void {
@@ -155,7 +154,7 @@ export function createFollowers(options: {
         round = undefined;
         break;
       }
-      if (places.has(next.value) && serve(next.value, nowMs)) written += 1;
+      if (subscriptions.has(next.value) && serve(next.value, nowMs)) written += 1;
       nowMs = performance.now();
       if (nowMs - startMs >= STEP_MS || written >= STEP_WRITES_MAX) break;
     }
@@ -168,26 +167,26 @@ export function createFollowers(options: {
   }
 
   function schedule(afterMs: number): void {
-    if (places.size === 0 || isScheduled) return;
+    if (subscriptions.size === 0 || isScheduled) return;
     isScheduled = true;
     setTimeout(step, afterMs);
   }
 
   return {
     get count() {
-      return places.size;
+      return subscriptions.size;
     },
     add(follower) {
-      const place: Subscription = { ...follower, next: follower.from, writtenMs: performance.now() };
-      places.add(place);
+      const subscription: Subscription = { ...follower, next: follower.from, writtenMs: performance.now() };
+      subscriptions.add(subscription);
       const wake = (): void => {
-        if (place.next > heights().executedHeight) return;
+        if (subscription.next > heights().executedHeight) return;
         lastRound = { ...lastRound, height: -1 };
         schedule(0);
       };
       wake();
       schedule(LOOK_INTERVAL_MS);
-      return { wake, leave: () => leave(place, "left") };
+      return { wake, leave: () => leave(subscription, "left") };
     },
   };
 }

@@ -1,65 +1,62 @@
-/** What happens on the chain, as events: of each executed height its receipts, what happened in the markets, its commit certificate, then the block. Made
- *  once from the store, for all who follow, however they are connected. */
+/** Turns each executed height into events: its receipts, the events of modules, its commit certificate, then the block. They are made once from
+ *  the store and shared by all followers. */
 
-import { eventJson, ownersOf, type StreamedEvent } from "../../modules/markets/node/event_json.ts";
-import type { EventPosition } from "../../modules/markets/node/market_history.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
+import type { EventPosition } from "../../types/rpc/values.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
+import type { HostedModule, TopicEvent } from "../modules/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 
-export const MARKET_EVENTS = ["fill", "rested", "gone", "market"] as const;
-export const EVENT_TYPES = ["block", "receipt", "finality", ...MARKET_EVENTS] as const;
-export type EventType = (typeof EVENT_TYPES)[number];
+export const CHAIN_EVENT_TYPES: readonly string[] = ["block", "receipt", "finality"];
 
 export interface ChainEvent {
-  readonly type: EventType;
+  readonly type: string;
   readonly height: Height;
-  /** An object. */
+  /** The text of a JSON object. */
   readonly json: string;
-  /** Whoever names it goes on behind this event. */
+  /** Reconnecting with this id resumes after the event. */
   readonly id?: string;
 }
 
-export interface Wish {
-  readonly types: readonly EventType[];
-  /** Only receipts of what it sent or what names it, and what happened to its orders; undefined: all. */
+export interface EventFilter {
+  readonly types: readonly string[];
+  /** Keeps the receipts of transactions that the account sent or that name it, and the events of modules that concern it. Undefined: keeps all. */
   readonly account: AccountId | undefined;
-  /** Of the markets only what happened in this one; undefined: in all. */
-  readonly market: number | undefined;
-  /** Of its height only what stands behind this event of the markets. */
+  /** Keeps the events of modules whose fields have these values. */
+  readonly filters: readonly (readonly [field: string, value: unknown])[];
+  /** Of its height, keeps only what follows this event of a module. */
   readonly after: EventPosition | undefined;
 }
 
 export interface EventSource {
   /** Undefined: not executed here yet, or no longer held. */
-  eventsAt(height: Height, wish: Wish): readonly ChainEvent[] | undefined;
+  eventsAt(height: Height, filter: EventFilter): readonly ChainEvent[] | undefined;
 }
 
 interface HeightEvents {
   readonly receipts: readonly ChainEvent[];
   readonly finality: ChainEvent;
   readonly block: ChainEvent;
-  /** Receipts by whom they concern; made when somebody asks. */
+  /** Receipts by the accounts that they concern. Made on first use. */
   readonly byAccount: () => ReadonlyMap<AccountId, readonly ChainEvent[]>;
-  /** Made when somebody asks. */
-  readonly ofMarkets: (type: (typeof MARKET_EVENTS)[number]) => readonly MarketChainEvent[];
+  /** Made on first use. */
+  readonly ofModule: (type: string) => readonly ModuleEvent[];
 }
 
-interface MarketChainEvent extends ChainEvent {
-  readonly told: StreamedEvent;
-}
+type ModuleEvent = ChainEvent & TopicEvent;
 
 /** Heights whose events are kept, for all who follow the newest blocks. */
 const HEIGHTS_MAX = 64;
 const NONE: readonly ChainEvent[] = [];
 
-export function createEventSource(core: NodeCore): EventSource {
+export function createEventSource(core: NodeCore, modules: readonly HostedModule[]): EventSource {
+  const moduleTypes = modules.flatMap(({ node }) => node.topics?.types ?? []);
   const heights = createBoundedMap<Height, HeightEvents>(HEIGHTS_MAX);
 
   function made(height: Height): HeightEvents | undefined {
@@ -67,25 +64,25 @@ export function createEventSource(core: NodeCore): EventSource {
     if (known !== undefined) return known;
     const stored = height > core.replica.executedHeight ? undefined : core.blockAt(height);
     if (stored?.operation === undefined) return undefined;
-    const events = eventsOf(core, { ...stored, operation: stored.operation });
+    const events = eventsOf(core, modules, { ...stored, operation: stored.operation });
     heights.set(height, events);
     return events;
   }
 
   return {
-    eventsAt(height, wish) {
+    eventsAt(height, filter) {
       const events = made(height);
       if (events === undefined) return undefined;
-      const { types, account } = wish;
-      const isAfter = wish.after?.height === height;
+      const { types, account } = filter;
+      const isAfter = filter.after?.height === height;
       const receipts =
         isAfter || !types.includes("receipt") ? NONE : account === undefined ? events.receipts : (events.byAccount().get(account) ?? NONE);
-      const ofMarkets = MARKET_EVENTS.filter((type) => types.includes(type)).flatMap((type) =>
-        events.ofMarkets(type).filter((event) => isWanted(event, wish)),
-      );
+      const ofModules = moduleTypes
+        .filter((type) => types.includes(type))
+        .flatMap((type) => events.ofModule(type).filter((event) => isWanted(event, filter)));
       return [
         ...receipts,
-        ...ofMarkets.sort((left, right) => left.told.index - right.told.index),
+        ...ofModules.sort((left, right) => left.index - right.index),
         ...(types.includes("finality") ? [events.finality] : NONE),
         ...(types.includes("block") ? [events.block] : NONE),
       ];
@@ -93,19 +90,18 @@ export function createEventSource(core: NodeCore): EventSource {
   };
 }
 
-function isWanted({ height, told }: MarketChainEvent, { account, market, after }: Wish): boolean {
-  if (market !== undefined && told.event.market !== market) return false;
-  if (after?.height === height && told.index <= after.index) return false;
-  return account === undefined || ownersOf(told).includes(account);
+function isWanted({ height, index, fields, accounts }: ModuleEvent, { account, filters, after }: EventFilter): boolean {
+  if (after?.height === height && index <= after.index) return false;
+  return filters.every(([field, value]) => fields[field] === value) && (account === undefined || accounts.includes(account));
 }
 
 type ExecutedBlock = StoredBlock & { readonly operation: NonNullable<StoredBlock["operation"]> };
 
-function eventsOf(core: NodeCore, stored: ExecutedBlock): HeightEvents {
+function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: ExecutedBlock): HeightEvents {
   const { block, operation, blockHash, finality } = stored;
   const { height } = block.header;
   const contents = core.contents?.(stored);
-  const event = (type: EventType, value: object): ChainEvent => ({ type, height, json: JSON.stringify(value) });
+  const event = (type: string, value: object): ChainEvent => ({ type, height, json: JSON.stringify(value) });
   const receiptEvent = (receipt: TransactionReceipt, index: number): ChainEvent => {
     const sender = contents?.(index)?.sender ?? null;
     return event("receipt", { height, blockHash, index, sender, ...receipt, codeName: core.describeCode(receipt.code) });
@@ -113,18 +109,19 @@ function eventsOf(core: NodeCore, stored: ExecutedBlock): HeightEvents {
   const receipts = [...operation.receipts, ...operation.bundleReceipts].map(receiptEvent);
   const proof = { header: toHex(blockHeaderCodec.encode(block.header)), certificate: toHex(certificateCodec.encode(finality.certificate)) };
   let byAccount: Map<AccountId, ChainEvent[]> | undefined;
-  const ofMarkets = new Map<EventType, readonly MarketChainEvent[]>();
-  const marketEvent = (told: StreamedEvent): MarketChainEvent => ({
-    ...event(told.event.type, eventJson(told)),
-    ...{ id: `${height}.${told.index}`, told },
-  });
+  const ofModules = new Map<string, readonly ModuleEvent[]>();
+  const moduleEvents = (type: string): readonly ModuleEvent[] => {
+    const owner = modules.find(({ node }) => node.topics?.types.includes(type));
+    const found = owner?.node.topics?.eventsAt(owner.service, height, type) ?? [];
+    return found.map((each) => ({ ...each, ...event(type, each.fields), id: `${height}.${each.index}` }));
+  };
   return {
     receipts,
     finality: event("finality", { height, blockHash, ...proof }),
     block: event("block", summaryJson(stored, core)),
-    ofMarkets(type) {
-      const made = ofMarkets.get(type) ?? (core.markets?.history?.eventsAt(height, type) ?? []).map(marketEvent);
-      ofMarkets.set(type, made);
+    ofModule(type) {
+      const made = ofModules.get(type) ?? moduleEvents(type);
+      ofModules.set(type, made);
       return made;
     },
     byAccount() {

@@ -1,11 +1,11 @@
-/** Followers over server-sent events. The `id` of an event is a height, or one and the number of an event of the markets: who comes again with it goes on behind
- *  that. */
+/** Followers over server-sent events. An `id` is a height, or a height and the index of a module's event. Reconnecting with `Last-Event-ID` resumes
+ *  after it. */
 
 import type { Connection, Following, Format } from "./followers.ts";
 
 const encoder = new TextEncoder();
 
-/** Beside the events of markets only the last event of a height has an id: who comes again after half of a height gets all of it. */
+/** Apart from the events of modules, only the last event of a height has an id. A follower that reconnects within a height gets all of it again. */
 export const STREAM_FORMAT: Format = {
   name: "stream",
   encode(events, upTo) {

@@ -21,7 +21,7 @@ export function startPruner(options: {
   readonly historyGb: number;
   /** E21: for so long after its epoch evidence counts on this chain. Undefined: the chain has no members. */
   readonly evidenceMs: number | undefined;
-  /** What is kept beside the store and forgets the same heights: the histories of accounts and of markets. */
+  /** What is kept beside the store and forgets the same heights: the history of accounts, and the files of modules. */
   readonly beside: readonly ({ readonly bytes: number } | undefined)[];
   readonly log: Pick<Logger, "info" | "warn">;
 }): Pruner {

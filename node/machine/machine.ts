@@ -7,7 +7,6 @@ import type { Replica } from "../../engine/replica/interface.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
-import { type NodeMarkets, startMarkets } from "../../modules/markets/node/setup.ts";
 import type { createNetwork } from "../../p2p/network.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
@@ -15,23 +14,24 @@ import type { Store } from "../../storage/interface.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { withMembers } from "../config/chain_members.ts";
 import { requireCheckpoint } from "../config/checkpoint.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { type NodeIdentity, readIdentity } from "../config/identity.ts";
 import type { Passphrase } from "../config/passphrase.ts";
+import { withMembers } from "../config/switches.ts";
 import type { DriverOptions } from "../driver/driver.ts";
 import { createSigner, type Signer } from "../driver/signer.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
 import type { Logger } from "../operator/logger.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
 import type { Cleanup } from "../shutdown.ts";
-import { chainOf, createApplication, type NodeApplication } from "./application.ts";
+import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
 import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
@@ -72,8 +72,7 @@ export interface Machine {
   readonly signer: Signer | undefined;
   /** Undefined on a chain with one validator set for good. */
   readonly epochs: NodeEpochs | undefined;
-  /** Undefined where nothing is kept of markets. */
-  readonly markets: NodeMarkets | undefined;
+  readonly modules: ModuleHost;
   /** The driver tells it what views cost, and the machine proposes accordingly. */
   readonly pacing: ViewPacing;
   readonly meters: Meters;
@@ -83,7 +82,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
-  const application = await createApplication(chainOf(genesis, config, options.modules), log);
+  const chain = chainOf(genesis, config, options.modules);
+  const application = await createApplication(chain, log);
   const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
     directory: config.dataDirectory,
@@ -95,8 +95,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const markets = startMarkets({ config, chainId, application, store, log });
-  cleanups.push({ name: "markets", run: async () => markets?.stop() });
+  const modules = startModules(await loadNodeParts(options.modules), { chain, config, application, store, log });
+  cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
   const { blsSecretKey, ed25519Seed } = keys;
@@ -125,15 +125,30 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     resumesSigning: options.resumeSigning,
   });
   store.releaseRecovered();
+  modules.startDue();
   // Not before: what a start executes again would look like a burst.
   application.listen(meters.execution);
   const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
-    ...{ identity, domain, validators, application, store, replica, signer, epochs, markets, pacing, meters },
+    ...{ identity, domain, validators, application, store, replica, signer, epochs, modules, pacing, meters },
     keygen: sealing?.keygen,
   });
+}
+
+/** The modules listen from the first replayed block on. */
+function startModules(
+  parts: readonly NodePart[],
+  given: Pick<Machine, "application" | "store"> & { readonly chain: ApplicationChain; readonly config: NodeConfig; readonly log: Logger },
+): ModuleHost {
+  const { chain, config, application, store, log } = given;
+  const { ledger, certified } = application;
+  const { genesis, chainId, switches } = chain;
+  const shared = { genesis, chainId, certified, store, log, dataDirectory: config.dataDirectory, keepsHistory: config.rpc.history };
+  const modules = createModuleHost(parts, ledger && ((name) => ({ ...shared, ledger, configured: switches[name] })));
+  application.listen(modules);
+  return modules;
 }
 
 /** Brings application and key generation to the store's final head. */

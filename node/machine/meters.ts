@@ -2,8 +2,8 @@
 
 import type { Files, OpenFile } from "../../storage/files/files.ts";
 import type { ExecutionResult, TransactionReceipt } from "../../types/application.ts";
+import type { ExecutionListener } from "../modules/service.ts";
 import { createHistogram, type HistogramSnapshot } from "../rpc/readers/histogram.ts";
-import type { ExecutionListener } from "./application.ts";
 
 export interface MeterReadings {
   /** Of each write that a turn of the driver waits for, with its syncs. */

@@ -2,10 +2,12 @@
 
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { NodeModule } from "./interface.ts";
 
 export interface NodeModuleEntry {
   readonly api: ModuleApi;
   readonly state: () => Promise<{ readonly state: ModuleState }>;
+  readonly node?: () => Promise<{ readonly node: NodeModule }>;
 }
 
 /** The list as `createLedger` takes it. */

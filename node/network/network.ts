@@ -111,7 +111,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       peers: peers.filter(({ validator }) => validator !== self),
       // Today's validators may be others than those that the configuration was written for.
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
-      marketsPlan: application.marketsPlan,
+      inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       handlers: {
         ...arrivals,
         isBuilder: createBuilderCheck(application.application, genesis),

@@ -35,7 +35,7 @@ export function activityState(parts: {
       linkedKeys: linkedKeysOf(parts.machine, peers),
       genesis: identity.genesis,
       identity: { validator: identity.self },
-      members,
+      epochs: members,
     }),
     p50Ms,
     p99Ms,

@@ -10,7 +10,6 @@ import { toHex } from "../../types/bytes.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
 import { asksForHelp, helpOf, integerOf, printResult, readOptions, readOptionsAndWords, required } from "../command/options.ts";
-import { withMembers } from "../config/chain_members.ts";
 import { readConfig } from "../config/config.ts";
 import {
   genesisTemplateSchema,
@@ -26,6 +25,7 @@ import { readJsonFile } from "../config/json_file.ts";
 import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { stateFileOf, writeStateFile } from "../config/state_file.ts";
+import { withMembers } from "../config/switches.ts";
 import { chainOf, createApplication, requireStartable } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
@@ -161,7 +161,7 @@ async function check(configFile: string, passphraseFile: string | undefined, mod
   const genesis = await readGenesis(config.genesis, warn);
   const { suite: bls } = await loadBlsSuite();
   requirePossession(genesis.validators, bls);
-  await createApplication(chainOf(genesis, config, modules), { info: () => undefined, warn: () => undefined });
+  await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, keyFile, dataDirectory, listen, rpc } = config;
   const validator = observer ? null : (findValidatorIndex({ keys, genesis: withMembers(genesis, config.members), bls, keyFile }) ?? null);

@@ -1,21 +1,15 @@
 /** The RPC as one function from request to response: routes, the bound on requests under way, and the shape of every error. */
 
 import { Hono } from "hono";
-import { addMarketProofRoutes } from "../../modules/markets/node/proof_routes.ts";
-import { addMarketRoutes } from "../../modules/markets/node/routes.ts";
-import { addMemberRoutes } from "../../modules/members/node.ts";
-import * as markets from "../../types/markets/routes.ts";
-import * as members from "../../types/members/routes.ts";
-import { eventsRouteOf } from "../../types/rpc/events.ts";
-import { parameter, type Route } from "../../types/rpc/route.ts";
-import { EVENT_TYPES } from "../events/source.ts";
+import { type HostedModule, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
 import { viewRoutes } from "./diagnostics/why_height.ts";
 import { busy, failureResponse, notFound } from "./http/errors.ts";
 import { mountRoutes, type ServedRoute } from "./http/serve.ts";
+import { serveAccount } from "./routes/accounts.ts";
 import { builderRoutes } from "./routes/bundles.ts";
 import { chainRoutes } from "./routes/chain.ts";
-import { addEventRoute, FOLLOWERS_MAX } from "./routes/events.ts";
+import { FOLLOWERS_MAX, serveEvents } from "./routes/events.ts";
 import { healthRoutes } from "./routes/health.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { serveMetrics } from "./routes/metrics_route.ts";
@@ -25,17 +19,9 @@ import { statusRoutes } from "./routes/status.ts";
 import { detailsRoutes } from "./routes/transaction_details.ts";
 import { transactionRoutes } from "./routes/transactions.ts";
 
-/** Routes whose handlers do not go through `serve`. */
-const MOUNTED_BY_HAND: readonly Route[] = [
-  ...Object.values({ ...markets, ...members }).filter((each) => typeof each === "object" && "path" in each),
-  eventsRouteOf(EVENT_TYPES, {
-    after: parameter(markets.eventPositionParameter, { isOptional: true }),
-    market: parameter(markets.marketParameter, { isOptional: true }),
-  }),
-];
-
 export interface RpcAppOptions {
   readonly core: NodeCore;
+  readonly modules: readonly HostedModule[];
   /** Requests under way at once, waits for finality included. */
   readonly requestsMax: number;
   /** Z4: the server's connection limit, if the limit on open files lowers it. Event subscribers may use half of it. */
@@ -45,28 +31,28 @@ export interface RpcAppOptions {
 }
 
 export function createRpcApp(options: RpcAppOptions): Hono {
-  const { core, requestsMax, connectionsMax = Number.POSITIVE_INFINITY } = options;
+  const { core, modules, requestsMax, connectionsMax = Number.POSITIVE_INFINITY } = options;
   const app = new Hono();
   app.fetch = bounded(app.fetch, requestsMax);
   const routes: readonly ServedRoute[] = [
     ...transactionRoutes(core),
     ...detailsRoutes(core),
-    ...statusRoutes(core),
+    ...statusRoutes(core, modules),
     ...sealingRoutes(core),
     ...chainRoutes(core),
+    serveAccount(core, modules),
     ...historyRoutes(core),
     ...builderRoutes(core),
     ...healthRoutes(core),
     ...viewRoutes(core),
-    serveMetrics(core),
+    serveMetrics(core, modules),
+    serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
+    ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
-  const declarations = [...routes.map(({ route }) => route), ...MOUNTED_BY_HAND];
+  const declarations = routes.map(({ route }) => route);
   mountRoutes(app, [...routes, serveOpenApi(declarations, core.identity.version)]);
-  addMarketRoutes(app, core);
-  addMarketProofRoutes(app, core);
-  addMemberRoutes(app, core);
-  addEventRoute(app, core, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2)));
-  const served = core.builder === undefined ? PATHS : [...PATHS, ...BUILDER_PATHS];
+  const ofModules = modules.map(({ name }) => `/v1/${name}`).filter((path) => declarations.some((route) => route.path === path));
+  const served = [...FIRST_PATHS, ...ofModules, ...LAST_PATHS, ...(core.builder === undefined ? [] : BUILDER_PATHS)];
   app.notFound((context) => {
     const { method, path } = context.req;
     return failureResponse(notFound(`nothing answers ${method} ${path.slice(0, 80)}`, `see ${served.join(", ")}`));
@@ -93,20 +79,8 @@ function bounded(answer: Hono["fetch"], requestsMax: number): Hono["fetch"] {
   };
 }
 
-const NAMES = [
-  "status",
-  "transactions",
-  "blocks",
-  "certificates",
-  "accounts",
-  "markets",
-  "members",
-  "sealing",
-  "genesis",
-  "events",
-  "views",
-  "openapi.json",
-];
-const PATHS = NAMES.map((name) => `/v1/${name}`);
+/** The paths that the response to an unknown route suggests, before and after those of modules. */
+const FIRST_PATHS = ["/v1/status", "/v1/transactions", "/v1/blocks", "/v1/certificates", "/v1/accounts"];
+const LAST_PATHS = ["/v1/sealing", "/v1/genesis", "/v1/events", "/v1/views", "/v1/openapi.json"];
 /** Of a builder's node only. */
 const BUILDER_PATHS = ["/v1/bundles", "/v1/builder"];

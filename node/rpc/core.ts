@@ -2,18 +2,22 @@
 
 import type { BundleId, BundleStatus } from "../../engine/builder/bundle.ts";
 import type { BuilderStatus } from "../../engine/builder/interface.ts";
+import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
+import type { OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
-import type { MarketHistory } from "../../modules/markets/node/market_history.ts";
-import type { MembersCore } from "../../modules/members/node.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { Builder } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
-import type { MarketsPlan } from "../../types/markets/markets_plan.ts";
+import type { AccountId, BlockHash, ChainId, Epoch, Height, TransactionHash } from "../../types/ids.ts";
+import type { SlashRecord } from "../../types/members/member_table.ts";
+import type { Member } from "../../types/members/members.ts";
+import type { accountRoute } from "../../types/rpc/chain.ts";
+import type { ResponseOf } from "../../types/rpc/route.ts";
 import type { LastBid } from "../builder/agent.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderStanding } from "../builder/standing.ts";
@@ -21,7 +25,6 @@ import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
-import type { CertifiedMarkets } from "../machine/application.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
@@ -86,10 +89,19 @@ export interface StoredBlock {
   readonly operation: OperationEntry | undefined;
 }
 
-/** An account's record or the proof of its absence, already in JSON form, as the application answers. */
-export type AccountAnswer =
-  | { readonly ok: true; readonly account: Readonly<Record<string, unknown>> }
-  | { readonly ok: false; readonly reason: "notSupported" };
+/** Without the fields that modules add. */
+export type AccountResponse = Omit<ResponseOf<typeof accountRoute>, "builder">;
+
+/** The state of a validator set that can change. */
+export interface EpochsCore {
+  readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
+  /** The candidates after the last executed block. */
+  readonly members: readonly Member[];
+  readonly convictions: readonly SlashRecord[];
+  /** Undefined: this node follows the chain and never signs. */
+  readonly own: Omit<OwnKeys, "sign"> | undefined;
+  boundary(epoch: Epoch): BoundaryProof | undefined;
+}
 
 export interface NodeCore {
   readonly chainId: ChainId;
@@ -111,12 +123,10 @@ export interface NodeCore {
   /** The views that led to a height, as far as this node saw them and remembers. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
-  account(query: { readonly account: string; readonly asset: number }): AccountAnswer;
-  /** Undefined on a chain without markets. */
-  readonly markets: MarketsCore | undefined;
-  readonly marketsPlan: MarketsPlan | undefined;
+  /** Undefined where the application has no accounts. */
+  account(query: { readonly account: AccountId; readonly asset: number }): AccountResponse | undefined;
   /** Undefined on a chain with one validator set for good. */
-  readonly members?: MembersCore | undefined;
+  readonly epochs?: EpochsCore | undefined;
   /** What transactions said. Undefined where the application has no accounts. */
   readonly contents: ReadContents | undefined;
   /** Undefined where this node keeps none. */
@@ -156,11 +166,6 @@ export interface UsageCore {
   snapshotHeights(): readonly Height[];
   /** Undefined where the application is no ledger. */
   readonly tableSizes: (() => readonly TableSize[]) | undefined;
-}
-
-/** After the last executed block; and what this node remembers, if it does. */
-export interface MarketsCore extends CertifiedMarkets {
-  readonly history: MarketHistory | undefined;
 }
 
 export interface NodeIdentity {

@@ -2,8 +2,6 @@
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
-import type { NodeMarkets } from "../../modules/markets/node/setup.ts";
-import type { MembersCore } from "../../modules/members/node.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -21,7 +19,8 @@ import type { NodeEpochs } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, unreachableValidators } from "../network/validator_links.ts";
-import type { BuilderCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
+import type { BuilderCore, EpochsCore, NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
+import { accountResponseOf } from "./readers/account_response.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
 import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
 import { createLanePositions } from "./readers/lane_positions.ts";
@@ -41,7 +40,8 @@ interface NodeParts {
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
   readonly views: ViewLog;
-  readonly markets: NodeMarkets | undefined;
+  /** Of the files of modules. */
+  readonly fileKinds: readonly string[];
   readonly epochs: NodeEpochs | undefined;
   readonly summaries: RecentSummaries;
   readonly meters: MeterReadings;
@@ -55,6 +55,7 @@ interface NodeParts {
 
 export function createNodeCore(parts: NodeParts): NodeCore {
   const lanes = createLanePositions(parts.store);
+  const { ledger, certified } = parts.application;
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
 
   function transaction(hash: TransactionHash): TransactionStatus {
@@ -80,19 +81,18 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get closed() {
       return parts.admissionControl.refusal;
     },
-    ...{ transaction, sealedTimesOf: sealed.timesOf, marketsPlan: application.marketsPlan },
+    transaction,
+    sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
     ...{ views: parts.views, viewsOf: (height) => parts.views.viewsOf(height), joining: parts.joining },
     blockAt: (height) => blockAt(store, height),
     recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),
-    account: (query) => application.account({ ...query, waitingNonces: replica.waitingNoncesOf(query.account) }),
-    get markets() {
-      return application.markets && { ...application.markets, history: parts.markets?.history };
-    },
-    get members() {
-      return parts.epochs && membersCoreOf(parts.epochs, parts);
+    account: (query) =>
+      ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) }),
+    get epochs() {
+      return parts.epochs && epochsCoreOf(parts.epochs, parts);
     },
     ...{ contents: parts.contents, history: parts.history, builder: parts.builder },
     describeCode: (code) => application.application.describeCode(code),
@@ -130,16 +130,16 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   };
 }
 
-function usageOf({ meters, dataDirectory, store, application }: NodeParts): UsageCore {
-  const look = () => readDiskUsage(dataDirectory);
+function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {
+  const look = () => readDiskUsage(dataDirectory, fileKinds);
   const disk = watchDiskUsage(look, () => performance.now());
-  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: application.tableSizes };
+  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: application.ledger?.tableSizes };
 }
 
-const membersCoreOf = (
+const epochsCoreOf = (
   { machine, own }: NodeEpochs,
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
-): MembersCore => ({
+): EpochsCore => ({
   ...{ machine, own, members: application.application.query("candidates").all },
   convictions: application.application.query("candidates").convictions,
   boundary: (epoch) => store.boundary(epoch),

@@ -1,25 +1,23 @@
-/** What every node asks the validators for people to read: the time (`/sealstone/clock/1`), and from when on they have which markets (`/sealstone/markets/1`,
- *  X8). Whoever opens a stream gets one short answer. Nothing is decided by it (R14 trusts nobody's clock but our own), so an answer costs no score, and a
- *  peer of a release without the protocol is asked once. */
+/** Questions that every node asks the validators, for its operator to read: the time (`/sealstone/clock/1`), and the inquiries that it is given.
+ *  Opening a stream gets one short response. Nothing is decided by it (R14 trusts only the node's own clock), so a response never costs score, and a
+ *  peer that lacks a protocol is asked only once. */
 
 import type { Connection, Stream } from "@libp2p/interface";
-import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type MarketsPlan } from "../../types/markets/markets_plan.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import type { PeerInfo } from "../interface.ts";
+import type { Inquiry, PeerInfo } from "../interface.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { createDeadline, createMessageReader, endStream, writeMessage } from "./stream_io.ts";
 
-const CLOCK_PROTOCOL = "/sealstone/clock/1";
-const MARKETS_PROTOCOL = "/sealstone/markets/1";
-export const INQUIRY_PROTOCOLS = [CLOCK_PROTOCOL, MARKETS_PROTOCOL] as const;
+export const CLOCK_PROTOCOL = "/sealstone/clock/1";
 const CLOCK_BYTES = 8;
 /** A validator is asked so often; an answer that takes longer than the deadline says nothing of use. */
 const INTERVAL_MS = 10_000;
 const DEADLINE_MS = 2_000;
 
 export interface Inquiries {
+  readonly protocols: readonly string[];
   /** The clock is right to half of the time that asking took. */
-  answersOf(peer: Peer): Pick<PeerInfo, "clockAheadMs" | "markets">;
+  answersOf(peer: Peer): Pick<PeerInfo, "clockAheadMs">;
   tick(nowMs: number): void;
   /** libp2p's handler of inbound streams. Never rejects. */
   serve(stream: Stream, connection: Connection): Promise<void>;
@@ -45,34 +43,36 @@ export function createInquiries(options: {
   readonly peers: PeerTable;
   readonly nowMs: () => number;
   readonly wallMs: () => number;
-  readonly marketsPlan: MarketsPlan | undefined;
+  readonly inquiries: readonly Inquiry[];
 }): Inquiries {
-  const { peers, nowMs, wallMs } = options;
+  const { peers, nowMs, wallMs, inquiries } = options;
   const aheadMs = (bytes: Uint8Array, tookMs: number): number =>
     Math.round(Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true)) + tookMs / 2 - wallMs());
   const clocks = createAsker({ protocol: CLOCK_PROTOCOL, responseBytes: CLOCK_BYTES, isLasting: false, read: aheadMs }, nowMs);
-  const plans = createAsker(
-    { protocol: MARKETS_PROTOCOL, responseBytes: MARKETS_PLAN_BYTES, isLasting: true, read: decodeMarketsPlan },
-    nowMs,
-  );
+  const askers = inquiries.map((inquiry) => ({ name: inquiry.name, asker: createAsker({ ...inquiry, isLasting: true }, nowMs) }));
 
   function answerTo({ protocol }: Stream): Uint8Array {
-    if (protocol === MARKETS_PROTOCOL) return encodeMarketsPlan(options.marketsPlan);
+    const inquiry = inquiries.find((each) => each.protocol === protocol);
+    if (inquiry !== undefined) return inquiry.response;
     const bytes = new Uint8Array(CLOCK_BYTES);
     new DataView(bytes.buffer).setBigUint64(0, BigInt(Math.max(0, Math.floor(wallMs()))), true);
     return bytes;
   }
 
   return {
+    protocols: [CLOCK_PROTOCOL, ...inquiries.map(({ protocol }) => protocol)],
     answersOf({ connection }) {
-      const plan = plans.of(connection);
-      return { clockAheadMs: clocks.of(connection)?.answer, markets: plan?.isUnsupported === true ? "olderRelease" : plan?.answer };
+      const answers = askers.map(({ name, asker }) => {
+        const asking = asker.of(connection);
+        return [name, asking?.isUnsupported === true ? "olderRelease" : asking?.answer] as const;
+      });
+      return { clockAheadMs: clocks.of(connection)?.answer, ...Object.fromEntries(answers) };
     },
     tick(atMs) {
       for (const { identity, connection } of peers.all) {
         if (identity.validator === undefined) continue;
         clocks.askIfDue(connection, atMs);
-        plans.askIfDue(connection, atMs);
+        for (const { asker } of askers) asker.askIfDue(connection, atMs);
       }
     },
     async serve(stream, connection) {

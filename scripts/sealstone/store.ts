@@ -1,9 +1,11 @@
 /** `sealstone store`: what a data directory holds, whether it is whole, a copy of it beside its running node, and a store out of a copy. */
 
 import type { Command } from "commander";
+import { MODULES } from "../../modules/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
 import { openFailure } from "../../node/driver/store_errors.ts";
+import { loadNodeParts } from "../../node/modules/host.ts";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { inspectStore } from "../../storage/inspection.ts";
@@ -17,17 +19,17 @@ export function addStore(program: Command): void {
   store
     .command("info <directory>")
     .description("what it holds; also while its node runs")
-    .action((directory: string) => tellingWhy(directory, () => printResult(inspectStore(directory, { checksAll: false }))));
+    .action((directory: string) => explainingErrors(directory, () => printResult(inspectStore(directory, { checksAll: false }))));
   store
     .command("check <directory>")
     .description("read all of it and compare every checksum; changes nothing. Exit code 129: damaged")
-    .action((directory: string) => tellingWhy(directory, () => printResult(inspectStore(directory, { checksAll: true }))));
+    .action((directory: string) => explainingErrors(directory, () => printResult(inspectStore(directory, { checksAll: true }))));
   store
     .command("backup <directory> <to>")
     .description("copy it into a new directory; its node may run")
     .action((directory: string, to: string) =>
-      tellingWhy(directory, async () => {
-        await copyStore(directory, to);
+      explainingErrors(directory, async () => {
+        await copyStore(directory, to, { databases: await databasesOfModules() });
         const { finalHeight } = inspectStore(to, { checksAll: true });
         printResult({ copy: to, finalHeight });
       }),
@@ -37,19 +39,24 @@ export function addStore(program: Command): void {
     .description("make a store of a copy; its validator follows the chain and does not sign before `validator rotate` or --resume-signing")
     .option("--accept-damage", "also where the copy is incomplete, or old blocks of it are damaged: requests for those will fail")
     .action((backup: string, to: string, { acceptDamage }: { readonly acceptDamage?: boolean }) =>
-      tellingWhy(backup, async () => {
-        await restoreStore(backup, to, { acceptsDamage: acceptDamage === true }).catch((cause: unknown) => {
-          if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
-          const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only its end is missing or old blocks are damaged"}`;
-          throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
-        });
+      explainingErrors(backup, async () => {
+        await restoreStore(backup, to, { acceptsDamage: acceptDamage === true, databases: await databasesOfModules() }).catch(
+          (cause: unknown) => {
+            if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
+            const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only its end is missing or old blocks are damaged"}`;
+            throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
+          },
+        );
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
         printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE });
       }),
     );
 }
 
-async function tellingWhy(directory: string, act: () => void | Promise<void>): Promise<void> {
+const databasesOfModules = async (): Promise<readonly string[]> =>
+  (await loadNodeParts(MODULES)).flatMap(({ node }) => node.databases ?? []);
+
+async function explainingErrors(directory: string, act: () => void | Promise<void>): Promise<void> {
   try {
     await act();
   } catch (error) {

@@ -2,11 +2,14 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
+import { node as markets } from "../../modules/markets/node/index.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { addressesOf, hostOptions, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+
+const inquiriesOf = (plan?: object) => [{ name: "markets", ...markets.inquiry({ plan }) }];
 
 const HOUR_MS = 3_600_000;
 
@@ -35,9 +38,11 @@ t.test("X8: validators with another switch or none, each learns what the others 
   const nodes: TestNode[] = [];
   t.teardown(() => stopAll(nodes));
   for (const [index, marketsPlan] of plans.entries()) {
-    nodes.push(await startNode({ validators, self: ValidatorIndex.of(index), peers: nodes.map(addressesOf), marketsPlan }));
+    nodes.push(
+      await startNode({ validators, self: ValidatorIndex.of(index), peers: nodes.map(addressesOf), inquiries: inquiriesOf(marketsPlan) }),
+    );
   }
-  nodes.push(await startNode({ validators, self: undefined, peers: nodes.map(addressesOf) }));
+  nodes.push(await startNode({ validators, self: undefined, peers: nodes.map(addressesOf), inquiries: inquiriesOf() }));
   for (const [index, { network }] of nodes.entries()) {
     const reported = () => plans.map((_, validator) => network.peers.find((peer) => peer.validator === validator)?.markets);
     await until(`node ${index} has asked all`, () => reported().every((plan, validator) => plan !== undefined || validator === index));
@@ -55,7 +60,7 @@ t.test("X8: validators with another switch or none, each learns what the others 
 
 t.test("X8: a validator that does not know the question is an older release, and keeps its link and its score", async (t) => {
   const marketsPlan = { fromHeight: 7, parametersHash: "ab".repeat(32) };
-  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), marketsPlan });
+  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), inquiries: inquiriesOf(marketsPlan) });
   t.teardown(() => stopAll([node]));
   const older = await createHost(hostOptions(1), () => false);
   await older.start();

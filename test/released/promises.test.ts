@@ -11,7 +11,7 @@ import { createRpcApp } from "../../node/rpc/app.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";
 import { parseTwinsOptions } from "../../simulator/twins/options.ts";
-import { MODULES } from "../support/modules.ts";
+import { hostedWith, MODULES } from "../support/modules.ts";
 import { parseOptions } from "../support/testnet.ts";
 
 const ROUTES = [
@@ -59,7 +59,12 @@ const CONFIGURATION = {
 
 t.test("release 35ac78c: its RPC routes answer", async (t) => {
   // Only registered here, never asked.
-  const app = createRpcApp({ core: { builder: {} } as unknown as NodeCore, requestsMax: 1, onError: () => undefined });
+  const app = createRpcApp({
+    modules: hostedWith(),
+    core: { builder: {}, identity: { version: "0" } } as unknown as NodeCore,
+    requestsMax: 1,
+    onError: () => undefined,
+  });
   const routes = new Set(app.routes.map(({ method, path }) => `${method} ${path}`));
   for (const route of ROUTES) t.ok(routes.has(route), route);
 });

@@ -10,6 +10,7 @@ import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
+import { DATABASES } from "../support/modules.ts";
 import { EMPTY, IDENTITY, scriptedSaves, snapshotOf, votedRecord } from "./fixtures.ts";
 
 t.setTimeout(300_000);
@@ -27,7 +28,7 @@ async function backedUp(t: Test): Promise<{ readonly at: (name: string) => strin
   await store.saveSnapshot(snapshotOf(HEIGHTS));
   await store.close();
   MarketEvents.open({ file: at("data/markets.sqlite"), chainId: IDENTITY.chainId }).close();
-  await copyStore(at("data"), at("backup"));
+  await copyStore(at("data"), at("backup"), { databases: DATABASES });
   return { at, backup: at("backup") };
 }
 
@@ -83,7 +84,7 @@ t.test("copyStore, restoreStore: lost+found of a new volume counts as empty, and
   await restoreStore(backup, at("one"));
   t.equal(inspectStore(at("one"), { checksAll: true }).finalHeight, HEIGHTS);
   fs.writeFileSync(at("data/markets.sqlite"), "no database".repeat(99));
-  await t.rejects(copyStore(at("data"), at("two")), { code: "writeFailed" });
+  await t.rejects(copyStore(at("data"), at("two"), { databases: DATABASES }), { code: "writeFailed" });
   t.strictSame(fs.readdirSync(at("two")), ["lost+found"]);
 });
 

@@ -13,6 +13,7 @@ import { inspectStore } from "../../storage/inspection.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
+import { DATABASES } from "../support/modules.ts";
 import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 import { damagePart } from "./pack_contents.ts";
 
@@ -191,17 +192,17 @@ t.test("E32: copyStore, restoreStore: what happened in the markets comes along, 
   const [height, hash] = [Height.of(1), new Uint8Array(32)];
   const block = { height, timeMs: TimestampMs.of(1), events: new Uint8Array(64).fill(7), eventsRoot: hash, receiptsRoot: hash };
   events.write([{ ...block, names: [], trades: [] }]);
-  await copyStore(path.join(root, "data"), path.join(root, "copy"));
+  await copyStore(path.join(root, "data"), path.join(root, "copy"), { databases: DATABASES });
   events.close();
   await store.close();
   const copied = imageOf(path.join(root, "copy"));
-  await restoreStore(path.join(root, "copy"), path.join(root, "again"));
+  await restoreStore(path.join(root, "copy"), path.join(root, "again"), { databases: DATABASES });
   t.same(imageOf(path.join(root, "copy")), copied, "a backup is only read");
   const restored = open("again");
   t.same(restored.blockAt(height), block);
   restored.close();
   fs.writeFileSync(path.join(root, "data", "markets.sqlite"), "no database".repeat(99));
-  await t.rejects(copyStore(path.join(root, "data"), path.join(root, "later")), {
+  await t.rejects(copyStore(path.join(root, "data"), path.join(root, "later"), { databases: DATABASES }), {
     message: /markets\.sqlite could not be copied.*remove it/,
   });
   t.notOk(fs.existsSync(path.join(root, "later")));

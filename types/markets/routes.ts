@@ -5,6 +5,7 @@ import {
   accountParameter,
   certifiedProof,
   count,
+  eventPositionParameter,
   extensible,
   HEIGHT_MAX,
   hashParameter,
@@ -29,13 +30,6 @@ const NO_HISTORY = { notFound: "the node knows nothing by that name, or keeps no
 const NO_PROOF = { ...NO_HISTORY, busy: "no certified header names a state that has it yet" };
 
 export const marketParameter = parameter(t.integer(1, 2 ** 32 - 2), { error: "a market is a number from 1 on" });
-/** A height and the index of an event in it. */
-export const eventPositionParameter = parameter(
-  t.matching(/^(0|[1-9]\d{0,14})\.(0|[1-9]\d{0,6})$/).describe("height.index, as in 1200.3"),
-  {
-    error: "a place is a height and the number of an event in it, such as 1200.3",
-  },
-);
 const ofAccount = { id: accountParameter(SUBACCOUNT) };
 const ofSubaccount = { ...ofAccount, number: parameter(t.u16, { error: SUBACCOUNT }) };
 const ofOrder = { ...ofSubaccount, order: parameter(count, { error: "an order has a number" }) };

@@ -1,6 +1,6 @@
 /** Values that several RPC routes share, and the body of every error. */
 
-import type { AccountId, BlockHash, Height, TimestampMs, TransactionHash } from "../ids.ts";
+import { type AccountId, type BlockHash, Height, type TimestampMs, type TransactionHash } from "../ids.ts";
 import { TRANSACTION_OPERATIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { type JsonSchema, type Schema, t } from "../schema/index.ts";
 import { parameter } from "./route.ts";
@@ -74,3 +74,23 @@ export const failure = t
   .named("Failure");
 
 export const PRUNED = "the node has pruned that height; `error.history` says who may still have it";
+
+/** A height and the index of an event in it. */
+export const eventPositionParameter = parameter(
+  t.matching(/^(0|[1-9]\d{0,14})\.(0|[1-9]\d{0,6})$/).describe("height.index, as in 1200.3"),
+  {
+    error: "a place is a height and the number of an event in it, such as 1200.3",
+  },
+);
+
+export interface EventPosition {
+  readonly height: Height;
+  /** Among the events of that height. */
+  readonly index: number;
+}
+
+/** `text` is a value of `eventPositionParameter`. */
+export function parseEventPosition(text: string): EventPosition {
+  const [height = 0, index = 0] = text.split(".").map(Number);
+  return { height: Height.of(height), index };
+}

@@ -1,4 +1,4 @@
-/** What happened in the markets, as answers and streams tell it: subaccounts by owner and number, quotes by their layer. */
+/** Market events in the JSON form of responses and streams, which names subaccounts by owner and number, and quotes by their layer. */
 
 import type { AccountId } from "../../../types/ids.ts";
 import {
@@ -10,19 +10,21 @@ import {
   type MarketEvent,
 } from "../../../types/markets/market_event.ts";
 import { quoteOfOrderId, type SubaccountId } from "../../../types/markets/markets.ts";
+import type { fill, marketEvent } from "../../../types/markets/routes.ts";
+import type { Infer } from "../../../types/schema/index.ts";
 import type { PlacedEvent } from "./event_scan.ts";
 import type { MarketBlock } from "./event_store.ts";
 
 export interface StreamedEvent {
   readonly event: MarketEvent;
-  /** Of the subaccounts that the event names by their slots. */
+  /** The subaccounts that the event names, by slot. */
   readonly names: ReadonlyMap<number, SubaccountId>;
-  /** In its block. */
+  /** Among the events of its block. */
   readonly index: number;
   readonly block: Pick<MarketBlock, "height" | "timeMs">;
 }
 
-/** All of a block, in order; or `count` from one on. */
+/** The events of a block in order: all, or `count` from index `first` on. */
 export function streamedEvents(
   block: MarketBlock,
   nameOf: (slot: number) => SubaccountId | undefined,
@@ -51,7 +53,7 @@ export function withNames(
   return placed.map(({ event, index }) => ({ event, names, index, block }));
 }
 
-/** Where the trades of a market stand among a block's events, the newest first; none but these are decoded. */
+/** The indices of a market's trades among a block's events, the newest first. Decodes nothing. */
 export function* fillsFromEnd({ events }: Pick<MarketBlock, "events">, market: number): Generator<number> {
   const view = new DataView(events.buffer, events.byteOffset, events.byteLength);
   for (let at = events.length - MARKET_EVENT_BYTES; at >= 0; at -= MARKET_EVENT_BYTES) {
@@ -66,7 +68,11 @@ const slotsOf = (event: MarketEvent): readonly number[] =>
 export const ownersOf = ({ event, names }: StreamedEvent): readonly AccountId[] =>
   slotsOf(event).flatMap((slot) => names.get(slot)?.owner ?? []);
 
-/** All but its type. */
+export const fillJson = (event: StreamedEvent) => eventJson(event) as Infer<typeof fill>;
+
+export const typedEventJson = (event: StreamedEvent) => ({ type: event.event.type, ...eventJson(event) }) as Infer<typeof marketEvent>;
+
+/** All fields but the type. */
 export function eventJson({ event, names, index, block }: StreamedEvent): Readonly<Record<string, unknown>> {
   const place = { height: block.height, index, timeMs: block.timeMs };
   const orderJson = ({ subaccount, id }: Pick<FillParty, "subaccount" | "id">) => {
@@ -74,7 +80,7 @@ export function eventJson({ event, names, index, block }: StreamedEvent): Readon
     return { owner: name?.owner ?? null, subaccount: name?.number ?? null, id, layer: quoteOfOrderId(id)?.layer ?? null };
   };
   const partyJson = ({ fee, left, ...order }: FillParty) => ({ ...orderJson(order), fee, left });
-  const { type, ...told } = event;
-  if (event.type === "fill") return { ...place, ...told, buyer: partyJson(event.buyer), seller: partyJson(event.seller) };
-  return { ...place, ...told, ...(event.type === "market" ? {} : orderJson(event)) };
+  const { type, ...fields } = event;
+  if (event.type === "fill") return { ...place, ...fields, buyer: partyJson(event.buyer), seller: partyJson(event.seller) };
+  return { ...place, ...fields, ...(event.type === "market" ? {} : orderJson(event)) };
 }

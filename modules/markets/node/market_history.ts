@@ -5,6 +5,7 @@ import type { TransactionReceipt } from "../../../types/application.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
+import type { EventPosition } from "../../../types/rpc/values.ts";
 import { fillsFromEnd, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType } from "./event_scan.ts";
 import type { MarketBlock, MarketEvents } from "./event_store.ts";
@@ -12,12 +13,6 @@ import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
-
-/** Height and place among its events. */
-export interface EventPosition {
-  readonly height: Height;
-  readonly index: number;
-}
 
 export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   /** Everything from here on is known. */

@@ -1,4 +1,4 @@
-/** X8: validators that will compute other state roots than this node, by what they say of their markets. For people: links to them stay. */
+/** X8: finds validators that report other markets than this node, and so will compute other state roots. It only informs operators; links stay up. */
 
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
@@ -9,16 +9,16 @@ export interface OtherPlan {
   readonly markets: ReportedMarketsPlan;
 }
 
-/** Of those that are connected and have answered, by seat. */
+/** Considers the validators that are connected and have answered. Sorted by validator index. */
 export function otherPlansOf(node: {
   readonly marketsPlan: MarketsPlan | undefined;
-  readonly peers: readonly Pick<PeerInfo, "validator" | "markets">[];
+  readonly peers: readonly (Pick<PeerInfo, "validator"> & { readonly markets?: ReportedMarketsPlan | undefined })[];
   readonly replica: { readonly executedHeight: number };
 }): readonly OtherPlan[] {
   const { marketsPlan: own, peers, replica } = node;
 
   function isOther(reported: ReportedMarketsPlan): boolean {
-    // Behind the switch, whoever still follows the chain agrees.
+    // After the switch, a validator that still follows the chain must agree.
     if (reported === "olderRelease") return own !== undefined && replica.executedHeight < own.fromHeight;
     if (reported === "none") return own !== undefined;
     return reported.fromHeight !== own?.fromHeight || reported.parametersHash !== own.parametersHash;

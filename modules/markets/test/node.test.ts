@@ -3,19 +3,19 @@
 import t, { type Test } from "tap";
 import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/market_proof.ts";
 import { createRpc } from "../../../client/rpc.ts";
-import { createEventSource, type Wish } from "../../../node/events/source.ts";
-import type { ExecutionListener } from "../../../node/machine/application.ts";
-import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
+import { createEventSource, type EventFilter } from "../../../node/events/source.ts";
+import type { StoredBlock } from "../../../node/rpc/core.ts";
 import { ALICE, BOB, CAROL } from "../../../test/ledger/ledger_world.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
-import { appOf, call, fakeCore, isFailure, judges } from "../../../test/node/rpc/fake_core.ts";
+import { appOf, call, fakeCore, isFailure, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
+import { hostedWith } from "../../../test/support/modules.ts";
 import { Height } from "../../../types/ids.ts";
 import { leastOrderIn } from "../commands/text.ts";
 import { eventJson, streamedEvents } from "../node/event_json.ts";
 import { type MarketBlock, MarketEvents } from "../node/event_store.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
-import { startMarkets } from "../node/setup.ts";
+import { startMarkets } from "../node/service.ts";
 import { marketsOf } from "../state/index.ts";
 import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "./market_world.ts";
 import { place, TradedNode } from "./traded_node.ts";
@@ -46,9 +46,9 @@ async function tradedNode(test: Test): Promise<TradedNode> {
   return node;
 }
 
-function coreOf(node: TradedNode): Partial<NodeCore> {
+function coreOf(node: TradedNode): NodeChange {
   const { replica } = fakeCore();
-  return { markets: node.core(), replica: { ...replica, executedHeight: node.world.ledger.height } };
+  return { services: node.services(), replica: { ...replica, executedHeight: node.world.ledger.height } };
 }
 
 t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => {
@@ -75,7 +75,7 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
     isFailure(t, await call(app, `/v1/markets/9/${what}`), { status: 404, code: "notFound" });
   isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), { status: 400, code: "badRequest", message: /1s, 1m, 1h, 1d/ });
   isFailure(t, await call(appOf(), "/v1/markets"), { status: 404, code: "notFound", message: /no markets/ });
-  isFailure(t, await call(appOf({ markets: { ...node.core(), history: undefined } }), `/v1/accounts/${ALICE}/fills`), {
+  isFailure(t, await call(appOf({ services: node.services({ history: undefined }) }), `/v1/accounts/${ALICE}/fills`), {
     ...{ status: 404, code: "notFound", message: /keeps no history/ },
   });
   node.stop();
@@ -159,14 +159,14 @@ t.test(
     const node = await tradedNode(t);
     const first = fakeCore().blockAt(Height.of(1)) as StoredBlock;
     const stored = { ...first, block: { ...first.block, header: { ...first.block.header, height: Height.of(4) } } };
-    const source = createEventSource(fakeCore({ ...coreOf(node), blockAt: () => stored }));
-    const all: Wish = { types: ["fill", "rested", "gone", "block"], account: undefined, market: undefined, after: undefined };
-    const reported = (wish: Partial<Wish>): readonly string[] =>
-      source.eventsAt(Height.of(4), { ...all, ...wish })?.map(({ type, id }) => `${type} ${id ?? ""}`) ?? [];
+    const source = createEventSource(fakeCore({ ...coreOf(node), blockAt: () => stored }), hostedWith(node.services()));
+    const all: EventFilter = { types: ["fill", "rested", "gone", "block"], account: undefined, filters: [], after: undefined };
+    const reported = (filter: Partial<EventFilter>): readonly string[] =>
+      source.eventsAt(Height.of(4), { ...all, ...filter })?.map(({ type, id }) => `${type} ${id ?? ""}`) ?? [];
     t.same(reported({}), ["rested 4.0", "rested 4.1", "fill 4.2", "fill 4.3", "block "]);
     t.same(reported({ after: { height: Height.of(4), index: 2 } }), ["fill 4.3", "block "]);
     t.same(reported({ account: CAROL }), ["rested 4.0", "rested 4.1", "block "]);
-    t.same(reported({ market: 2 }), ["block "]);
+    t.same(reported({ filters: [["market", 2]] }), ["block "]);
     node.stop();
   },
 );
@@ -268,35 +268,25 @@ t.test("createMarketRecorder: what was written is there after a restart, and blo
 t.test("X8: startMarkets: with other markets in the configuration, nothing is kept of what happened with the old ones", async (t) => {
   const dataDirectory = t.testdir();
   const world = new MarketWorld().open();
-  const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) } as unknown as Parameters<
-    typeof startMarkets
-  >[0]["log"];
+  const { ledger } = world;
+  const log = { info: () => undefined, warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
+  const store = { finality: () => undefined, oldestHeight: Height.of(1) };
   const start = (bandPpm: number) => {
-    const listeners: ExecutionListener[] = [];
-    const markets = startMarkets({
-      config: { dataDirectory, rpc: { history: true }, markets: { fromHeight: 3, parameters: { ...PARAMETERS, bandPpm } } } as Parameters<
-        typeof startMarkets
-      >[0]["config"],
-      chainId: world.ledger.chainId,
-      application: { marketsPlan: { fromHeight: 3, parametersHash: "" }, listen: (listener) => void listeners.push(listener) },
-      store: { finality: () => undefined, oldestHeight: Height.of(1) },
-      log,
-    });
-    const [listener] = listeners;
-    if (markets === undefined || listener === undefined) throw new Error("the node keeps a history");
-    return { ...markets, listener };
+    const configured = { fromHeight: 3, parameters: { ...PARAMETERS, bandPpm } };
+    const chain = { genesis: {}, chainId: ledger.chainId, ledger, certified: () => undefined, configured };
+    return startMarkets({ ...chain, dataDirectory, keepsHistory: true, store, log });
   };
   const first = start(5);
   const block = world.block({ open: [[BOB, place("sell", { id: 1 })]] });
-  first.listener.beforeBlock(block.height, world.ledger.historyEdge);
-  first.listener.onExecuted(block, world.ledger.execute(block), marketsOf(world.ledger));
+  first.beforeBlock(block.height);
+  first.onExecuted(block, ledger.execute(block));
   first.stop();
   for (const [bandPpm, count] of [
     [5, 1],
     [6, undefined],
   ] as const) {
     const again = start(bandPpm);
-    t.equal(again.history.eventsAt(block.height, "rested")?.length, count);
+    t.equal(again.current.history.eventsAt(block.height, "rested")?.length, count);
     again.stop();
   }
 });

@@ -5,7 +5,7 @@ import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyRecei
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import { ALICE, BOB, CAROL, operation } from "../../../test/ledger/ledger_world.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
-import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges } from "../../../test/node/rpc/fake_core.ts";
+import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
 import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
@@ -14,7 +14,7 @@ import { place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
 
-function rpcOf(core: Partial<NodeCore>) {
+function rpcOf(core: NodeChange) {
   const app = appOf(core);
   const fetch = async (url: string): Promise<Response> => {
     const { status, body } = await call(app, new URL(url).pathname);
@@ -33,7 +33,7 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
   node.world
     .open()
     .mustRun({ open: [[DAVE, operation("builderRegister", { account: DAVE, amount: 5_000n, asset: 0x7f000001, index: 80 })]] });
-  const early = node.core();
+  const early = node.services();
   const height = node.run(
     { sealed: [[ALICE, place("buy", {})]], groups: [[[BOB, place("sell", {})]]], open: [[CAROL, place("buy", {}), cancel(9)]] },
     { builder: DAVE, value: 0n, proposer: BOB, failed: false },
@@ -53,16 +53,16 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
     const { hash, ...codes } = receipt;
     const where = { height, index, blockHash: BLOCK_HASH, place: { lane, position: 0, builder: DAVE, paid: 0n } };
     const core: Partial<NodeCore> = { blockAt: () => stored, transaction: () => ({ status: "final", ...where, ...codes }) };
-    const shown = must(await rpcOf({ ...core, markets: node.core() }).receiptProof(hash));
+    const shown = must(await rpcOf({ ...core, services: node.services() }).receiptProof(hash));
     t.strictSame(must(verifyReceipt(hash, shown, node.trust)), { height, ...codes }, lane);
     t.match(verifyReceipt(HASH, shown, node.trust), { reason: "wrongRoot" });
     for (const lie of [{ code: 77 }, { operationCodes: Uint8Array.of(0, 0) }, { height: Height.next(height) }]) {
       const proof = receiptProofCodec.encode({ ...must(receiptProofCodec.decode(shown.proof)), ...lie });
       t.match(verifyReceipt(hash, { ...shown, proof }, node.trust), { reason: "wrongRoot" });
     }
-    t.match(await rpcOf({ ...core, markets: early }).receiptProof(hash), { failure: { code: "busy" } });
+    t.match(await rpcOf({ ...core, services: early }).receiptProof(hash), { failure: { code: "busy" } });
   }
-  t.match(await rpcOf({ markets: node.core() }).receiptProof(HASH), { failure: { code: "notFound" } });
+  t.match(await rpcOf({ services: node.services() }).receiptProof(HASH), { failure: { code: "notFound" } });
   node.stop();
 });
 
@@ -70,7 +70,7 @@ t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, an
   const node = new TradedNode(t);
   node.world.open();
   const name = { owner: BOB, number: 0, id: 2 ** 40 };
-  const early = rpcOf({ markets: node.core() });
+  const early = rpcOf({ services: node.services() });
   node.run({
     open: [
       [BOB, place("sell", { id: name.id, tillMs: 2 ** 45 })],
@@ -78,7 +78,7 @@ t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, an
     ],
   });
   t.match(await early.orderProof(name), { failure: { code: "busy" } });
-  const rpc = rpcOf({ markets: node.core() });
+  const rpc = rpcOf({ services: node.services() });
   const [stood] = node.world.markets.openOrders(name);
   node.run({ open: [[ALICE, place("buy", { size: 4 })]] });
   const shown = must(await rpc.orderProof(name));
@@ -91,7 +91,7 @@ t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, an
 
   node.run({ open: [[BOB, cancel(name.id)]] });
   await node.indexed();
-  const later = rpcOf({ markets: node.core() });
+  const later = rpcOf({ services: node.services() });
   t.match(await later.orderProof(name), { failure: { code: "notFound" } });
   const { certified = shown } = must(await later.subaccount(name));
   const { slot } = must(verifySlot({ ...name, certified }, node.trust));
@@ -109,7 +109,7 @@ t.test("X59: a node that has forgotten old heights proves events of all that it 
   while (node.world.ledger.height < 300) node.run({ open: [[BOB, place("sell", { id: node.world.ledger.height })]] });
   for (const first of [7, 256, 291]) {
     node.forgetBelow(Height.of(first));
-    const rpc = rpcOf({ markets: node.core() });
+    const rpc = rpcOf({ services: node.services() });
     for (const height of [first, 300])
       t.ok(verifyMarketEvent(must(await rpc.marketEvent({ height, index: 0 })), node.trust).ok, `${height}`);
     t.match(await rpc.marketEvent({ height: first - 1, index: 0 }), { failure: { code: "notFound" } });

@@ -2,12 +2,10 @@
 
 import type { Test } from "tap";
 import { validatorsOf } from "../../../client/genesis.ts";
-import type { MarketsCore } from "../../../node/rpc/core.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import { certify, genesisWith, header } from "../../../test/client/fake_node.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
-import { toHex } from "../../../types/bytes.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
@@ -15,6 +13,7 @@ import { MarketEvents } from "../node/event_store.ts";
 import { createMarketHistory, type MarketHistory } from "../node/market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "../node/order_index.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
+import type { CurrentMarkets } from "../node/service.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
 import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "./market_world.ts";
 
@@ -73,14 +72,19 @@ export class TradedNode {
   }
 
   /** As the RPC sees it, with a certificate over the newest state. */
-  core(): MarketsCore {
+  core(): CurrentMarkets {
     const { ledger } = this.world;
-    const { markets: reader } = ledger;
+    const reader = marketsOf(ledger);
     const frozen = frozenMarketsOf(ledger.freezeAccounts());
     if (reader === undefined || frozen === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
-    const certificate = toHex(certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })));
-    return { reader, certified: { frozen, header: toHex(blockHeaderCodec.encode(named)), certificate }, history: this.history };
+    const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
+    return { reader, certified: { frozen, header: blockHeaderCodec.encode(named), certificate }, history: this.history };
+  }
+
+  /** As `appOf` takes them. */
+  services(change: Partial<CurrentMarkets> = {}) {
+    return { markets: { current: { ...this.core(), ...change } } };
   }
 
   stop(): void {

@@ -5,6 +5,8 @@ import { configSchema } from "../../../node/config/config.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MemberOperation } from "../../../types/members/member_request.ts";
 import { ADDRESS_BYTES_MAX } from "../../../types/members/members.ts";
+import { membersRoute } from "../../../types/members/routes.ts";
+import { type Infer, select } from "../../../types/schema/index.ts";
 import {
   BUILDER_BOND_ACCOUNT,
   FEE_ACCOUNT,
@@ -12,14 +14,19 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
 } from "../../../types/transactions/transaction.ts";
 import { isQuorum } from "../../../types/votes/validator_set.ts";
-import type { membersJson } from "../node.ts";
 
-type Members = Pick<ReturnType<typeof membersJson>, "seats" | "members" | "own">;
+/** What the commands read of `GET /v1/members`. */
+export const membersSchema = select(membersRoute.response, [
+  { seats: ["member", "key", "store", "weight"] },
+  { members: ["member", "owner", "address", "bond", "leavingMs", "lostTurns"] },
+  { own: ["key", "store"] },
+]);
+export type Members = Infer<typeof membersSchema>;
 
 /** The member that this request of member `own` would remove from the validator set. */
-export function whoGoes(operation: MemberOperation, own: AccountId, { members }: Members): AccountId | undefined {
+export function whoGoes(operation: MemberOperation, own: string, { members }: Members): string | undefined {
   if (operation.type === "approve") return operation.isExpulsion ? operation.member : undefined;
-  const isAllUnbonded = operation.type === "unbond" && members.some(({ member, bond }) => member === own && bond === `${operation.amount}`);
+  const isAllUnbonded = operation.type === "unbond" && members.some(({ member, bond }) => member === own && bond === operation.amount);
   return operation.type === "leave" || isAllUnbonded ? own : undefined;
 }
 
@@ -77,8 +84,8 @@ export function whyNoAddress(word: string): string | undefined {
 }
 
 /** E15 counts validators and does not know which are up. Undefined if the remaining live validators are a quorum, or the set does not shrink. */
-export function whyNeeded(going: AccountId, { seats, members }: Members): string | undefined {
-  const standingOf = (id: AccountId) => members.find(({ member }) => member === id);
+export function whyNeeded(going: string, { seats, members }: Members): string | undefined {
+  const standingOf = (id: string) => members.find(({ member }) => member === id);
   const staying = seats.filter(({ member }) => member !== going && (standingOf(member)?.leavingMs ?? null) === null);
   if (staying.length < ACTIVE_VALIDATORS_MIN || !seats.some(({ member }) => member === going)) return undefined;
   const down = staying.filter(({ member }) => (standingOf(member)?.lostTurns ?? 0) > 0);

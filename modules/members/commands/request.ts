@@ -30,10 +30,18 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../../types/members/member_request.ts";
-import type { membersJson } from "../node.ts";
-import { whoGoes, whyNeeded, whyNoAddress, whyNoOwner, whyNoSender, whyNoUnbond, whyRotationIsVain } from "./advice.ts";
+import {
+  type Members,
+  membersSchema,
+  whoGoes,
+  whyNeeded,
+  whyNoAddress,
+  whyNoOwner,
+  whyNoSender,
+  whyNoUnbond,
+  whyRotationIsVain,
+} from "./advice.ts";
 
-type Members = ReturnType<typeof membersJson>;
 type MemberCommand = MemberOperation["type"] | "status";
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
 
@@ -89,11 +97,14 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
   const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
   const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
-  const members = await membersOf(node);
+  const json = await requestMembers(node);
   if (command === "status") {
-    printResult(members);
+    printResult(json);
     return EXIT_CODES.ok;
   }
+  const members = membersSchema.read(json);
+  if (members === undefined)
+    throw new CommandFailure("environment", `${nameOf(node)} sent no list of members (${membersSchema.explain(json)})`);
   const keysIn: KeysIn = async (file) =>
     readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
   let keys: ValidatorKeys | undefined;
@@ -108,10 +119,10 @@ function refuseIf(reason: string | undefined): void {
   if (reason !== undefined) throw usageFailure(reason);
 }
 
-async function membersOf(node: string): Promise<Members> {
+async function requestMembers(node: string): Promise<unknown> {
   const advice = "start the node of this configuration first, or name another with --node";
   const { httpStatus, json } = await requestJson(node, { path: "members", advice });
-  const answer = json as Members & { readonly error?: { readonly message: string } };
+  const answer = json as { readonly error?: { readonly message: string } };
   if (httpStatus >= 300) throw usageFailure(`${nameOf(node)}: ${answer.error?.message ?? httpStatus}`);
   return answer;
 }
@@ -180,7 +191,7 @@ function memberNamed(name: string, { members }: Members): AccountId {
   const [only] = found;
   if (only === undefined || found.length > 1)
     throw usageFailure(`${name} names ${found.length === 0 ? "no member" : `${found.length} members`}; \`status\` lists them`);
-  return only.member;
+  return only.member as AccountId;
 }
 
 /** The keys of this configuration, for the store that its node writes to. */
@@ -218,7 +229,7 @@ async function send(
   const { member = owner.id, bond } = members.members.find((each) => each.owner === owner.id) ?? {};
   const bondMin = genesis.members?.bondMin;
   if (operation.type === "unbond" && bond !== undefined && bondMin !== undefined)
-    refuseIf(whyNoUnbond({ amount: operation.amount, bond: BigInt(bond), bondMin }));
+    refuseIf(whyNoUnbond({ amount: operation.amount, bond, bondMin }));
   const going = whoGoes(operation, member, members);
   refuseIf(going && whyNeeded(going, members));
   const vain = operation.type === "rotate" ? whyRotationIsVain(members) : undefined;

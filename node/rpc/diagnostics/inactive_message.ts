@@ -3,15 +3,15 @@
 import { validatorIndexOf } from "../../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
-import type { MembersCore } from "../../../modules/members/node.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { ANY_STORE, isBarred } from "../../../types/members/members.ts";
+import type { EpochsCore } from "../core.ts";
 
 const ROTATE = "`sealstone validator rotate`, with the owner's key";
 
 /** Undefined: it signs, or is not meant to, or R17 has more to say. */
 export function inactiveMessage(
-  { machine, members, own }: Pick<MembersCore, "machine" | "members" | "own">,
+  { machine, members, own }: Pick<EpochsCore, "machine" | "members" | "own">,
   { hasStoppedSigning, isResuming, isCatchingUp }: Pick<ReplicaStatus, "hasStoppedSigning" | "isResuming" | "isCatchingUp">,
 ): string | undefined {
   // What is behind speaks of seats that may be long gone, and before there are members nobody can rotate.
@@ -43,7 +43,7 @@ export function inactiveMessage(
 }
 
 /** E2: a request that names our Ed25519 key and a BLS key that we lack is never answered, and each try holds other changes up. */
-export function strangeKeyMessage({ members, own }: Pick<MembersCore, "members" | "own">): string | undefined {
+export function strangeKeyMessage({ members, own }: Pick<EpochsCore, "members" | "own">): string | undefined {
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own?.ed25519PublicKey);
   if (own === undefined || member === undefined || bytesEqual(member.keys.blsPublicKey, own.blsPublicKey)) return undefined;
   return `This validator's owner has named a BLS key that the key file lacks, and this node will not answer for it. To take that back: ${ROTATE}.`;

@@ -44,7 +44,7 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
 type Validators = readonly { readonly weight: number }[];
 
 /** The validators of the current epoch. Views of earlier epochs are explained with these weights too. */
-export const votersOf = ({ members, genesis }: NodeCore): Validators => members?.machine.state.set.validators ?? genesis.validators;
+export const votersOf = ({ epochs, genesis }: NodeCore): Validators => epochs?.machine.state.set.validators ?? genesis.validators;
 
 export function explainViews(views: readonly ViewRecord[], validators: Validators) {
   const startMs = views[0]?.startMs ?? 0;

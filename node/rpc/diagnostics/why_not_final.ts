@@ -20,20 +20,20 @@ export interface FinalityView extends ClockView {
   readonly wallMs: number;
 }
 
-type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "members">;
+type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "epochs">;
 
 /** Our seat in the present epoch. */
-export function indexIn({ identity, members }: Pick<NodeCore, "identity" | "members">): number | undefined {
-  if (members === undefined) return identity.validator;
-  const validatorIndex = members.machine.state.set.validators.findIndex((validator) => isOwnValidator(members.own, validator));
+export function indexIn({ identity, epochs }: Pick<NodeCore, "identity" | "epochs">): number | undefined {
+  if (epochs === undefined) return identity.validator;
+  const validatorIndex = epochs.machine.state.set.validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
   return validatorIndex < 0 ? undefined : validatorIndex;
 }
 
 export const whyNotFinalOf = (core: Asked) => {
-  const { replica, genesis, peers, members } = core;
-  const refusal = members === undefined || replica.hasDiverged ? undefined : inactiveMessage(members, replica);
+  const { replica, genesis, peers, epochs } = core;
+  const refusal = epochs === undefined || replica.hasDiverged ? undefined : inactiveMessage(epochs, replica);
   if (refusal !== undefined) return refusal;
-  return whyNotFinalAt({ replica, self: indexIn(core), validators: members?.machine.state.set.validators ?? genesis.validators, peers });
+  return whyNotFinalAt({ replica, self: indexIn(core), validators: epochs?.machine.state.set.validators ?? genesis.validators, peers });
 };
 
 /** The same from what a node has at hand. */

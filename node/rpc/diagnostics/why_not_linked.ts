@@ -2,35 +2,35 @@
 
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import { hasLinkedQuorum } from "../../../engine/replica/epochs/linked_quorum.ts";
-import type { MembersCore } from "../../../modules/members/node.ts";
 import type { Member } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
+import type { EpochsCore } from "../core.ts";
 
 export interface LinkView {
   /** Ed25519 public keys of the validators with a working link. */
   readonly linkedKeys: readonly string[];
   readonly genesis: { readonly validators: readonly Validator[] };
   readonly identity: { readonly validator: number | undefined };
-  readonly members?: Pick<MembersCore, "machine" | "members" | "own"> | undefined;
+  readonly epochs?: Pick<EpochsCore, "machine" | "members" | "own"> | undefined;
 }
 
 const LISTED = '"unreachable" in GET /v1/status lists the validators that it cannot dial.';
 
 /** Undefined: the node is no validator of the present set, or has links with a quorum of it. */
-export function whyValidatorNotLinked({ linkedKeys, genesis, identity, members }: LinkView): string | undefined {
-  const validators = members?.machine.state.set.validators ?? genesis.validators;
-  const own = members === undefined ? validators[identity.validator ?? -1] : validators.find((each) => isOwnValidator(members.own, each));
+export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs }: LinkView): string | undefined {
+  const validators = epochs?.machine.state.set.validators ?? genesis.validators;
+  const own = epochs === undefined ? validators[identity.validator ?? -1] : validators.find((each) => isOwnValidator(epochs.own, each));
   const lack = own && describeLack(validators, { ownKey: own.ed25519PublicKey, linked: new Set(linkedKeys) });
   if (lack === undefined) return undefined;
-  const member = members?.members.find(({ id }) => id === (own?.seat?.member ?? own?.ed25519PublicKey));
+  const member = epochs?.members.find(({ id }) => id === (own?.seat?.member ?? own?.ed25519PublicKey));
   return `This validator has links with ${lack}, which is no quorum. ${member === undefined ? "" : `${adviceFor(member)} `}${LISTED}`;
 }
 
 /** The same, and also for a node that the next set names, or that was passed over and will be asked again. */
 export function whyNotLinked(view: LinkView): string | undefined {
   const present = whyValidatorNotLinked(view);
-  if (present !== undefined || view.members?.own === undefined) return present;
-  const { machine, members, own } = view.members;
+  if (present !== undefined || view.epochs?.own === undefined) return present;
+  const { machine, members, own } = view.epochs;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
   const isIn = (validators: readonly Validator[]): boolean => validators.some((each) => isOwnValidator(own, each));
   if (member === undefined || isIn(machine.state.set.validators)) return undefined;

@@ -2,7 +2,7 @@
  *  Names and units: docs/operate/README.md. */
 
 import { collectDefaultMetrics, Registry } from "prom-client";
-import { otherPlansOf } from "../../../modules/markets/node/other_plans.ts";
+import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { inactiveMessage } from "../diagnostics/inactive_message.ts";
 import { metricKindsOf, type Reading } from "./metric_kinds.ts";
@@ -10,7 +10,7 @@ import { addLedgerMetrics, addStorageMetrics } from "./usage_metrics.ts";
 import { blockTimesMs, type Voter, votersLately } from "./view_metrics.ts";
 
 /** Made at the first scrape: measuring the delay of the event loop wakes the process a hundred times a second. */
-export function createRegistry(core: NodeCore): Registry {
+export function createRegistry(core: NodeCore, modules: readonly HostedModule[]): Registry {
   const register = new Registry();
   const { identity, chainId } = core;
   const kinds = metricKindsOf(register);
@@ -23,10 +23,7 @@ export function createRegistry(core: NodeCore): Registry {
     gauge("last_block_paid", "By the builder of the last block, in the fee asset.", () => Number(core.builtBlocks?.last?.paid ?? 0));
   gauge("peers", "Connected nodes by role.", () => peersByRole(core), ["role"]);
   for (const [name, help, read] of byValidatorOf(core)) gauge(name, help, read, ["validator"]);
-  gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => marketsOf(core), [
-    "parameters",
-  ]);
-  gauge("other_markets", "1 for each validator that is configured with other markets.", () => otherMarketsOf(core), ["validator"]);
+  for (const hosted of modules) hosted.node.addMetrics?.(kinds, viewOf(hosted, core));
   for (const [name, help, read] of totalsOf(core)) counter(name, help, () => read() ?? 0);
   histogram("finality", "From arrival here to a certain order, of open transactions.", () => core.finality);
   histogram("sealed_finality", "From arrival here to a certain order, of sealed transactions.", () => core.sealedFinality);
@@ -41,7 +38,7 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
   const { replica } = core;
   const now = (): NodeCore["replica"] => core.replica;
   const flag = (value: boolean): number => (value ? 1 : 0);
-  const isRefused = (): boolean => core.members !== undefined && inactiveMessage(core.members, now()) !== undefined;
+  const isRefused = (): boolean => core.epochs !== undefined && inactiveMessage(core.epochs, now()) !== undefined;
   const medianMs = (times: readonly number[]): number | undefined => times[times.length >> 1];
   const readings = [
     ["uptime_seconds", "Since the node's start.", () => secondsSince(core.identity.startedAtMs)],
@@ -90,10 +87,6 @@ function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
     ["builders_paid", "Paid for blocks, in the smallest unit of the fee asset.", () => Number(core.builtBlocks?.paid ?? 0)],
   ];
 }
-
-const marketsOf = ({ marketsPlan: plan }: NodeCore): Reading => plan && [[{ parameters: plan.parametersHash }, plan.fromHeight]];
-
-const otherMarketsOf = (core: NodeCore): Reading => otherPlansOf(core).map(({ validator }) => [{ validator: String(validator) }, 1]);
 
 const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);
 const secondsSince = (atMs: number): number => (performance.now() - atMs) / 1_000;

@@ -1,14 +1,15 @@
-/** Accounts at a height whose state root a final header names, with the header and its own commit certificate: what an account's proof is good for.
+/** Keeps the state at a height whose root a final header names, with that header and its own commit certificate, so that proofs can be verified.
  *
- *  Which roots will be named nobody knows beforehand: leaders name the height that they have executed when they propose. So the accounts are
- *  frozen as they are now, until a header names that height, or a later one, which begins it anew. */
+ *  Nobody knows in advance which roots will be named: a leader names the height that it has executed when it proposes. So the current state is
+ *  frozen and kept until a header names its height. If a header names a later height first, a newer state is frozen. */
 
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
-import type { BlockHeader } from "../../../types/blocks/block.ts";
-import type { Certificate } from "../../../types/votes/vote.ts";
+import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
+import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
+import type { CertifiedState } from "../../modules/service.ts";
 
-export interface CertifiedState {
+interface NamedState {
   readonly accounts: FrozenAccounts;
   readonly header: BlockHeader;
   readonly certificate: Certificate;
@@ -16,7 +17,9 @@ export interface CertifiedState {
 
 export interface CertifiedAccounts {
   /** Undefined until the first one since the start: a block or two on a chain that moves. */
-  readonly latest: CertifiedState | undefined;
+  readonly latest: NamedState | undefined;
+  /** The same with the header and the certificate encoded, once for all who ask between two blocks. */
+  readonly encoded: () => CertifiedState | undefined;
   /** Blocks were executed; in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
 }
@@ -27,13 +30,20 @@ const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 
 export function createCertifiedAccounts(freeze: () => FrozenAccounts): CertifiedAccounts {
-  let latest: CertifiedState | undefined;
+  let latest: NamedState | undefined;
+  let encoded: CertifiedState | undefined;
   let candidate: FrozenAccounts | undefined;
   let restsUntilMs = 0;
 
   return {
     get latest() {
       return latest;
+    },
+    encoded() {
+      if (latest === undefined || encoded?.frozen === latest.accounts) return encoded;
+      const { accounts: frozen, header, certificate } = latest;
+      encoded = { frozen, header: blockHeaderCodec.encode(header), certificate: certificateCodec.encode(certificate) };
+      return encoded;
     },
     noteFinal(blocks, nowMs) {
       for (const { blockHash, header, certificate } of blocks) {

@@ -4,11 +4,10 @@ import { readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 
 /** By the first word of a name in the data directory (storage/FILES.md). */
-const KINDS = ["blocks", "operations", "finality", "journal", "snapshots", "index", "history", "markets", "orders"] as const;
-type Kind = (typeof KINDS)[number] | "other";
+const KINDS = ["blocks", "operations", "finality", "journal", "snapshots", "index", "history"];
 
 export interface DiskUsage {
-  readonly bytes: ReadonlyMap<Kind, number>;
+  readonly bytes: ReadonlyMap<string, number>;
   /** What this process may still write. */
   readonly freeBytes: number;
   readonly sizeBytes: number;
@@ -46,11 +45,12 @@ export function watchDiskUsage(look: () => Promise<DiskUsage>, elapsedMs: () => 
   };
 }
 
-export async function readDiskUsage(directory: string): Promise<DiskUsage> {
-  const bytes = new Map<Kind, number>([...KINDS, "other" as const].map((kind) => [kind, 0]));
+export async function readDiskUsage(directory: string, kindsOfModules: readonly string[]): Promise<DiskUsage> {
+  const kinds = [...KINDS, ...kindsOfModules];
+  const bytes = new Map<string, number>([...kinds, "other"].map((kind) => [kind, 0]));
   for (const name of await readdir(directory)) {
     const word = /^[a-z]*/.exec(name)?.[0];
-    const kind = KINDS.find((each) => each === word) ?? "other";
+    const kind = kinds.find((each) => each === word) ?? "other";
     bytes.set(kind, (bytes.get(kind) ?? 0) + (await bytesAt(join(directory, name), FOLDERS_DEEP)));
   }
   const { bavail, blocks, bsize } = await statfs(directory);

@@ -4,7 +4,7 @@ import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { type BlockHash, Height, parseHash } from "../../../types/ids.ts";
-import { accountRoute, blockRoute, blockSummary, blocksRoute, certificateRoute, genesisRoute } from "../../../types/rpc/chain.ts";
+import { blockRoute, blockSummary, blocksRoute, certificateRoute, genesisRoute } from "../../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import type { Infer } from "../../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
@@ -37,12 +37,6 @@ export const chainRoutes = (core: NodeCore): ServedRoute[] => [
   serve(certificateRoute, ({ height }) => {
     const stored = core.blockAt(height);
     return stored === undefined ? failureResponse(missingBlock(String(height), height, core)) : certificateOf(stored);
-  }),
-
-  serve(accountRoute, ({ id, asset }, context) => {
-    const answer = core.account({ account: id, asset });
-    if (answer.ok) return context.json(answer.account);
-    return failureResponse(notFound("this chain's application has no accounts", "ask a chain that runs the ledger"));
   }),
 ];
 

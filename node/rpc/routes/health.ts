@@ -25,7 +25,7 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
-type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "members" | "joining" | "views">;
+type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "joining" | "views">;
 
 export function whyNotReady(core: Standing): string | undefined {
   const { replica, peers, genesis } = core;
@@ -42,8 +42,8 @@ export function whyNotReady(core: Standing): string | undefined {
 }
 
 /** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
-function vouchedHeight({ peers, genesis, members }: Standing): number {
-  const validators = members?.machine.state.set.validators ?? genesis.validators;
+function vouchedHeight({ peers, genesis, epochs }: Standing): number {
+  const validators = epochs?.machine.state.set.validators ?? genesis.validators;
   const total = validators.reduce((sum, { weight }) => sum + weight, 0);
   const claims = validators.map(({ weight }, index) => ({
     weight,

@@ -1,10 +1,11 @@
 /** `GET /v1/status`: this node's progress, its peers and its use of resources, and what finality waits for. */
 
 import process from "node:process";
-import { otherPlansOf } from "../../../modules/markets/node/other_plans.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { type buildersStatus, statusRoute } from "../../../types/rpc/status.ts";
 import type { Infer } from "../../../types/schema/index.ts";
+import { withFields } from "../../modules/added_fields.ts";
+import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
@@ -26,10 +27,19 @@ function buildersStatusOf({ builtBlocks, peers }: NodeCore): Infer<typeof builde
   };
 }
 
-export const statusRoutes = (core: NodeCore): ServedRoute[] => [serve(statusRoute, () => statusOf(core))];
+export function statusRoutes(core: NodeCore, modules: readonly HostedModule[]): ServedRoute[] {
+  const route = withFields(
+    statusRoute,
+    modules.map(({ node }) => node.status?.fields),
+  );
+  const ofModules = () => Object.assign({}, ...modules.map((hosted) => hosted.node.status?.read(viewOf(hosted, core))));
+  return [serve(route, () => statusOf(core, ofModules()))];
+}
 
-function statusOf(core: NodeCore): ResponseOf<typeof statusRoute> {
-  const { replica, peers, identity, genesis, members } = core;
+type Status = ResponseOf<typeof statusRoute>;
+
+function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMarkets">): Status {
+  const { replica, peers, identity, genesis, epochs } = core;
   const cpu = process.cpuUsage();
   return {
     chainId: core.chainId,
@@ -38,7 +48,7 @@ function statusOf(core: NodeCore): ResponseOf<typeof statusRoute> {
     runtime: identity.runtime,
     validator: indexIn(core) ?? null,
     epoch: replica.epoch,
-    validators: members?.machine.state.set.validators.length ?? genesis.validators.length,
+    validators: epochs?.machine.state.set.validators.length ?? genesis.validators.length,
     height: replica.finalHeight,
     view: replica.view,
     leader: replica.leader,
@@ -60,8 +70,7 @@ function statusOf(core: NodeCore): ResponseOf<typeof statusRoute> {
     finality: core.finality,
     sealing: sealingStatusOf(core),
     builders: buildersStatusOf(core),
-    markets: core.marketsPlan ?? null,
-    otherMarkets: otherPlansOf(core),
+    ...ofModules,
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),
     uptimeMs: Math.round(performance.now() - identity.startedAtMs),

@@ -11,7 +11,7 @@ t.test("createFollowers: writes that cost nothing until the turn ends, only a fe
     source: { eventsAt: (height) => [{ type: "block", height, json: "{}" }] },
     heights: () => ({ executedHeight: first, oldestHeight: first }),
   });
-  const wish = { types: ["block"], account: undefined, market: undefined, after: undefined } as const;
+  const filter = { types: ["block"], account: undefined, filters: [], after: undefined } as const;
   const served = new Set<number>();
   let [inTurn, inTurnMax] = [0, 0];
   await new Promise<void>((resolve) => {
@@ -23,7 +23,7 @@ t.test("createFollowers: writes that cost nothing until the turn ends, only a fe
         if (served.add(follower).size === count) resolve();
       };
       const connection = { isReady: true, write, keepAlive: () => undefined, end: () => t.fail("nobody is ended") };
-      t.teardown(followers.add({ from: first, wish, format: STREAM_FORMAT, connection }).leave);
+      t.teardown(followers.add({ from: first, filter, format: STREAM_FORMAT, connection }).leave);
     }
   });
   t.ok(inTurnMax <= 32, `${inTurnMax} writes in one turn`);

@@ -1,7 +1,7 @@
 /** A node after the validators have changed: "e" sits where "a" did, first among the seats and last among the links. */
 
 import t from "tap";
-import { type MembersCore, membersJson } from "../../../modules/members/node.ts";
+import { membersOf } from "../../../modules/members/node.ts";
 import type { NodeConfig } from "../../../node/config/config.ts";
 import type { NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
@@ -10,6 +10,7 @@ import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
 import { currentValidators, nameOfLink, unreachableValidators, weightsOfLinks } from "../../../node/network/validator_links.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
+import type { EpochsCore } from "../../../node/rpc/core.ts";
 import type { PeerAddresses, PeerInfo } from "../../../p2p/interface.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";
@@ -115,7 +116,7 @@ t.test("E2: reportLinks: the replica gets the keys behind working links, those o
   t.strictSame(submitted, [{ type: "validatorLinks", keys: [keyOf("e"), keyOf("f")] }]);
 });
 
-t.test("E9: membersJson: who has left may stop once the new set has made a block final", async (t) => {
+t.test("E9: membersOf: who has left may stop once the new set has made a block final", async (t) => {
   const rows = [
     { name: "a", height: START_HEIGHT, mayStop: false },
     { name: "a", height: START_HEIGHT + 1, mayStop: true },
@@ -124,7 +125,7 @@ t.test("E9: membersJson: who has left may stop once the new set has made a block
     { name: "b", height: START_HEIGHT + 1, next: setOf(2, "eacd"), mayStop: false },
   ];
   for (const { name, height, isCatchingUp = false, next, mayStop } of rows) {
-    const core = { ...machineOf(name, next).machine.epochs, members: [], convictions: [] } as unknown as MembersCore;
-    t.equal(membersJson(core, { executedHeight: Height.of(height), isCatchingUp }).own?.mayStop, mayStop);
+    const core = { ...machineOf(name, next).machine.epochs, members: [], convictions: [] } as unknown as EpochsCore;
+    t.equal(membersOf(core, { executedHeight: Height.of(height), isCatchingUp }).own?.mayStop, mayStop);
   }
 });

@@ -6,6 +6,7 @@ import type { NodeCore } from "../../../node/rpc/core.ts";
 import { createRecentSummaries } from "../../../node/rpc/readers/block_summaries.ts";
 import { assert } from "../../../types/assert.ts";
 import { type BlockHash, Height } from "../../../types/ids.ts";
+import { hostedWith } from "../../support/modules.ts";
 import { fakeCore, hex } from "./fake_core.ts";
 
 const stored = fakeCore().blockAt(Height.of(1));
@@ -13,7 +14,7 @@ assert(stored?.operation !== undefined, "the fake node has executed a block");
 const { block, operation } = stored;
 
 async function listing(change: Partial<NodeCore>): Promise<unknown> {
-  const app = createRpcApp({ core: fakeCore(change), requestsMax: 1, onError: t.error });
+  const app = createRpcApp({ modules: hostedWith(), core: fakeCore(change), requestsMax: 1, onError: t.error });
   return (await app.request("/v1/blocks?from=1&count=5")).json();
 }
 

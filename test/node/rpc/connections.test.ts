@@ -5,6 +5,7 @@ import { createRpcApp } from "../../../node/rpc/app.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { until } from "../../p2p/support.ts";
 import { upgradeTo } from "../../support/hostile/requests.ts";
+import { hostedWith } from "../../support/modules.ts";
 import { connectRaw } from "../../support/raw_client.ts";
 import { fakeCore, HASH } from "./fake_core.ts";
 import { rethrow } from "./growing_node.ts";
@@ -15,7 +16,7 @@ const H2C = "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settin
 const request = (line: string, headers = ""): string => `${line} HTTP/1.1\r\nHost: node\r\n${headers}\r\n`;
 
 async function serve(t: Test, connectionsMax: number): Promise<number> {
-  const app = createRpcApp({ core: fakeCore(), requestsMax: 100, onError: rethrow });
+  const app = createRpcApp({ modules: hostedWith(), core: fakeCore(), requestsMax: 100, onError: rethrow });
   const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax });
   t.teardown(() => server.stop());
   return Number(new URL(server.url).port);
@@ -69,7 +70,7 @@ t.test("Z3: at the limit of connections, the one that is idle longest makes room
 });
 
 t.test("Z4: followers get half of few connections, and a HEAD request takes none of their places", async (t) => {
-  const app = createRpcApp({ core: fakeCore(), requestsMax: 100, connectionsMax: 4, onError: rethrow });
+  const app = createRpcApp({ modules: hostedWith(), core: fakeCore(), requestsMax: 100, connectionsMax: 4, onError: rethrow });
   const responses: Response[] = [];
   for (const method of ["HEAD", "HEAD", "GET", "GET", "GET"]) responses.push(await app.request("/v1/events", { method }));
   t.strictSame(

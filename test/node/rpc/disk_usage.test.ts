@@ -9,10 +9,11 @@ const usageOf = (freeBytes: number): DiskUsage => ({ bytes: new Map(), freeBytes
 t.test("readDiskUsage: adds up files by kind, with the parts of snapshots", async (t) => {
   const directory = t.testdir({
     ...{ "blocks-1.log": "123", "blocks-2.log": "45", "index.sqlite": "1", "index-90.sqlite-wal": "234", identity: "12", "7.txt": "3" },
+    "orders-7.sqlite": "123456",
     snapshots: { "1.manifest": "12", chunks: { "ab.part": "34567" } },
   });
-  const { bytes, freeBytes, sizeBytes } = await readDiskUsage(directory);
-  t.same(Object.fromEntries([...bytes].filter(([, count]) => count > 0)), { blocks: 5, snapshots: 7, index: 4, other: 3 });
+  const { bytes, freeBytes, sizeBytes } = await readDiskUsage(directory, ["orders"]);
+  t.same(Object.fromEntries([...bytes].filter(([, count]) => count > 0)), { blocks: 5, snapshots: 7, index: 4, orders: 6, other: 3 });
   t.ok(freeBytes > 0 && freeBytes < sizeBytes);
 });
 

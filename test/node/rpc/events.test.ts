@@ -7,6 +7,7 @@ import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { FOLLOWERS_MAX } from "../../../node/rpc/routes/events.ts";
+import { hostedWith } from "../../support/modules.ts";
 import { fakeCore, hex } from "./fake_core.ts";
 import { growing, PAYEE, rethrow, sender } from "./growing_node.ts";
 
@@ -144,7 +145,7 @@ t.test(
 );
 
 t.test("GET /v1/events: with all followers that there may be, one more is told so, and others are served", async (t) => {
-  const app = createRpcApp({ core: fakeCore(), requestsMax: RPC_LIMITS.requestsMax, onError: rethrow });
+  const app = createRpcApp({ modules: hostedWith(), core: fakeCore(), requestsMax: RPC_LIMITS.requestsMax, onError: rethrow });
   const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax: RPC_LIMITS.connectionsMax });
   t.teardown(() => server.stop());
   const statusAt = (path: string) =>
@@ -164,7 +165,12 @@ t.test("GET /health and /ready: alive always; ready with the newest blocks and o
     ({ validator, status: { finalHeight } }) as unknown as NodeCore["peers"][number];
   const ask = async (change: Partial<NodeCore>, path: string) => {
     const views = { ...fakeCore().views, executedAtMs: performance.now() };
-    const response = await createRpcApp({ core: fakeCore({ views, ...change }), requestsMax: 4, onError: rethrow }).request(path);
+    const response = await createRpcApp({
+      modules: hostedWith(),
+      core: fakeCore({ views, ...change }),
+      requestsMax: 4,
+      onError: rethrow,
+    }).request(path);
     return [response.status, await response.text()] as const;
   };
   t.match(await ask({ peers: [] }, "/health"), [200, /alive/]);

@@ -23,6 +23,7 @@ import {
 } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
+import { hostedWith } from "../../support/modules.ts";
 
 export const hex = (byte: string) => byte.repeat(32);
 export const HASH = hex("ab") as TransactionHash;
@@ -53,12 +54,12 @@ export const header = {
   ...PLAIN_BLOCK,
 };
 
-const NO_PROOF = { root: ROOT, height: 0, proof: "", header: null, certificate: null };
-const NO_ACCOUNT = { record: null, nonces: null, builder: null, executedHeight: 1, ...NO_PROOF };
+const NO_PROOF = { root: ROOT, height: 0, proof: new Uint8Array(0), header: null, certificate: null };
+const NO_ACCOUNT = { record: null, nonces: null, executedHeight: 1, ...NO_PROOF };
 const SIGNING = { stop: undefined, resumesAbove: undefined, isResuming: false };
 
 const NO_VIEWS = { latestFrom: () => [], executedAtMs: undefined, transactionCount: 0, sealedCount: 0 };
-const NO_HISTORY = { markets: undefined, marketsPlan: undefined, history: undefined };
+const NO_HISTORY = { history: undefined };
 const UNSEEN = {
   joining: { progress: { phase: "following" } as const },
   acceptedAtMs: () => undefined,
@@ -117,7 +118,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     ...UNSEEN,
     contents: createContents({ chainId: hex("01") as ChainId, sealing: undefined }),
     ...NO_HISTORY,
-    account: (query) => ({ ok: true, account: { ...query, ...NO_ACCOUNT } }),
+    account: (query) => ({ ...query, ...NO_ACCOUNT }),
     describeCode: (code) => `code${code}`,
     isFailedContent: (code) => code === 9,
     sealing: () => ({ type: "off" }),
@@ -153,8 +154,11 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
 }
 
 export const errors: unknown[] = [];
-export const appOf = (change: Partial<NodeCore> = {}, requestsMax = 100) =>
-  createRpcApp({ core: fakeCore(change), requestsMax, onError: (error) => errors.push(error) });
+/** `services`: of modules, by name. */
+export type NodeChange = Partial<NodeCore> & { readonly services?: Readonly<Record<string, unknown>> };
+
+export const appOf = ({ services, ...change }: NodeChange = {}, requestsMax = 100) =>
+  createRpcApp({ core: fakeCore(change), modules: hostedWith(services), requestsMax, onError: (error) => errors.push(error) });
 
 type Judge = (asked: { readonly method: string; readonly path: string }, answer: { status: number; body: unknown }) => string | undefined;
 /** What every answer has to satisfy, besides what its test says; gives the flaw. */

@@ -4,6 +4,7 @@ import { accountFromSeed, signOpen, transfer } from "../../../client/index.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
 import { type AccountId, type BlockHash, type ChainId, Height } from "../../../types/ids.ts";
+import { hostedWith } from "../../support/modules.ts";
 import { fakeCore, hex } from "./fake_core.ts";
 
 export const sender = accountFromSeed(new Uint8Array(32).fill(7));
@@ -40,6 +41,7 @@ export function growing(oldest = 1) {
     },
   };
   const app = createRpcApp({
+    modules: hostedWith(),
     core: Object.defineProperties(core, Object.getOwnPropertyDescriptors(change)),
     requestsMax: 4,
     onError: rethrow,

@@ -1,7 +1,7 @@
 /** What a node says that has a validator's keys and does not sign. */
 
 import t from "tap";
-import type { MembersCore } from "../../../modules/members/node.ts";
+import type { EpochsCore } from "../../../node/rpc/core.ts";
 import { inactiveMessage } from "../../../node/rpc/diagnostics/inactive_message.ts";
 import type { StoreId } from "../../../types/ids.ts";
 import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members/members.ts";
@@ -13,7 +13,7 @@ const [OURS, LOST] = ["91c0".repeat(8) as StoreId, "7f3a".repeat(8) as StoreId];
 function message(store: StoreId | undefined, asked: Partial<Member> = {}, status: Partial<Parameters<typeof inactiveMessage>[1]> = {}) {
   const member = { ...(members[0] as Member), ...FIRST_STANDING, ...asked };
   const validators = store === undefined ? [] : [{ ...member.keys, weight: 1, seat: { member: member.id, store } }];
-  const machine = { state: { set: { validators } } } as unknown as MembersCore["machine"];
+  const machine = { state: { set: { validators } } } as unknown as EpochsCore["machine"];
   const own = { ...member.keys, store: OURS };
   return inactiveMessage(
     { machine, members: [member], own },
@@ -38,7 +38,7 @@ t.test("E22, E23, E24: inactiveMessage: says why, and the way back", async (t) =
 
 t.test("E38: inactiveMessage: before a chain has its members, nobody is told to rotate", async (t) => {
   const { keys } = members[0] as Member;
-  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as MembersCore["machine"];
+  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as EpochsCore["machine"];
   const status = { hasStoppedSigning: true, isResuming: false, isCatchingUp: false };
   t.equal(inactiveMessage({ machine, members: [], own: { ...keys, store: OURS } }, status), undefined);
 });
@@ -46,7 +46,7 @@ t.test("E38: inactiveMessage: before a chain has its members, nobody is told to 
 t.test("E24: inactiveMessage: a seat with our Ed25519 key and another BLS key is not ours", async (t) => {
   const member = { ...(members[0] as Member), ...FIRST_STANDING };
   const keys = { ...member.keys, blsPublicKey: new Uint8Array(48) };
-  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as MembersCore["machine"];
+  const machine = { state: { set: { validators: [{ ...keys, weight: 1 }] } } } as unknown as EpochsCore["machine"];
   const status = { hasStoppedSigning: false, isResuming: false, isCatchingUp: false };
   const said = (asked: Member) => inactiveMessage({ machine, members: [asked], own: { ...member.keys, store: OURS } }, status);
   t.match(said({ ...member, keys }), /another BLS key. Run `sealstone validator rotate`/);

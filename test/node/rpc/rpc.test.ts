@@ -189,7 +189,7 @@ t.test("GET /v1/certificates/:height: the encoding and its fields", async (t) =>
 
 t.test("GET /v1/accounts/:id: passes the query on; without accounts and with a bad id, errors", async (t) => {
   t.match((await call(appOf(), `/v1/accounts/${hex("07")}?asset=3`)).body, { account: hex("07"), asset: 3 });
-  isFailure(t, await call(appOf({ account: () => ({ ok: false, reason: "notSupported" }) }), `/v1/accounts/${hex("07")}`), {
+  isFailure(t, await call(appOf({ account: () => undefined }), `/v1/accounts/${hex("07")}`), {
     status: 404,
     code: "notFound",
   });

@@ -1,7 +1,7 @@
 /** What a validator or a candidate says when it lacks links with a quorum. Members are named by letters; "e" has registered a wrong address. */
 
 import t from "tap";
-import type { MembersCore } from "../../../modules/members/node.ts";
+import type { EpochsCore } from "../../../node/rpc/core.ts";
 import { type LinkView, whyNotLinked, whyValidatorNotLinked } from "../../../node/rpc/diagnostics/why_not_linked.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
@@ -22,8 +22,8 @@ function viewOf(
     machine: { state: { set: setOf(chain.set), absent }, next: chain.next === undefined ? undefined : { set: setOf(chain.next) } },
     members: [..."abcde"].map((name) => ({ id: keyOf(name), keys: keysOf(name), address: name === "e" ? WRONG : "" })),
     own: { ...keysOf(own), store: ANY_STORE },
-  } as unknown as MembersCore;
-  return { linkedKeys: [...linked].map(keyOf), genesis: setOf("abcd"), identity: { validator: undefined }, members };
+  } as unknown as EpochsCore;
+  return { linkedKeys: [...linked].map(keyOf), genesis: setOf("abcd"), identity: { validator: undefined }, epochs: members };
 }
 
 t.test("E2: whyNotLinked: names the address that the chain has, and the command that corrects it", async (t) => {

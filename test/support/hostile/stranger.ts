@@ -10,13 +10,14 @@ import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { genesisSchema, validatorFromJson } from "../../../node/config/genesis_file.ts";
 import type { NetworkOptions } from "../../../p2p/options.ts";
 import { shakeHandsAsDialer } from "../../../p2p/peers/handshake.ts";
-import { INQUIRY_PROTOCOLS } from "../../../p2p/requests/inquiries.ts";
+import { CLOCK_PROTOCOL } from "../../../p2p/requests/inquiries.ts";
 import { createHost, type Host } from "../../../p2p/transport/host.ts";
 import { consensusTopic, HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, REQUEST_PROTOCOLS, SESSION_BYTES } from "../../../p2p/wire.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { type ChainId, Epoch } from "../../../types/ids.ts";
 import { encodeMessage } from "../../../types/message.ts";
 import { hostOptions, voteMessage } from "../../p2p/support.ts";
+import { hostedWith } from "../modules.ts";
 import type { Prng } from "../prng.ts";
 import { ascii, mutate, pick } from "./delivery.ts";
 
@@ -34,6 +35,7 @@ export interface Stranger {
 export const YAMUX = { data: 0, windowUpdate: 1, ping: 2, syn: 1, rst: 8 } as const;
 
 const GOSSIP_PROTOCOL = "/meshsub/1.2.0";
+const INQUIRY_PROTOCOLS = [CLOCK_PROTOCOL, ...hostedWith().flatMap(({ node }) => node.inquiry?.(undefined).protocol ?? [])];
 const PROTOCOLS = [HANDSHAKE_PROTOCOL, ...LINK_PROTOCOLS, ...REQUEST_PROTOCOLS, ...INQUIRY_PROTOCOLS, GOSSIP_PROTOCOL, "/ipfs/id/1.0.0"];
 const DEADLINE_MS = 10_000;
 const STREAMS = 8;

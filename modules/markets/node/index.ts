@@ -1,0 +1,49 @@
+/** The markets in a node: their history, routes, event stream topics, and the comparison of their configuration between validators (X8). */
+
+import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
+import { failureResponse } from "../../../node/rpc/http/errors.ts";
+import type { MarketEvent } from "../../../types/markets/market_event.ts";
+import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES } from "../../../types/markets/markets_plan.ts";
+import { marketParameter } from "../../../types/markets/routes.ts";
+import { parameter } from "../../../types/rpc/route.ts";
+import { eventJson, ownersOf } from "./event_json.ts";
+import { MARKETS_FILE } from "./event_store.ts";
+import { otherPlansOf } from "./other_plans.ts";
+import { proofRoutes } from "./proof_routes.ts";
+import { marketRoutes, NO_HISTORY } from "./routes.ts";
+import { type MarketsService, startMarkets } from "./service.ts";
+
+const othersOf = ({ core, service }: ModuleView<MarketsService>) =>
+  otherPlansOf({ marketsPlan: service?.plan, peers: core.peers, replica: core.replica });
+
+export const node: NodeModule<MarketsService> = {
+  start: startMarkets,
+  fileKinds: ["markets", "orders"],
+  databases: [MARKETS_FILE],
+  routes: (view) => [...marketRoutes(view), ...proofRoutes(view)],
+  status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
+  addMetrics({ gauge }, view) {
+    const plan = view.service?.plan;
+    const fromHeight = plan && [[{ parameters: plan.parametersHash }, plan.fromHeight] as const];
+    gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => fromHeight, [
+      "parameters",
+    ]);
+    const others = () => othersOf(view).map(({ validator }) => [{ validator: String(validator) }, 1] as const);
+    gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
+  },
+  topics: {
+    types: ["fill", "rested", "gone", "market"],
+    filters: { market: parameter(marketParameter, { isOptional: true }) },
+    firstHeight: (service) => service?.current?.history?.first ?? failureResponse(NO_HISTORY),
+    eventsAt(service, height, type: MarketEvent["type"]) {
+      const events = service?.current?.history?.eventsAt(height, type) ?? [];
+      return events.map((event) => ({ index: event.index, fields: eventJson(event), accounts: ownersOf(event) }));
+    },
+  },
+  inquiry: (service) => ({
+    protocol: "/sealstone/markets/1",
+    responseBytes: MARKETS_PLAN_BYTES,
+    response: encodeMarketsPlan(service?.plan),
+    read: decodeMarketsPlan,
+  }),
+};

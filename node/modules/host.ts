@@ -1,0 +1,71 @@
+/** Starts the node parts of modules when the chain needs them, and passes execution on to them. */
+
+import type { ModulesReader } from "../../ledger/modules/reader.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { NodeModuleEntry } from "./entry.ts";
+import type { HostedModule, NodeModule } from "./interface.ts";
+import type { ModuleService, ServiceContext } from "./service.ts";
+
+export interface NodePart {
+  readonly api: ModuleApi;
+  readonly node: NodeModule;
+}
+
+export interface ModuleHost extends Required<ModuleService> {
+  /** In list order. */
+  readonly hosted: readonly HostedModule[];
+  /** Starts the parts whose module has become active or planned. Call it after a snapshot was restored; executing a block calls it too. */
+  startDue(): void;
+}
+
+/** NM2: imports every node part now, because a block that activates a module cannot wait for an import. Where the list has several versions of a
+ *  module, the last node part serves them all. */
+export async function loadNodeParts(entries: readonly NodeModuleEntry[]): Promise<readonly NodePart[]> {
+  const loaded = await Promise.all(entries.flatMap(({ api, node }) => node?.().then((part) => ({ api, node: part.node })) ?? []));
+  return [...new Map(loaded.map((part) => [part.api.name, part])).values()];
+}
+
+/** `contextOf` is undefined where the application is no ledger. No part is started then. */
+export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: string) => ServiceContext) | undefined): ModuleHost {
+  const modules = parts.map(({ api, node }) => ({ api, name: api.name, node, service: undefined as ModuleService | undefined }));
+  const waiting = new Map(modules.flatMap((hosted) => (contextOf && hosted.node.start ? [[hosted, contextOf(hosted.name)] as const] : [])));
+  const each = (call: (service: ModuleService) => void): void => {
+    for (const { service } of modules) if (service !== undefined) call(service);
+  };
+
+  function startDue(): void {
+    for (const [hosted, context] of waiting) {
+      if (
+        hosted.api.legacy === undefined &&
+        !isActiveOrPlanned(hosted.api, (context.ledger as unknown as { readonly modules: ModulesReader }).modules)
+      )
+        continue;
+      waiting.delete(hosted);
+      hosted.service = hosted.node.start?.(context);
+    }
+  }
+
+  startDue();
+  return {
+    hosted: modules,
+    startDue,
+    beforeBlock(height) {
+      startDue();
+      each((service) => service.beforeBlock?.(height));
+    },
+    onExecuted(block, result) {
+      each((service) => service.onExecuted?.(block, result));
+      startDue();
+    },
+    beforeSnapshot: () => each((service) => service.beforeSnapshot?.()),
+    onFinal: () => each((service) => service.onFinal?.()),
+    get bytes() {
+      return modules.reduce((sum, { service }) => sum + (service?.bytes ?? 0), 0);
+    },
+    stop: () => each((service) => service.stop?.()),
+  };
+}
+
+function isActiveOrPlanned({ id }: ModuleApi, { active, upgrades }: ModulesReader): boolean {
+  return active.some(({ api }) => api.id === id) || upgrades.pending?.modules.some((planned) => planned.id === id) === true;
+}

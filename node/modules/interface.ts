@@ -1,0 +1,71 @@
+/** What a module's `node` part may add to a node. Every member is optional, and a module whose derived routes suffice needs no such part.
+ *  The rules stand in SPEC.md. */
+
+import type { Inquiry } from "../../p2p/interface.ts";
+import type { AccountId, Height } from "../../types/ids.ts";
+import type { Parameter } from "../../types/rpc/route.ts";
+import type { Shape } from "../../types/schema/index.ts";
+import type { NodeCore } from "../rpc/core.ts";
+import type { ServedRoute } from "../rpc/http/serve.ts";
+import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
+import type { ModuleService, ServiceContext } from "./service.ts";
+
+/** What a module's `node` part exports as `node`. */
+export interface NodeModule<Service extends ModuleService = ModuleService> {
+  /** NM1: called once, as soon as the module is active or a pending plan names it. A module with a `legacy` placement is started with the node,
+   *  and returns undefined on a chain that never has it. */
+  start?(context: ServiceContext): Service | undefined;
+  /** The first words of its file names in the data directory, for the metric `store_bytes`. */
+  readonly fileKinds?: readonly string[];
+  /** NM4: its SQLite files that a backup includes. Leave out what it can derive again. */
+  readonly databases?: readonly string[];
+  /** Routes are served on every chain. While there is no service they should respond with "notFound". */
+  routes?(view: ModuleView<Service>): readonly ServedRoute[];
+  /** Adds to `GET /v1/status`. `fields` declares what the route itself does not; a field that neither declares is dropped. */
+  readonly status?: { readonly fields?: Shape; read(view: ModuleView<Service>): object };
+  /** Adds to `GET /v1/accounts/:id`, in the same way. */
+  readonly account?: { readonly fields?: Shape; read(view: ModuleView<Service>, account: AccountId): object };
+  addMetrics?(kinds: MetricKinds, view: ModuleView<Service>): void;
+  readonly topics?: EventTopics<Service>;
+  /** A question to every validator. Its answer appears in that peer's status, under the module's name. */
+  inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
+}
+
+export interface ModuleView<Service extends ModuleService = ModuleService> {
+  readonly core: NodeCore;
+  /** Undefined until the module is started. Read it for each request. */
+  readonly service: Service | undefined;
+}
+
+/** Event types of `GET /v1/events` (NM5). */
+export interface EventTopics<Service extends ModuleService = ModuleService> {
+  readonly types: readonly string[];
+  /** Query parameters. Each keeps the events whose field of that name has the given value. */
+  readonly filters?: Readonly<Record<string, Parameter<unknown>>>;
+  /** The first height whose events this node knows, or the response that says why it knows none. */
+  firstHeight(service: Service | undefined): Height | Response;
+  eventsAt(service: Service | undefined, height: Height, type: string): readonly TopicEvent[];
+}
+
+export interface TopicEvent {
+  /** Its position among the module's events of that height, of all types. */
+  readonly index: number;
+  /** Plain JSON, without the type. */
+  readonly fields: Readonly<Record<string, unknown>>;
+  /** Whose `?account=` filter it passes. */
+  readonly accounts: readonly AccountId[];
+}
+
+/** A module's node part in one node. */
+export interface HostedModule {
+  readonly name: string;
+  readonly node: NodeModule;
+  readonly service: ModuleService | undefined;
+}
+
+export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
+  core,
+  get service() {
+    return hosted.service;
+  },
+});

@@ -1,0 +1,54 @@
+/** The running side of a module's node part: what it is started with, and the calls that it gets from then on (NM1 to NM3). */
+
+import type { Ledger } from "../../ledger/ledger.ts";
+import type { Activation } from "../../ledger/modules/legacy.ts";
+import type { FrozenAccounts } from "../../ledger/proofs/frozen_accounts.ts";
+import type { Store } from "../../storage/interface.ts";
+import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { ChainId, Height } from "../../types/ids.ts";
+import type { Logger } from "../operator/logger.ts";
+
+/** The ledger after the last executed block, without the methods that change it. */
+export type LedgerReader = Omit<Ledger, "execute" | "restore" | "snapshot">;
+
+/** The newest state whose root a certified header names. Proofs for clients are made against it. */
+export interface CertifiedState {
+  readonly frozen: FrozenAccounts;
+  /** The encoded header and its commit certificate. */
+  readonly header: Uint8Array;
+  readonly certificate: Uint8Array;
+}
+
+export interface ServiceContext {
+  readonly genesis: Genesis;
+  readonly chainId: ChainId;
+  readonly ledger: LedgerReader;
+  /** Undefined until a header names a state that this process has executed. */
+  readonly certified: () => CertifiedState | undefined;
+  /** For a module with a `legacy` placement: its activation in the node's configuration, if any. */
+  readonly configured: Activation | undefined;
+  readonly dataDirectory: string;
+  /** `rpc.history` of the configuration. False: the operator wants no indexes or histories on this node. */
+  readonly keepsHistory: boolean;
+  readonly store: Pick<Store, "finality" | "oldestHeight">;
+  readonly log: Pick<Logger, "info" | "warn">;
+}
+
+/** The calls are synchronous and on the path of execution, also while blocks are replayed at a start. They should note what happened and write
+ *  later. A call that throws stops the node. */
+export interface ExecutionListener {
+  beforeBlock?(height: Height): void;
+  onExecuted?(block: ExecutableBlock, result: ExecutionResult): void;
+  /** Write everything now: after a crash only the blocks above the newest snapshot are replayed. */
+  beforeSnapshot?(): void;
+}
+
+export interface ModuleService extends ExecutionListener {
+  /** Runs when executed blocks have been stored. */
+  onFinal?(): void;
+  /** The size of its files. It counts against `history` of the configuration, so the service must forget heights below `store.oldestHeight`. */
+  readonly bytes?: number;
+  /** Runs before the store closes. */
+  stop?(): void;
+}

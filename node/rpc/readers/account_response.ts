@@ -1,0 +1,34 @@
+/** An account in one asset, with a proof against the newest certified state. */
+
+import type { AccountAnswer as LedgerAccount } from "../../../ledger/ledger.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { CertifiedState, LedgerReader } from "../../modules/service.ts";
+import type { AccountResponse } from "../core.ts";
+
+/** `waitingNonces` are taken by transactions in the pool. They count as used, so a client that picks a free nonce avoids them. */
+export function accountResponseOf(
+  query: { readonly account: AccountId; readonly asset: number },
+  given: { readonly ledger: LedgerReader; readonly certified: CertifiedState | undefined; readonly waitingNonces: readonly number[] },
+): AccountResponse {
+  const { ledger, certified } = given;
+  const { record, nonces } = ledger.readAccount(query);
+  // Until a header names a state, the proof leads to the newest root, which nobody has certified.
+  const { root, height } = certified?.frozen ?? ledger;
+  const { proof } = certified?.frozen.prove(query) ?? ledger.queryAccount(query);
+  return {
+    ...query,
+    record: record ?? null,
+    nonces: nonces === undefined ? null : withWaiting(nonces, given.waitingNonces),
+    executedHeight: ledger.height,
+    root,
+    height,
+    proof,
+    header: certified?.header ?? null,
+    certificate: certified?.certificate ?? null,
+  };
+}
+
+function withWaiting({ base, used }: NonNullable<LedgerAccount["nonces"]>, waiting: readonly number[]) {
+  const taken = new Set([...used, ...waiting.filter((nonce) => nonce >= base)]);
+  return { base, used: [...taken].sort((left, right) => left - right) };
+}

@@ -1,0 +1,25 @@
+/** `GET /v1/accounts/:id`: an account with its proof, and what modules know of it. */
+
+import { accountRoute } from "../../../types/rpc/chain.ts";
+import { withFields } from "../../modules/added_fields.ts";
+import { type HostedModule, viewOf } from "../../modules/interface.ts";
+import type { NodeCore } from "../core.ts";
+import { failureResponse, notFound } from "../http/errors.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+
+const NO_ACCOUNTS = notFound("this chain's application has no accounts", "ask a chain that runs the ledger");
+
+export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): ServedRoute {
+  const adding = modules.flatMap((hosted) => (hosted.node.account ? { part: hosted.node.account, view: viewOf(hosted, core) } : []));
+  const route = withFields(
+    accountRoute,
+    adding.map(({ part }) => part.fields),
+  );
+  return serve(route, ({ id, asset }) => {
+    const response = core.account({ account: id, asset });
+    if (response === undefined) return failureResponse(NO_ACCOUNTS);
+    // The fields of modules follow these in the response.
+    const first = { account: id, asset, record: response.record, nonces: response.nonces };
+    return Object.assign(first, ...adding.map(({ part, view }) => part.read(view, id)), response);
+  });
+}
