@@ -22,7 +22,7 @@ import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import type { TableSize } from "./tables/table_sizes.ts";
-import { describeCode } from "./transactions/result_codes.ts";
+import { createCodeNames } from "./transactions/result_codes.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction } from "./transactions/transaction_bytes.ts";
 
@@ -113,7 +113,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       root = result.stateRoot;
       return result;
     },
-    describeCode,
+    describeCode: createCodeNames(modules.map(({ api }) => api)),
     snapshot: () => takeSnapshot(state, root),
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, hasher),
     restore,

@@ -1,12 +1,15 @@
-/** Every outcome of a transaction and of an operation, by number. Numbers are part of receipts and never change meaning.
+/** The kernel's result codes of transactions and operations. They are part of receipts and never change their meaning. The numbers that are
+ *  missing here belong to modules with a legacy placement (L28).
  *
- *  L5 exact and ordered: when several conditions fail, the code with the lowest number is returned, so the order of these tables is
- *  the order of precedence. Operation codes stay below 100, transaction codes are above; 0 is success for both. */
+ *  L5: when several conditions fail, the code with the lowest number is returned. Operation codes stay below 100, transaction codes are
+ *  above, and 0 is success for both. */
 
-import { MARKET_CODES } from "../../modules/markets/codes.ts";
 import type { Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { BUILDER_UNBONDING_HEIGHTS } from "../../types/limits.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { type CodeDescription, describe, refusalFrom } from "../../types/transactions/code_description.ts";
+
+export type { CodeDescription };
 
 export const OPERATION_CODES = {
   ok: 0,
@@ -38,27 +41,13 @@ export const OPERATION_CODES = {
   assetTableFull: 26,
   accountTableFull: 27,
   pendingTableFull: 28,
-  buildersOff: 29,
-  endpointIncomplete: 30,
+  /** Shared by every module that takes bonds. */
   bondTooLow: 31,
-  builderNotFound: 32,
-  builderUnbonding: 33,
-  builderNotUnbonding: 34,
-  bondLocked: 35,
-  builderTableFull: 36,
   closesTooEarly: 37,
   issuerAccount: 38,
   accountPending: 39,
   notIssuer: 40,
   assetHeld: 41,
-  memberExists: 42,
-  memberNotFound: 43,
-  badKeyProof: 44,
-  keyInUse: 45,
-  notSeated: 46,
-  memberTableFull: 47,
-  memberJailed: 48,
-  otherAdmission: 49,
 } as const;
 export type OperationCodeName = keyof typeof OPERATION_CODES;
 
@@ -80,18 +69,8 @@ export const TRANSACTION_CODES = {
   gasLimitExceeded: 114,
   returned: 115,
   senderClosed: 116,
-  reportVoid: 117,
 } as const;
 export type TransactionCodeName = keyof typeof TRANSACTION_CODES;
-
-export interface CodeDescription {
-  readonly meaning: string;
-  readonly advice: string;
-  /** May the same signed bytes succeed later? Always false once a transaction is final: its nonce is used. */
-  readonly canRetry: boolean;
-}
-
-const describe = (meaning: string, advice: string, canRetry = false): CodeDescription => ({ meaning, advice, canRetry });
 
 export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName, CodeDescription>> = {
   ok: describe("The fee is paid and every operation succeeded.", "Nothing to do."),
@@ -133,10 +112,6 @@ export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName,
     "The fee is paid; an earlier transaction of the sealed lane closed the sender's account.",
     "Have the account opened again, and seal again.",
   ),
-  reportVoid: describe(
-    "The validator's report proves nothing, or nothing new.",
-    "Validators report by themselves; nothing is to be sent again.",
-  ),
 };
 
 export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, CodeDescription>> = {
@@ -172,14 +147,7 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   assetTableFull: describe("The chain holds no more assets.", "Use an existing asset."),
   accountTableFull: describe("The chain holds no more accounts.", "Use existing accounts."),
   pendingTableFull: describe("The chain holds no more pending transfers.", "Try again when some are resolved."),
-  buildersOff: describe("This chain takes no builders.", "Build for another chain."),
-  endpointIncomplete: describe("The endpoint has an address without a port, or a port without an address.", "Give both, or neither."),
   bondTooLow: describe("The bond would be below this chain's least bond.", "Add at least what is missing."),
-  builderNotFound: describe("The sender is no builder.", "Register first."),
-  builderUnbonding: describe("The builder is unbonding already.", "Wait, and withdraw; or register again to stay."),
-  builderNotUnbonding: describe("The builder has not unbonded.", "Unbond first."),
-  bondLocked: describe(`The bond is locked for ${BUILDER_UNBONDING_HEIGHTS} heights after unbonding.`, "Withdraw when they have passed."),
-  builderTableFull: describe("The chain holds no more builders.", "Try again when one has withdrawn."),
   closesTooEarly: describe(
     "The account that pays the sender's fees is closed by the last operation of a transaction.",
     "Put the closing last.",
@@ -188,45 +156,28 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   accountPending: describe("Transfers to or from the account are pending.", "Wait until they are posted, voided or expired."),
   notIssuer: describe("The sender does not issue the asset.", "Let its issuer close it."),
   assetHeld: describe("Others have accounts in the asset.", "Wait until they are closed."),
-  memberExists: describe("The account speaks for a member already.", "Use `rotate` for other keys or another store."),
-  memberNotFound: describe("No such member, or the sender speaks for none.", "Register first, or name a member of the table."),
-  badKeyProof: describe(
-    "The validator's keys do not agree to belong to this owner, with this store.",
-    "Let `sealstone validator` make the request where the key file is.",
-  ),
-  keyInUse: describe("Another member has one of these keys, or it was convicted.", "Make new keys."),
-  notSeated: describe("Only members with a seat have a voice.", "Wait until the sender's member has a seat."),
-  memberTableFull: describe("The chain holds no more members.", "Try again when one has gone."),
-  memberJailed: describe("The member was convicted less than `jailMs` ago.", "Wait until that time is over, and ask with new keys."),
-  otherAdmission: describe(
-    "This chain admits members in the other way.",
-    "Use `bond` where its genesis has `bondMin`, and `approve` where not.",
-  ),
 };
 
-/** Name of any code of either table; unknown numbers are named as such. */
-export function describeCode(code: number): string {
-  return NAMES.get(code) ?? `unknown code ${code}`;
+/** Returns a function that names the kernel's codes and those of the modules. It reports an unknown number as such. */
+export function createCodeNames(modules: readonly Pick<ModuleApi, "legacy">[]): (code: number) => string {
+  const names = new Map<number, string>();
+  for (const codes of [OPERATION_CODES, TRANSACTION_CODES, ...modules.map(({ legacy }) => legacy?.codes ?? {})]) {
+    for (const [name, code] of Object.entries(codes)) {
+      assert((names.get(code) ?? name) === name, "L5: a result code has one meaning");
+      names.set(code, name);
+    }
+  }
+  return (code) => names.get(code) ?? `unknown code ${code}`;
 }
+
+/** Names the kernel's own codes. */
+export const describeCode = createCodeNames([]);
 
 /** A transaction code as a refusal at admission. */
 export function refusalOf(name: TransactionCodeName): Refusal {
   return REFUSALS[name];
 }
 
-const NAMES = new Map<number, string>([
-  ...Object.entries(OPERATION_CODES).map(([name, code]) => [code, name] as const),
-  ...Object.entries(MARKET_CODES).map(([name, code]) => [code, name] as const),
-  ...Object.entries(TRANSACTION_CODES).map(([name, code]) => [code, name] as const),
-]);
-assert(
-  NAMES.size === [OPERATION_CODES, MARKET_CODES, TRANSACTION_CODES].flatMap((codes) => Object.keys(codes)).length - 1,
-  "codes are distinct but for the shared ok",
-);
-
 const REFUSALS = Object.fromEntries(
-  Object.entries(TRANSACTION_CODE_DESCRIPTIONS).map(([code, { meaning, advice, canRetry }]) => [
-    code,
-    { code, canRetry, advice: `${meaning} ${advice}` },
-  ]),
+  Object.entries(TRANSACTION_CODE_DESCRIPTIONS).map(([name, description]) => [name, refusalFrom(name, description)]),
 ) as Readonly<Record<TransactionCodeName, Refusal>>;

@@ -2,6 +2,7 @@
 
 import { defineModule } from "../../types/modules/declaration.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import { BUILDER_CODES } from "./codes.ts";
 
 const { builderRegister, builderUnbond, builderWithdraw } = OPERATION_KINDS;
 
@@ -9,7 +10,12 @@ export const builders = defineModule({
   id: 3,
   name: "builders",
   version: 1,
-  legacy: { field: "builders", operationKinds: [builderRegister, builderUnbond, builderWithdraw], transactionKinds: [] },
+  legacy: {
+    field: "builders",
+    operationKinds: [builderRegister, builderUnbond, builderWithdraw],
+    transactionKinds: [],
+    codes: BUILDER_CODES,
+  },
 });
 
 /** The most builders that a chain holds. */

@@ -2,10 +2,17 @@
 
 import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
+import { MARKET_CODES } from "./codes.ts";
 
 export const markets = defineModule({
   id: 1,
   name: "markets",
   version: 1,
-  legacy: { field: "markets", keepsHistory: true, operationKinds: Object.values(MARKET_OPERATION_KINDS), transactionKinds: [] },
+  legacy: {
+    field: "markets",
+    keepsHistory: true,
+    operationKinds: Object.values(MARKET_OPERATION_KINDS),
+    transactionKinds: [],
+    codes: MARKET_CODES,
+  },
 });

@@ -1,7 +1,8 @@
-/** Every outcome of an operation on markets, beside those that all operations share. X19: what is wrong with the operation itself comes first, then market, subaccount and
- *  rights, ids and quotes, money, room; of several the lowest number is returned (L5). No two mistakes that need different advice share a code. */
+/** The result codes of operations on markets, beside those that all operations share. X19: errors in the operation itself come first, then market,
+ *  subaccount and rights, ids and quotes, money, and capacity. The lowest number that applies is returned (L5). Errors that need different advice
+ *  have different codes. */
 
-import type { CodeDescription } from "../../ledger/transactions/result_codes.ts";
+import { type CodeDescription, describe } from "../../types/transactions/code_description.ts";
 
 export const MARKET_CODES = {
   optionUnknown: 50,
@@ -43,8 +44,6 @@ export const MARKET_CODES = {
   cancelTooCostly: 86,
 } as const;
 export type MarketCodeName = keyof typeof MARKET_CODES;
-
-const describe = (meaning: string, advice: string): CodeDescription => ({ meaning, advice, canRetry: false });
 
 export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescription>> = {
   optionUnknown: describe("An option has no meaning, or two options exclude each other.", "Use the options of this version."),

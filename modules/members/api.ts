@@ -3,10 +3,15 @@
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
+import { MEMBER_CODES, REPORT_CODES } from "./codes.ts";
 
 export const members = defineModule({
   id: 2,
   name: "members",
   version: 1,
-  legacy: { operationKinds: [], transactionKinds: [TRANSACTION_KINDS.member, TRANSACTION_KINDS.report] },
+  legacy: {
+    operationKinds: [],
+    transactionKinds: [TRANSACTION_KINDS.member, TRANSACTION_KINDS.report],
+    codes: { ...MEMBER_CODES, ...REPORT_CODES },
+  },
 });

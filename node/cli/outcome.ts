@@ -3,7 +3,7 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ExecutedStatus, type FollowResult, type Rpc, submitAndFollow } from "../../client/index.ts";
-import { OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
+import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../ledger/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { printResult } from "../command/options.ts";
 import { describeFailure } from "./node_option.ts";
@@ -13,16 +13,25 @@ export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 }
 /** `not` says what has not happened. `again` says what to do about a transaction that may still be executed. */
 type Words = { readonly not: string; readonly again: string };
 
+interface ReportOptions {
+  readonly rpc: Rpc;
+  readonly node: string;
+  readonly words: Words;
+  readonly more?: object;
+  /** The result codes of the module that the transaction is for, by name. */
+  readonly codes?: Readonly<Record<string, CodeDescription>>;
+}
+
 /** Submits a transaction and waits until it is executed. Prints its status with `more`, and explains failed operations on standard error. Throws
  *  CommandFailure "liveness" if it is not executed. */
 export async function submitAndReport(
   transaction: Parameters<typeof submitAndFollow>[1],
-  { rpc, node, words, more }: { readonly rpc: Rpc; readonly node: string; readonly words: Words; readonly more?: object },
+  { rpc, node, words, more, codes }: ReportOptions,
 ): Promise<ExecutedStatus> {
   const result = await submitAndFollow(rpc, transaction, FOLLOWING);
   if (result.type !== "executed") throw new CommandFailure("liveness", describeUnfinished(result, { node, words }));
   printResult({ ...result.status, ...more });
-  for (const message of explainCodes(result.status)) warn(message);
+  for (const message of explainCodes(result.status, codes)) warn(message);
   return result.status;
 }
 
@@ -59,8 +68,11 @@ export function describeUnfinished(
 }
 
 /** A message for each way in which an operation failed. */
-export function explainCodes({ operationCodeNames }: { readonly operationCodeNames: readonly string[] }): readonly string[] {
-  return Object.entries(OPERATION_CODE_DESCRIPTIONS)
+export function explainCodes(
+  { operationCodeNames }: { readonly operationCodeNames: readonly string[] },
+  codes: ReportOptions["codes"],
+): readonly string[] {
+  return Object.entries({ ...OPERATION_CODE_DESCRIPTIONS, ...codes })
     .filter(([name]) => name !== "ok" && operationCodeNames.includes(name))
     .map(([name, { meaning, advice }]) => `${name}: ${meaning} ${advice}`);
 }

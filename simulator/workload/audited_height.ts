@@ -1,7 +1,6 @@
 /** One height as the auditor sees it: what the model expects of its block, and how a report differs from that. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
-import { describeCode } from "../../ledger/transactions/result_codes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -71,6 +70,7 @@ export function builtDifference(
 export function difference(
   { block, expected: { receipts: expected } }: AuditedHeight,
   receipts: readonly TransactionReceipt[],
+  describeCode: (code: number) => string,
 ): string | undefined {
   if (receipts.length !== expected.length) return `${receipts.length} receipts for ${expected.length} transactions`;
   for (const [index, receipt] of receipts.entries()) {

@@ -14,7 +14,7 @@
  *  So a transaction that was accepted and forgotten, that nobody answered, or that was refused although nothing is wrong with it, is a violation,
  *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
 
-import { describeCode } from "../../ledger/transactions/result_codes.ts";
+import { createCodeNames } from "../../ledger/transactions/result_codes.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
@@ -78,6 +78,7 @@ class Audit {
   readonly #predictor: Predictor;
   readonly #chain: FinalChain;
   readonly #answers: Answers;
+  readonly #describeCode: (code: number) => string;
   readonly #receipts: ReceiptLedger;
   readonly #once = createExecutedOnce();
   readonly #bids: AuditedBids;
@@ -115,6 +116,7 @@ class Audit {
     });
     this.#turns = createLaneTurns(this.#sets, this.#answers);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
+    this.#describeCode = createCodeNames(modules.map(({ state }) => state.api));
     this.#receipts = createReceiptLedger(genesis, modules);
     this.#bonds = createBondRules({ bondMin: genesis.parameters.builderBondMin });
     this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
@@ -290,7 +292,7 @@ class Audit {
     }
     const height = this.#heights.get(entry.height);
     if (height === undefined || height.block.blockHash !== entry.blockHash) return;
-    const flaw = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts);
+    const flaw = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts, this.#describeCode);
     const wrongRoot =
       height.root !== undefined && height.root !== entry.stateRoot ? `state root ${entry.stateRoot}, predicted ${height.root}` : undefined;
     const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.told);
@@ -341,7 +343,7 @@ class Audit {
     const judged = entry === undefined ? undefined : checkedOf(entry);
     if (judged === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
-    const verdict = describeCode(this.#predictor.validate(judged));
+    const verdict = this.#describeCode(this.#predictor.validate(judged));
     // Acceptance is a verdict only when the validator cannot have had the transaction already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
     if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;
@@ -371,7 +373,7 @@ class Audit {
     const headHeight = this.#predictor.height;
     for (const entry of this.#answers.submitted.values()) {
       if (entry.isFinal || !entry.isSigned) continue;
-      const verdict = describeCode(this.#predictor.validate(checkedOf(entry)));
+      const verdict = this.#describeCode(this.#predictor.validate(checkedOf(entry)));
       const loss = lossOf(entry, { headHeight, verdict, keyId: this.#heights.get(headHeight)?.block.header.keyId });
       if (loss === undefined) continue;
       const detail = describeLoss(entry, loss, { headHeight, verdict });

@@ -1,6 +1,7 @@
 /** What the auditor is given, and what it hears. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
@@ -13,7 +14,7 @@ export interface AuditorOptions {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
   readonly chainId: ChainId;
-  readonly modules: readonly ModelHooks[];
+  readonly modules: readonly (ModelHooks & { readonly state: ModuleState })[];
   /** What clients sealed; left out where nothing is sealed. */
   readonly truths?: SealedTruths;
   /** An observer's, at genesis. Needed on a chain that has members and seals. */

@@ -13,29 +13,6 @@ import { freshAccount, TOO_MUCH } from "./valid_traffic.ts";
 
 type Recipe = (traffic: Traffic, client: Client, atUs: number) => void;
 
-/** Codes that only tables of millions of records bring about, or a chain that takes builders, or whose validators change. */
-export const UNREACHABLE_CODES: readonly (OperationCodeName | "reportVoid")[] = [
-  "assetTableFull",
-  "accountTableFull",
-  "pendingTableFull",
-  "endpointIncomplete",
-  "bondTooLow",
-  "builderNotFound",
-  "builderUnbonding",
-  "builderNotUnbonding",
-  "bondLocked",
-  "builderTableFull",
-  "memberExists",
-  "memberNotFound",
-  "badKeyProof",
-  "keyInUse",
-  "notSeated",
-  "memberTableFull",
-  "memberJailed",
-  "otherAdmission",
-  "reportVoid",
-];
-
 const AMOUNT_MAX = 2n ** 128n - 1n;
 const TIME_MS_MAX = Number.MAX_SAFE_INTEGER;
 const REFUSALS_MAX = 3;
@@ -57,7 +34,7 @@ function failing(operations: (traffic: Traffic, client: Client) => readonly Oper
 
 const one = (make: (traffic: Traffic, client: Client) => Operation): Recipe => failing((traffic, client) => [make(traffic, client)]);
 
-const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName, Recipe>>> = {
+const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName | "buildersOff", Recipe>>> = {
   linkedOperationFailed: failing((traffic, client) =>
     linked([
       operation("openAccount", { account: freshAccount(traffic), asset: FEE_ASSET }),

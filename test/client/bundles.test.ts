@@ -12,13 +12,13 @@ import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { sealTransaction } from "../../client/seal.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { readBundle } from "../../engine/builder/bundle.ts";
-import { describeCode } from "../../ledger/transactions/result_codes.ts";
 import { describeBundleStatus } from "../../node/rpc/routes/bundle_json.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { type BlockHash, type BundleId, Height, type TransactionHash } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { bundleRoute } from "../../types/rpc/bundles.ts";
 import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
+import { describeCode } from "../support/codes.ts";
 import { BOND, VALUE } from "./fake_builder.ts";
 import { createFakeNode, type FakeNode, FEE_ASSET, json, sealingKey } from "./fake_node.ts";
 

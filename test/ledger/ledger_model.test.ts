@@ -4,11 +4,11 @@
 import t from "tap";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../support/codes.ts";
 import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";

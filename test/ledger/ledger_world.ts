@@ -4,7 +4,6 @@ import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
-import type { OperationCodeName } from "../../ledger/transactions/result_codes.ts";
 import { BUILDERS_MAX } from "../../modules/builders/api.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import type {
@@ -30,6 +29,7 @@ import {
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
+import type { OperationCodeName } from "../support/codes.ts";
 import { LedgerModel, type ModelSealed } from "../support/ledger_model.ts";
 import { type ModuleLimits, statesWith } from "../support/modules.ts";
 import { modules } from "../support/simulator.ts";

@@ -2,6 +2,10 @@
  *  Every row also runs through the model, so the two must agree on the code and on the root. */
 
 import t from "tap";
+import { BUILDER_ROWS } from "../../modules/builders/test/builder_rows.ts";
+import { MEMBER_ROWS } from "../../modules/members/test/member_rows.ts";
+import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
+import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import {
   describeCode,
   OPERATION_CODE_DESCRIPTIONS,
@@ -9,11 +13,7 @@ import {
   TRANSACTION_CODE_DESCRIPTIONS,
   TRANSACTION_CODES,
   type TransactionCodeName,
-} from "../../ledger/transactions/result_codes.ts";
-import { BUILDER_ROWS } from "../../modules/builders/test/builder_rows.ts";
-import { MEMBER_ROWS } from "../../modules/members/test/member_rows.ts";
-import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
-import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+} from "../support/codes.ts";
 import {
   ALICE,
   account,

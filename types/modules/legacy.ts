@@ -12,4 +12,6 @@ export interface LegacyPlacement {
   readonly operationKinds: readonly number[];
   /** The first bytes of the module's own kinds of transaction. */
   readonly transactionKinds: readonly number[];
+  /** By name, the module's result codes below 128. They are unique among the kernel and all modules. */
+  readonly codes: Readonly<Record<string, number>>;
 }

@@ -10,7 +10,7 @@ import { builderRegister, builderUnbond, builderWithdraw } from "../../../client
 import type { Rpc } from "../../../client/rpc.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import {
-  describeCode,
+  createCodeNames,
   OPERATION_CODE_DESCRIPTIONS,
   type OperationCodeName,
   TRANSACTION_CODE_DESCRIPTIONS,
@@ -22,6 +22,8 @@ import type { BuilderEndpoint } from "../../../types/blocks/builder.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { builders } from "../api.ts";
+import { BUILDER_CODE_DESCRIPTIONS, type BuilderCodeName } from "../codes.ts";
 
 export type BuilderCommand =
   /** `recipient` undefined: the builder's own account. */
@@ -179,11 +181,11 @@ function feeOf({ parameters: { feePerTransaction, feePerOperation } }: Genesis):
 /** Names and explains the failure of the one operation, or of the whole transaction. */
 function failureOf({ code, operationCodes }: Pick<ExecutedStatus, "code" | "operationCodes">): Readonly<Record<string, string>> {
   const failed = operationCodes.find((each) => each !== 0);
-  const name = describeCode(failed ?? code);
+  const name = createCodeNames([builders])(failed ?? code);
   const { meaning, advice } =
     failed === undefined
       ? TRANSACTION_CODE_DESCRIPTIONS[name as TransactionCodeName]
-      : OPERATION_CODE_DESCRIPTIONS[name as OperationCodeName];
+      : { ...OPERATION_CODE_DESCRIPTIONS, ...BUILDER_CODE_DESCRIPTIONS }[name as OperationCodeName | BuilderCodeName];
   return { name, meaning, advice };
 }
 

@@ -11,6 +11,7 @@ import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { BUILDER_BOND_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
 import { BUILDERS_MAX } from "../api.ts";
+import { BUILDER_CODES } from "../codes.ts";
 
 const RANGE = 2n ** 128n;
 const ZERO = "0".repeat(64);
@@ -123,12 +124,12 @@ export class BuildersModel implements ModuleModel {
     const { kind, flags, index, asset, account, amount, reference } = operation;
     if (kind < 7 || kind > 9) return undefined;
     const failing: number[] = flags > 1 ? [OP.reservedFlag] : [];
-    if (this.#bondMin === 0n) return [...failing, OP.buildersOff];
+    if (this.#bondMin === 0n) return [...failing, BUILDER_CODES.buildersOff];
     if (reference !== 0) failing.push(OP.reservedField);
     if (kind === 7) return this.#register(sender, operation, failing);
     if (index !== 0 || asset !== 0 || account !== ZERO || amount !== 0n) failing.push(OP.reservedField);
     const builder = this.get(sender);
-    if (builder === undefined) return [...failing, OP.builderNotFound];
+    if (builder === undefined) return [...failing, BUILDER_CODES.builderNotFound];
     return kind === 8 ? this.#unbond(builder, this.#height, failing) : this.#withdraw(builder, this.#height, failing);
   }
 
@@ -140,12 +141,12 @@ export class BuildersModel implements ModuleModel {
     if (!isFunded(payer, amount)) failing.push(OP.insufficientFunds);
     if (payer.debitsPosted + payer.debitsPending + amount >= RANGE) failing.push(OP.debitsOverflow);
     if (payee.creditsPosted + payee.creditsPending + amount >= RANGE) failing.push(OP.creditsOverflow);
-    if ((asset === 0 && index !== 0) || (asset !== 0 && index === 0)) failing.push(OP.endpointIncomplete);
+    if ((asset === 0 && index !== 0) || (asset !== 0 && index === 0)) failing.push(BUILDER_CODES.endpointIncomplete);
     if ((known?.bond ?? 0n) + amount < this.#bondMin) failing.push(OP.bondTooLow);
     const registered = this.slots.filter((each) => each !== undefined).length;
     // Tests that fill the table add a lower limit to the ledger's.
     const { buildersMax = BUILDERS_MAX }: LedgerLimits & { readonly buildersMax?: number } = this.#model.limits;
-    if (known === undefined && registered >= buildersMax) failing.push(OP.builderTableFull);
+    if (known === undefined && registered >= buildersMax) failing.push(BUILDER_CODES.builderTableFull);
     if (failing.length > 0) return failing;
     const free = this.slots.indexOf(undefined);
     const slot = known !== undefined ? this.slots.indexOf(known) : free >= 0 ? free : this.slots.length;
@@ -158,7 +159,7 @@ export class BuildersModel implements ModuleModel {
   }
 
   #unbond(builder: ModelBuilder, height: number, failing: number[]): number[] {
-    if (builder.unbondingAt !== 0) failing.push(OP.builderUnbonding);
+    if (builder.unbondingAt !== 0) failing.push(BUILDER_CODES.builderUnbonding);
     if (failing.length === 0) this.#put(this.slots.indexOf(builder), { ...builder, unbondingAt: height });
     return failing;
   }
@@ -166,8 +167,8 @@ export class BuildersModel implements ModuleModel {
   #withdraw(builder: ModelBuilder, height: number, failing: number[]): number[] {
     const payee = this.#account(builder.id) as ModelAccount;
     if (payee.creditsPosted + payee.creditsPending + builder.bond >= RANGE) failing.push(OP.creditsOverflow);
-    if (builder.unbondingAt === 0) failing.push(OP.builderNotUnbonding);
-    else if (height - builder.unbondingAt < UNBONDING_HEIGHTS) failing.push(OP.bondLocked);
+    if (builder.unbondingAt === 0) failing.push(BUILDER_CODES.builderNotUnbonding);
+    else if (height - builder.unbondingAt < UNBONDING_HEIGHTS) failing.push(BUILDER_CODES.bondLocked);
     if (failing.length > 0) return failing;
     this.#put(this.slots.indexOf(builder), undefined);
     this.#model.move({ payer: this.#bondAccount(), payee }, builder.bond);

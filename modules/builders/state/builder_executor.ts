@@ -17,6 +17,7 @@ import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
 import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { BUILDER_CODES } from "../codes.ts";
 import { BUILDER, type BuilderStore } from "./builder_store.ts";
 
 interface Owing {
@@ -81,7 +82,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
 
   /** Executes the operation at this word of the reader; its kind is one of the three and its flags are good. */
   execute(kind: number, at: number): number {
-    if (this.#bondSlot === 0) return CODES.buildersOff;
+    if (this.#bondSlot === 0) return BUILDER_CODES.buildersOff;
     if (kind === OPERATION_KINDS.builderRegister) return this.#register(at);
     for (let word = at + OPERATION.asset; word < at + OPERATION.words; word++) if (this.#words[word] !== 0) return CODES.reservedField;
     if ((this.#words[at] as number) >>> 16 !== 0) return CODES.reservedField;
@@ -155,10 +156,10 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     if (!accounts.canCredit(this.#bondSlot, words, amount)) return CODES.creditsOverflow;
     const ipv4 = words[at + OPERATION.asset] as number;
     const port = (words[at] as number) >>> 16;
-    if ((ipv4 === 0) !== (port === 0)) return CODES.endpointIncomplete;
+    if ((ipv4 === 0) !== (port === 0)) return BUILDER_CODES.endpointIncomplete;
     const found = builders.find(this.#key);
     if (this.#isBelowMin(found, amount)) return CODES.bondTooLow;
-    if (found === 0 && builders.count >= this.#buildersMax) return CODES.builderTableFull;
+    if (found === 0 && builders.count >= this.#buildersMax) return BUILDER_CODES.builderTableFull;
     const slot = found === 0 ? builders.add(this.#key) : found;
     builders.setTerms(slot, { words, recipientAt: at + OPERATION.account, ipv4, port });
     builders.addBond(slot, words, amount);
@@ -171,8 +172,8 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     const builders = this.#builders;
     this.#sender();
     const slot = builders.find(this.#key);
-    if (slot === 0) return CODES.builderNotFound;
-    if (builders.unbondingHeight(slot) !== 0) return CODES.builderUnbonding;
+    if (slot === 0) return BUILDER_CODES.builderNotFound;
+    if (builders.unbondingHeight(slot) !== 0) return BUILDER_CODES.builderUnbonding;
     builders.startUnbonding(slot, this.#height);
     return CODES.ok;
   }
@@ -182,12 +183,12 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     const builders = this.#builders;
     const payee = this.#sender();
     const slot = builders.find(this.#key);
-    if (slot === 0) return CODES.builderNotFound;
+    if (slot === 0) return BUILDER_CODES.builderNotFound;
     copyWords(this.#amount, 0, builders.table.words(slot), recordOffset(slot) + BUILDER.bond, AMOUNT_WORDS);
     if (!accounts.canCredit(payee, this.#amount, 0)) return CODES.creditsOverflow;
     const unbondingHeight = builders.unbondingHeight(slot);
-    if (unbondingHeight === 0) return CODES.builderNotUnbonding;
-    if (this.#height < unbondingHeight + BUILDER_UNBONDING_HEIGHTS) return CODES.bondLocked;
+    if (unbondingHeight === 0) return BUILDER_CODES.builderNotUnbonding;
+    if (this.#height < unbondingHeight + BUILDER_UNBONDING_HEIGHTS) return BUILDER_CODES.bondLocked;
     builders.remove(slot);
     this.#move(this.#bondSlot, payee);
     return CODES.ok;

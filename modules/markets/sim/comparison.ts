@@ -3,7 +3,7 @@
 
 import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
-import { describeCode } from "../../../ledger/transactions/result_codes.ts";
+import { createCodeNames } from "../../../ledger/transactions/result_codes.ts";
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
@@ -19,6 +19,7 @@ import type { Side } from "../../../types/markets/markets.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation, TransactionPayload } from "../../../types/transactions/transaction.ts";
+import { markets } from "../api.ts";
 import { marketsOf, marketsWithLimits } from "../state/index.ts";
 import { findMarketsError } from "./checks.ts";
 import {
@@ -37,6 +38,8 @@ import type { ModelOrder } from "./model_records.ts";
 import { marketsModelOf } from "./module_model.ts";
 import { type RandomTraders, randomOperations } from "./random_operations.ts";
 import { recordDifference } from "./record_difference.ts";
+
+const describeCode = createCodeNames([markets]);
 
 export interface Comparison {
   readonly blocks: number;

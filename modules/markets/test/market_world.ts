@@ -3,7 +3,6 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
-import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import {
   ALICE,
   account,
@@ -15,6 +14,7 @@ import {
   LedgerWorld,
   testGenesis,
 } from "../../../test/ledger/ledger_world.ts";
+import { describeCode } from "../../../test/support/codes.ts";
 import { statesWith } from "../../../test/support/modules.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";

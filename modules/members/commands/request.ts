@@ -30,6 +30,7 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../../types/members/member_request.ts";
+import { MEMBER_CODE_DESCRIPTIONS } from "../codes.ts";
 import {
   type Members,
   membersSchema,
@@ -249,6 +250,9 @@ async function send(
   const request = { chainId, sender: owner.id, feeMax: fee, operation, ...nextEnvelope(account, finalHeight) };
   const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
   return exitCodeOfStatus(
-    await submitAndReport({ hash: hashTransaction(bytes), bytes }, { rpc, node, words: UNFINISHED, more: { member } }),
+    await submitAndReport(
+      { hash: hashTransaction(bytes), bytes },
+      { rpc, node, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS },
+    ),
   );
 }

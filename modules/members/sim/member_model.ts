@@ -20,6 +20,7 @@ import {
 } from "../../../types/members/members.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
+import { MEMBER_CODES } from "../codes.ts";
 
 type Row = { -readonly [Field in keyof Member]: Member[Field] };
 
@@ -87,7 +88,7 @@ export class MemberModel {
   request({ sender, operation }: MemberRequest): number {
     const own = this.#row(sender);
     if (operation.type === "register") {
-      if (own?.isSeated === true && own.leavingMs === 0) return OP.memberExists;
+      if (own?.isSeated === true && own.leavingMs === 0) return MEMBER_CODES.memberExists;
       const row = own ?? this.#newRow(sender, operation.keys);
       const code = this.#changeKeys(row, operation);
       if (code !== OP.ok) return code;
@@ -95,7 +96,7 @@ export class MemberModel {
       Object.assign(row, { address: operation.address, leavingMs: NEVER, admitting: [] });
       return code;
     }
-    if (own === undefined) return OP.memberNotFound;
+    if (own === undefined) return MEMBER_CODES.memberNotFound;
     if (operation.type === "rotate") return this.#changeKeys(own, operation);
     if (operation.type === "approve") return this.#approve(own, operation);
     if (operation.type === "address") {
@@ -135,16 +136,16 @@ export class MemberModel {
   }
 
   #changeKeys(row: Row, { keys, store }: KeyChange): number {
-    if (this.#isConvicted(keys) || this.#rows.some((other) => other !== row && sharesKey(other.keys, keys))) return OP.keyInUse;
-    if (row.convictedMs > 0 && this.#nowMs - row.convictedMs < this.#parameters.jailMs) return OP.memberJailed;
+    if (this.#isConvicted(keys) || this.#rows.some((other) => other !== row && sharesKey(other.keys, keys))) return MEMBER_CODES.keyInUse;
+    if (row.convictedMs > 0 && this.#nowMs - row.convictedMs < this.#parameters.jailMs) return MEMBER_CODES.memberJailed;
     Object.assign(row, { keys, store, requestedMs: this.#nowMs }, row.isSeated ? {} : PRESENT);
     return OP.ok;
   }
 
   #approve(own: Row, { member, isExpulsion }: { readonly member: AccountId; readonly isExpulsion: boolean }): number {
     const about = this.#row(member);
-    if (about === undefined) return OP.memberNotFound;
-    if (!own.isSeated) return OP.notSeated;
+    if (about === undefined) return MEMBER_CODES.memberNotFound;
+    if (!own.isSeated) return MEMBER_CODES.notSeated;
     const side = isExpulsion ? "expelling" : "admitting";
     const kept = about[side].filter((vote) => vote.member !== own.id && this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
     about[side] = [...kept, { member: own.id, timeMs: this.#nowMs }].sort((left, right) => (left.member < right.member ? -1 : 1));

@@ -15,6 +15,7 @@ import { signedMemberRequestCodec, signedReadinessProofCodec } from "../../../ty
 import { memberTableCodec } from "../../../types/members/member_table.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../../types/sealing/keygen.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
+import { REPORT_CODES } from "../codes.ts";
 import { EpochModel } from "./epoch_model.ts";
 import { MemberModel } from "./member_model.ts";
 
@@ -57,7 +58,7 @@ export function createMembersModel({ genesis, run }: ModelContext): ModuleModel 
       members.begin(header, seats);
       for (const [at, { bytes }] of transactions.entries()) {
         const report = bytes[0] === TRANSACTION_KINDS.report ? reportCodec.decode(bytes) : undefined;
-        if (report?.ok === true) free(at, members.report(report.value) ? TRANSACTION_CODES.ok : TRANSACTION_CODES.reportVoid);
+        if (report?.ok === true) free(at, members.report(report.value) ? TRANSACTION_CODES.ok : REPORT_CODES.reportVoid);
         const signed = bytes[0] === TRANSACTION_KINDS.member ? signedMemberRequestCodec.decode(bytes) : undefined;
         if (signed?.ok !== true || receipts[at]?.operationCodes.length !== 1) continue;
         const code = members.request(signed.value.request);

@@ -11,6 +11,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { Member, MembersParameters } from "../../../types/members/members.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { FEE_ACCOUNT, MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { MEMBER_CODES } from "../codes.ts";
 import { MemberStore } from "./member_store.ts";
 
 const BOND_WEIGHT_MAX = 16n;
@@ -48,7 +49,7 @@ export class MemberBonds {
 
   bond(member: Member, amount: bigint): number {
     if (amount === 0n) return CODES.amountZero;
-    if (this.#parts.parameters.bondMin === undefined) return CODES.otherAdmission;
+    if (this.#parts.parameters.bondMin === undefined) return MEMBER_CODES.otherAdmission;
     const payment = { from: member.owner, to: MEMBER_BOND_ACCOUNT, amount };
     const error = this.#findError(payment);
     if (error !== CODES.ok) return error;
@@ -61,7 +62,7 @@ export class MemberBonds {
   /** What is unbonding already waits anew with it. */
   unbond(member: Member, amount: bigint): number {
     if (amount === 0n) return CODES.amountZero;
-    if (this.#parts.parameters.bondMin === undefined) return CODES.otherAdmission;
+    if (this.#parts.parameters.bondMin === undefined) return MEMBER_CODES.otherAdmission;
     const bond = member.bond - amount;
     if (bond < 0n || (bond > 0n && this.weightOf(bond) === 0)) return CODES.bondTooLow;
     this.#put({ ...member, bond, unbonding: member.unbonding + amount, payableMs: 0 });

@@ -8,6 +8,7 @@ import { type AccountId, TimestampMs } from "../../../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
 import { type AdmissionVote, ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
 import { isQuorum, type Validator } from "../../../types/votes/validator_set.ts";
+import { MEMBER_CODES } from "../codes.ts";
 import type { MemberBonds } from "./member_bonds.ts";
 import { type MemberRules, type MemberSlashing, PRESENT } from "./member_slashing.ts";
 import type { MemberStore } from "./member_store.ts";
@@ -42,7 +43,7 @@ export class MemberExecutor {
   execute({ sender, operation }: MemberRequest, timeMs: number): number {
     if (operation.type === "register") return this.#register(sender, operation, timeMs);
     const own = this.#members.ownedBy(sender);
-    if (own === undefined) return CODES.memberNotFound;
+    if (own === undefined) return MEMBER_CODES.memberNotFound;
     switch (operation.type) {
       case "rotate":
         return this.#rotate(own, operation, timeMs);
@@ -52,7 +53,7 @@ export class MemberExecutor {
         return this.#change(own, { address: operation.address });
       case "owner": {
         const isTaken = this.#members.ownedBy(operation.owner) !== undefined || this.#members.get(operation.owner) !== undefined;
-        return isTaken && operation.owner !== own.id ? CODES.memberExists : this.#change(own, { owner: operation.owner });
+        return isTaken && operation.owner !== own.id ? MEMBER_CODES.memberExists : this.#change(own, { owner: operation.owner });
       }
       case "bond":
         return this.#bonds.bond(own, operation.amount);
@@ -77,10 +78,10 @@ export class MemberExecutor {
   #register(sender: AccountId, change: OperationOf<"register">, timeMs: number): number {
     const { keys, address } = change;
     const known = this.#members.ownedBy(sender) ?? this.#members.get(sender);
-    if (known !== undefined && (known.owner !== sender || (known.isSeated && known.leavingMs === 0))) return CODES.memberExists;
+    if (known !== undefined && (known.owner !== sender || (known.isSeated && known.leavingMs === 0))) return MEMBER_CODES.memberExists;
     const error = this.#findError(sender, change, known?.id);
     if (error !== CODES.ok) return error;
-    if (known === undefined && !this.#makeRoom(timeMs)) return CODES.memberTableFull;
+    if (known === undefined && !this.#makeRoom(timeMs)) return MEMBER_CODES.memberTableFull;
     const member = known ?? this.#newMember(sender, keys, timeMs);
     // Voices are for the keys that were shown, too.
     return this.#ask({ ...member, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
@@ -94,16 +95,16 @@ export class MemberExecutor {
 
   /** E22: not from jail. E23: whoever has lost its seat by absence is asked for an answer again. */
   #ask(member: Member, { keys, store }: KeyChange, timeMs: number): number {
-    if (member.convictedMs > 0 && timeMs < member.convictedMs + this.#rules.parameters.jailMs) return CODES.memberJailed;
+    if (member.convictedMs > 0 && timeMs < member.convictedMs + this.#rules.parameters.jailMs) return MEMBER_CODES.memberJailed;
     return this.#change(member, { keys, store, requestedMs: TimestampMs.of(timeMs), ...(member.isSeated ? {} : PRESENT) });
   }
 
   /** E14. */
   #approve(own: Member, { member: id, isExpulsion }: OperationOf<"approve">, timeMs: number): number {
     const about = this.#members.get(id);
-    if (about === undefined) return CODES.memberNotFound;
-    if (!own.isSeated) return CODES.notSeated;
-    if (this.#rules.parameters.bondMin !== undefined) return CODES.otherAdmission;
+    if (about === undefined) return MEMBER_CODES.memberNotFound;
+    if (!own.isSeated) return MEMBER_CODES.notSeated;
+    if (this.#rules.parameters.bondMin !== undefined) return MEMBER_CODES.otherAdmission;
     const side = isExpulsion ? "expelling" : "admitting";
     const vote: AdmissionVote = { member: own.id, timeMs: TimestampMs.of(timeMs) };
     const others = about[side].filter((other) => other.member !== own.id && this.#counts(other, timeMs));
@@ -118,9 +119,9 @@ export class MemberExecutor {
       bls.verifyPossession(keys.blsPublicKey, keys.blsPossession) &&
       bls.verify(keys.blsPublicKey, message, proof.bls) &&
       verifyEd25519(fromHex(keys.ed25519PublicKey), message, proof.ed25519);
-    if (!isProven) return CODES.badKeyProof;
-    if (this.#members.isConvicted(keys)) return CODES.keyInUse;
-    return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? CODES.keyInUse : CODES.ok;
+    if (!isProven) return MEMBER_CODES.badKeyProof;
+    if (this.#members.isConvicted(keys)) return MEMBER_CODES.keyInUse;
+    return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? MEMBER_CODES.keyInUse : CODES.ok;
   }
 
   /** A full table forgets the oldest of those without seat, voice or money, so strangers keep nobody out for long. */

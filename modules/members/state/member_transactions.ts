@@ -4,13 +4,15 @@
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
-import { OPERATION_CODES, refusalOf, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { fromHex, plainBytes } from "../../../types/bytes.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
 import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
+import { refusalFrom } from "../../../types/transactions/code_description.ts";
+import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { MemberSlashing } from "./member_slashing.ts";
 
@@ -33,11 +35,10 @@ export function requestHandler({ undo }: LedgerState, executor: MemberExecutor):
 export function reportHandler({ undo, meta }: LedgerState, slashing: MemberSlashing, chainId: ChainId): TransactionHandler {
   return {
     parse: (bytes) => parseReport(bytes, chainId),
-    check: (transaction) =>
-      slashing.isNew(reportOf(transaction), meta.timeMs) ? { ok: true } : { ok: false, refusal: refusalOf("reportVoid") },
+    check: (transaction) => (slashing.isNew(reportOf(transaction), meta.timeMs) ? { ok: true } : { ok: false, refusal: REPORT_VOID }),
     execute(transaction) {
       const isCounted = !undo.isOpen && slashing.execute(reportOf(transaction));
-      return { code: isCounted ? TRANSACTION_CODES.ok : TRANSACTION_CODES.reportVoid, operationCodes: [] };
+      return { code: isCounted ? TRANSACTION_CODES.ok : REPORT_CODES.reportVoid, operationCodes: [] };
     },
   };
 }
@@ -92,6 +93,7 @@ const refuse = (code: string, advice: string): ParseResult => {
   return { ok: false, refusal };
 };
 
+const REPORT_VOID = refusalFrom("reportVoid", REPORT_CODE_DESCRIPTIONS.reportVoid);
 const MALFORMED = refuse("malformedMemberRequest", "The bytes are no request of a member. Encode with the codec of this version.");
 const NO_REPORT = refuse("malformedReport", "The bytes are no report for this chain. Validators make reports by themselves.");
 const MEMBERS_OFF = refuse("membersOff", "This chain has one validator set for good; its members cannot change.");

@@ -3,7 +3,6 @@
 import t from "tap";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
-import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import {
   ALICE,
   account,
@@ -14,6 +13,7 @@ import {
   testGenesis,
   VALIDATOR_ACCOUNT,
 } from "../../../test/ledger/ledger_world.ts";
+import { OPERATION_CODES } from "../../../test/support/codes.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";

@@ -1,12 +1,12 @@
 /** What a node counts of real files and a real ledger, by a clock that moves 2 ms whenever it is read. */
 
 import t from "tap";
-import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import { MarketWorld } from "../../../modules/markets/test/market_world.ts";
 import { place } from "../../../modules/markets/test/traded_node.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { ALICE, BOB } from "../../ledger/ledger_world.ts";
+import { describeCode } from "../../support/codes.ts";
 
 function steppedMeters() {
   let nowMs = 0;

@@ -38,7 +38,10 @@ function machineOf(name: string, next?: ValidatorSet) {
   });
   const members = { all: [{ id: keyOf("e"), address: "/dns/old" }] };
   const epochs = { machine, links, own: { ed25519PublicKey: keyOf(name), blsPublicKey: new Uint8Array(48), store: ANY_STORE } };
-  return { members, machine: { identity: { genesis }, epochs, application: { application: { members } } } as unknown as Machine };
+  return {
+    members,
+    machine: { identity: { genesis }, epochs, application: { application: { query: () => members } } } as unknown as Machine,
+  };
 }
 
 t.test("E12: currentValidators, weightsOfLinks: who is linked counts by the seat that it has now", async (t) => {

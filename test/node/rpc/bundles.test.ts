@@ -8,7 +8,6 @@ import { chainIdOf } from "../../../crypto/hashes.ts";
 import { BUILDER_LIMITS, createBuilder } from "../../../engine/builder/builder.ts";
 import { BUNDLE_REFUSALS, type BundleId, type BundleStatus, type NotIncludedReason } from "../../../engine/builder/bundle.ts";
 import { STRATEGIES } from "../../../engine/builder/strategies.ts";
-import { describeCode } from "../../../ledger/transactions/result_codes.ts";
 import { lastingRefusal } from "../../../node/builder/setup.ts";
 import { standingOf } from "../../../node/builder/standing.ts";
 import { type BundleRequest, createBundleIngress, type SubmitBundleResult } from "../../../node/ingress/bundle_ingress.ts";
@@ -31,6 +30,7 @@ import {
 } from "../../../types/ids.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import { createFakeNode } from "../../client/fake_node.ts";
+import { describeCode } from "../../support/codes.ts";
 import { findError } from "./described.ts";
 import { appOf, BUSY, call, EXPIRED, HASH, hex, isFailure, judges } from "./fake_core.ts";
 

@@ -3,7 +3,6 @@
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { createCheckers } from "../../../simulator/checks/all.ts";
 import type { Violation } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
@@ -21,6 +20,7 @@ import { KEYGEN_CODE } from "../../../simulator/workload/predictors.ts";
 import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
+import { describeCode, OPERATION_CODES, TRANSACTION_CODES } from "../../support/codes.ts";
 import { createWorld, modules, runScenario } from "../../support/simulator.ts";
 
 const SCENARIOS = Array.from({ length: 200 }, (_, index) => expandEpochSeed(index + 1));
@@ -141,7 +141,8 @@ t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and cod
 t.test("difference: a message of key generation counts or not, and has no other code", async (t) => {
   const hash = "ab".repeat(32) as TransactionHash;
   const height = { block: { transactions: [{ hash }] }, expected: { receipts: [{ code: KEYGEN_CODE, operationCodes: [] }] } };
-  const differs = (code: number) => difference(height as unknown as AuditedHeight, [{ hash, code, operationCodes: [] }]) !== undefined;
+  const differs = (code: number) =>
+    difference(height as unknown as AuditedHeight, [{ hash, code, operationCodes: [] }], describeCode) !== undefined;
   t.same([0, 1, TRANSACTION_CODES.reportVoid].map(differs), [false, false, true]);
 });
 

@@ -3,11 +3,33 @@
 
 import t from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { DEFAULT_WORKLOAD } from "../../../simulator/scenario/defaults.ts";
 import type { Workload } from "../../../simulator/scenario/manifest.ts";
-import { UNREACHABLE_CODES } from "../../../simulator/workload/invalid_traffic.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../support/codes.ts";
 import { Sequencer } from "./sequencer.ts";
+
+/** Codes that only tables of millions of records bring about, or a chain that takes builders, or whose validators change. */
+const UNREACHABLE_CODES: readonly string[] = [
+  "assetTableFull",
+  "accountTableFull",
+  "pendingTableFull",
+  "endpointIncomplete",
+  "bondTooLow",
+  "builderNotFound",
+  "builderUnbonding",
+  "builderNotUnbonding",
+  "bondLocked",
+  "builderTableFull",
+  "memberExists",
+  "memberNotFound",
+  "badKeyProof",
+  "keyInUse",
+  "notSeated",
+  "memberTableFull",
+  "memberJailed",
+  "otherAdmission",
+  "reportVoid",
+];
 
 const SEEDS = [1, 2, 3, 4];
 /** What only a sealed content can be; this workload sends open transactions. */

@@ -204,7 +204,7 @@ function lookUpsFor(
     config: { takesBids: true },
     epochs: more.epochs,
     pool: { get },
-    application: {},
+    application: { query: createQuery(() => ({})) },
     blocks: {
       work: { carriedBy: () => new Set() },
       execution: { final: { height: Height.ZERO, blockHash: "00".repeat(32) } },

@@ -6,6 +6,7 @@ import { hashTransaction } from "../../../../crypto/hashes.ts";
 import { applyBlock } from "../../../../engine/replica/blocks/apply_block.ts";
 import { readBundle } from "../../../../engine/replica/builders/bundle.ts";
 import type { Application, ExecutableBlock, GroupResult, ParsedTransaction } from "../../../../types/application.ts";
+import { createQuery } from "../../../../types/application.ts";
 import { type Bid, encodeBundle } from "../../../../types/blocks/bid.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../../../types/blocks/block.ts";
 import { Height, type StateRoot, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
@@ -111,7 +112,7 @@ function createRecorder(): { readonly application: Application; readonly ran: Pa
     });
     return { stateRoot: "00".repeat(32) as StateRoot, receipts: [], bundle: results };
   };
-  return { application: { execute } as unknown as Application, ran };
+  return { application: { execute, query: createQuery(() => ({})) } as unknown as Application, ran };
 }
 
 t.test("applyBlock: only fit groups run, and each is told its own result, unfit ones among them", async (t) => {

@@ -129,7 +129,7 @@ t.test("L19, applyBlock: a built block pays the owner of the proposer's seat in 
     admitting: [],
   };
   const application = {
-    members: { all: [going, ADMITTED] },
+    query: () => ({ all: [going, ADMITTED] }),
     execute: () => ({ stateRoot: ZERO_HASH, receipts: [] }),
   } as unknown as Application;
   const parts = { application, keygen: undefined, epochs: machine, validators: machine.validators.set } as unknown as ExecutionParts;
