@@ -71,7 +71,7 @@ function ChainName({ feed }: { readonly feed: Feed }) {
   const status = nodes.find((node) => node.status !== undefined)?.status;
   return (
     <span class="chain" title={status === undefined ? "" : `chain id ${status.chainId}`}>
-      {status?.chainName}
+      {status?.name}
     </span>
   );
 }

@@ -1,4 +1,4 @@
-/** Questions to the address that the page is from. Answers are read by hand, as the client does; undefined: there is none. */
+/** Requests to the address that served the page. They give the JSON of a success, and otherwise undefined. */
 
 import { request } from "../http.ts";
 

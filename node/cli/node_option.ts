@@ -12,6 +12,7 @@ import {
   type RpcFailure,
 } from "../../client/index.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
+import type { Schema } from "../../types/schema/index.ts";
 import { CommandFailure } from "../command/failure.ts";
 
 export interface NodeChoice {
@@ -76,6 +77,17 @@ export function describeFailure(failure: RpcFailure, node: string): string {
 }
 
 const reasonOf = (failure: RpcFailure): string => ("message" in failure ? failure.message : failure.type);
+
+/** The response at `/v1/PATH`, read by `schema`. Throws CommandFailure. */
+export async function fetchAs<T>(choice: NodeChoice, path: string, schema: Schema<T>): Promise<T> {
+  return readAs(await fetchJson(choice, path), schema, { ...choice, path });
+}
+
+export function readAs<T>(json: unknown, schema: Schema<T>, { node, path }: NodeChoice & { readonly path: string }): T {
+  const value = schema.read(json);
+  if (value !== undefined) return value;
+  throw new CommandFailure("environment", `${nameOf(node)} does not answer /v1/${path} as a node does; is --node right?`);
+}
 
 export async function fetchJson({ node }: NodeChoice, path: string): Promise<unknown> {
   const { httpStatus, json } = await requestJson(node, { path, advice: "is a node running there, and is --node right?" });

@@ -1,19 +1,21 @@
 /** `sealstone checkpoint`: the newest final block of a node, for the configuration of another one (E25); or its validator set, for a client (CL9). */
 
 import type { Command } from "commander";
-import * as z from "zod";
 import type { Checkpoint } from "../../client/index.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../../crypto/boundary.ts";
-import { fetchJson, type NodeChoice, nameOf, nodeOption } from "../../node/cli/node_option.ts";
+import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
-import { fromHex } from "../../types/bytes.ts";
+import { boundariesRoute, membersRoute } from "../../types/members/routes.ts";
+import { blockRoute } from "../../types/rpc/chain.ts";
+import { statusRoute } from "../../types/rpc/status.ts";
+import { type Infer, select } from "../../types/schema/index.ts";
 
-const statusSchema = z.object({ finalHeight: z.int(), finalHash: z.string(), epoch: z.int().default(0) });
-const blockSchema = z.object({ timeMs: z.int() });
-const boundariesSchema = z.object({ boundaries: z.array(z.string().regex(/^(?:[0-9a-f]{2})+$/)) });
-const membersSchema = z.object({ epoch: z.int(), validatorSetHash: z.string() });
+const statusSchema = select(statusRoute.response, ["finalHeight", "finalHash", "epoch?"]);
+const blockSchema = select(blockRoute.response, ["timeMs"]);
+const boundariesSchema = select(boundariesRoute.response, ["boundaries"]);
+const membersSchema = select(membersRoute.response, ["epoch", "validatorSetHash"]);
 
 export function addCheckpoint(program: Command): void {
   program
@@ -22,7 +24,7 @@ export function addCheckpoint(program: Command): void {
     .option("--client", "instead: its validator set and the time, for a light client, a gateway or a trader")
     .addOption(nodeOption())
     .action(async (options: NodeChoice & { readonly client?: true }) => {
-      const status = await read(options, "status", statusSchema);
+      const status = await fetchAs(options, "status", statusSchema);
       if (status.finalHeight === 0) throw new CommandFailure("usage", "nothing is final there yet: a new node can begin with genesis");
       const checkpoint = options.client === true ? clientCheckpoint(options, status.finalHeight) : nodeCheckpoint(options, status);
       printResult({ checkpoint: await checkpoint });
@@ -30,12 +32,12 @@ export function addCheckpoint(program: Command): void {
 }
 
 /** The block, and the boundaries that lead to the epoch of the next one. The validator set of the first epoch is in the genesis. */
-async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalHash: hash, epoch }: z.output<typeof statusSchema>) {
+async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalHash: hash, epoch = 0 }: Infer<typeof statusSchema>) {
   let boundariesHash = NO_BOUNDARIES;
-  let shown: string[] = [];
+  let shown: Uint8Array[] = [];
   for (let ended = 0; ended < epoch; ended++) {
-    if (shown.length === 0) shown = (await read(options, `boundaries?from=${ended}`, boundariesSchema)).boundaries;
-    const proof = boundaryCodec.decode(fromHex(shown.shift() ?? ""));
+    if (shown.length === 0) shown = [...(await fetchAs(options, `boundaries?from=${ended}`, boundariesSchema)).boundaries];
+    const proof = boundaryCodec.decode(shown.shift() ?? new Uint8Array(0));
     if (!proof.ok || proof.value.closing.epoch !== ended)
       throw new CommandFailure("environment", `${nameOf(options.node)} does not show how epoch ${ended} ended; ask again`);
     boundariesHash = extendBoundariesHash(boundariesHash, proof.value);
@@ -45,12 +47,6 @@ async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalH
 
 /** The time is that of the node's newest block, since the node may be behind. The set is asked for afterwards, so it is no older than that. */
 async function clientCheckpoint(options: NodeChoice, height: number): Promise<Checkpoint> {
-  const { timeMs } = await read(options, `blocks/${height}`, blockSchema);
-  return { ...(await read(options, "members", membersSchema)), timeMs };
-}
-
-async function read<Value>(options: NodeChoice, path: string, schema: z.ZodType<Value>): Promise<Value> {
-  const parsed = schema.safeParse(await fetchJson(options, path));
-  if (parsed.success) return parsed.data;
-  throw new CommandFailure("environment", `${nameOf(options.node)} does not answer /v1/${path} as a node does; is --node right?`);
+  const { timeMs } = await fetchAs(options, `blocks/${height}`, blockSchema);
+  return { ...(await fetchAs(options, "members", membersSchema)), timeMs };
 }

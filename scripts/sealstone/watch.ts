@@ -3,13 +3,12 @@
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import * as z from "zod";
-import { answered, fetchJson, type NodeChoice, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
+import { answered, fetchJson, type NodeChoice, nodeOption, readAs, rpcOf } from "../../node/cli/node_option.ts";
 import { integerOf } from "../../node/command/options.ts";
+import { blocksRoute } from "../../types/rpc/chain.ts";
+import { select } from "../../types/schema/index.ts";
 
-const blocksSchema = z.object({
-  blocks: z.array(z.looseObject({ height: z.int(), hash: z.string(), transactionCount: z.int(), timeMs: z.number() })),
-});
+const blocksSchema = select(blocksRoute.response, [{ blocks: ["height", "hash", "transactionCount", "timeMs"] }]);
 
 const LOOK_INTERVAL_MS = 200;
 const PAGE = 100;
@@ -37,11 +36,15 @@ async function watch(options: WatchOptions): Promise<void> {
   let next = integerOf(options.from, { ...range, max: 1e15 - 1, name: "--from", fallback: Math.max(1, finalHeight) });
   let left = integerOf(options.count, { ...range, max: 1e15 - 1, name: "--count", fallback: Number.MAX_SAFE_INTEGER });
   while (left > 0) {
-    const { blocks } = blocksSchema.parse(await fetchJson(options, `blocks?from=${next}&count=${Math.min(PAGE, left)}`));
-    for (const block of blocks) {
+    const path = `blocks?from=${next}&count=${Math.min(PAGE, left)}`;
+    const json = await fetchJson(options, path);
+    const { blocks } = readAs(json, blocksSchema, { node: options.node, path });
+    for (const [index, block] of blocks.entries()) {
       const { height, hash, transactionCount, timeMs } = block;
       const text = `${height}  ${new Date(timeMs).toISOString()}  ${transactionCount} transactions  ${hash}`;
-      process.stdout.write(`${options.json === true ? JSON.stringify(block) : text}\n`);
+      // --json passes on every field of the node, also those that this version does not know.
+      const whole = { ...block, ...(json as { readonly blocks: readonly object[] }).blocks[index] };
+      process.stdout.write(`${options.json === true ? JSON.stringify(whole) : text}\n`);
       next = height + 1;
       left--;
     }

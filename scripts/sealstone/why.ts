@@ -2,13 +2,14 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import * as z from "zod";
 import type { Ending } from "../../node/cli/commands.ts";
-import { fetchJson, type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
+import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { printResult } from "../../node/command/options.ts";
+import { statusRoute } from "../../types/rpc/status.ts";
+import { select } from "../../types/schema/index.ts";
 
-const statusSchema = z.looseObject({ height: z.int(), whyNotFinal: z.string().nullable() });
+const statusSchema = select(statusRoute.response, ["height", "whyNotFinal"]);
 
 /** An idle chain has a block each second, and a lost leader costs a few views. */
 const PATIENCE_MS = 4_000;
@@ -30,7 +31,7 @@ export function addWhy(program: Command, ending: Ending): void {
 
 /** What a busy node waits for at this moment says nothing: only no new block does. */
 async function validate(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
-  const look = async () => statusSchema.parse(await fetchJson(options, "status"));
+  const look = () => fetchAs(options, "status", statusSchema);
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;
   for (let last = first; ; last = await look()) {

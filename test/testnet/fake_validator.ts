@@ -1,5 +1,6 @@
 /** An HTTP server that answers like a validator, with whatever a test plants. */
 
+import { Buffer } from "node:buffer";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
@@ -58,7 +59,16 @@ export async function startFakeValidator(): Promise<FakeValidator> {
     const from = Number(url.searchParams.get("from"));
     const count = Number(url.searchParams.get("count"));
     const asked = fake.blocks.filter(({ height }) => height >= from && height < from + count);
-    const blocks = asked.map((block) => ({ view: block.height, ...block }));
+    const blocks = asked.map(({ hash, stateRoot, builder, ...block }) => ({
+      view: block.height,
+      sealedCount: 0,
+      keygenCount: 0,
+      paid: "0",
+      ...block,
+      hash: hashOf(hash),
+      stateRoot: stateRoot && hashOf(stateRoot),
+      builder: builder ? hashOf(builder) : null,
+    }));
     return { status: 200, body: JSON.stringify({ blocks }) };
   }
 
@@ -78,6 +88,9 @@ export async function startFakeValidator(): Promise<FakeValidator> {
   return fake;
 }
 
+/** 32 bytes in hex that stand for a short name. */
+export const hashOf = (name: string): string => Buffer.from(name.padEnd(32)).toString("hex");
+
 /** Blocks 1 to `count` that all validators of one test share. */
 export function chainOf(count: number): FakeBlock[] {
   return Array.from({ length: count }, (_, index) => ({
@@ -91,5 +104,7 @@ export function chainOf(count: number): FakeBlock[] {
 function statusOf(status: FakeStatus): Readonly<Record<string, unknown>> {
   const { counts, ...rest } = status;
   const finality = { count: 0, p50Ms: 0, p99Ms: 0, histogram: { boundsMs: FAKE_BOUNDS_MS, counts } };
-  return { chainId: "00", peers: [{ validator: 1 }, { validator: null }], isCatchingUp: false, waitingFor: "votes", finality, ...rest };
+  const peers = [{ validator: 1 }, { validator: null }];
+  const quiet = { isCatchingUp: false, hasDiverged: false, pool: { transactions: 0, bytes: 0 }, sealing: null, builders: null };
+  return { chainId: "00".repeat(32), peers, ...quiet, waitingFor: "votes", finality, ...rest };
 }

@@ -14,9 +14,12 @@ import { toHex } from "../../types/bytes.ts";
 import type { ChainId, StoreId } from "../../types/ids.ts";
 import { keyProofBytes } from "../../types/members/member_request.ts";
 import type { MemberKeys } from "../../types/members/members.ts";
+import { membersRoute } from "../../types/members/routes.ts";
+import { select } from "../../types/schema/index.ts";
 import type { ServingValidator } from "../cluster.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { createRpcClient } from "../rpc_client.ts";
+import { RpcMalformed } from "../rpc_shapes.ts";
 
 export interface MemberNodes {
   /** Public keys, by node. */
@@ -29,7 +32,7 @@ export interface MemberNodes {
 
 const REQUEST_DEADLINE_MS = 30_000;
 const listenSchema = z.looseObject({ listen: z.tuple([z.string()]) });
-const membersSchema = z.looseObject({ own: z.looseObject({ store: z.string() }) });
+const membersSchema = select(membersRoute.response, [{ own: ["store"] }]);
 
 /** `directory`: of the network, which has `count` nodes. `serving`: those that run; only their stores can be named. */
 export async function readMemberNodes(network: {
@@ -75,7 +78,9 @@ async function askStores(serving: readonly ServingValidator[]): Promise<Readonly
   try {
     const asked = serving.map(async ({ validator, rpc }) => {
       const { text } = await client.get(rpc, "/v1/members", REQUEST_DEADLINE_MS);
-      return [validator, membersSchema.parse(JSON.parse(text)).own.store as StoreId] as const;
+      const store = membersSchema.read(JSON.parse(text))?.own?.store;
+      if (store === undefined) throw new RpcMalformed(`v${validator} names no store of its own at /v1/members`);
+      return [validator, store as StoreId] as const;
     });
     return new Map(await Promise.all(asked));
   } finally {

@@ -9,6 +9,7 @@ import {
   builtBy,
   component,
   count,
+  documentedAs,
   hashParameter,
   height,
   LIST_MAX,
@@ -94,6 +95,8 @@ export const transactionRoute = defineRoute({
   response: t.union("status", unknown, pending, ordered, finalTransaction).named("TransactionStatus"),
 });
 
+const term = documentedAs(t.json, { anyOf: [{ type: "string" }, { type: "integer" }, { enum: [true, false] }] });
+
 export const operationFields = t.object({
   kind: t.string,
   flags: count.describe("1: linked to the next operation"),
@@ -102,7 +105,7 @@ export const operationFields = t.object({
   account: t.account,
   amount: t.u128,
   reference: count.describe("of a pending transfer"),
-  terms: t.optional(t.record(t.json, 256)).describe("the fields of an operation on markets, or of a declared module"),
+  terms: t.optional(t.record(term, 256)).describe("the fields of an operation on markets, or of a declared module"),
   slots: t.optional(count).describe("of a declared module's operation, whose kind is MODULE.OPERATION: how many 64-byte slots it takes"),
 });
 

@@ -1,179 +1,100 @@
-/** What a node answers about blocks, transactions and accounts, as far as the explorer shows it; read by hand. */
+/** The parts of a node's responses about blocks, transactions and accounts that the explorer shows. */
 
-import { amountOf, integerOf, type JsonObject, listOf, objectOf, signedAmountOf, textOf } from "../../json.ts";
-import { numberOf } from "../ask.ts";
-
-export interface BlockRow {
-  readonly height: number;
-  readonly timeMs: number;
-  readonly proposer: number;
-  readonly builder: string | undefined;
-  readonly paid: bigint;
-  readonly transactionCount: number;
-  readonly sealedCount: number;
-  readonly view: number;
-}
-
-export interface ShownBlock extends BlockRow {
-  readonly hash: string;
-  readonly parentHash: string;
-  /** In the order of the block, those of a bundle behind it. */
-  readonly results: readonly Result[];
-  readonly transactions: readonly string[];
-}
-
-export interface Result {
-  readonly hash: string;
-  readonly code: number;
-  readonly codeName: string;
-  readonly lane: string;
-}
+import { accountRoute, blockRoute, blocksRoute } from "../../../types/rpc/chain.ts";
+import { detailsRoute, executedOperation, historyRoute } from "../../../types/rpc/transactions.ts";
+import { LIST_MAX } from "../../../types/rpc/values.ts";
+import { type Infer, select, t } from "../../../types/schema/index.ts";
 
 export const STEPS = ["accepted", "listed", "proposed", "certified", "final", "opened", "executed"] as const;
 
-export interface Details {
-  readonly hash: string;
-  readonly height: number;
-  readonly index: number;
-  readonly lane: string;
-  readonly sender: string | undefined;
-  readonly code: number;
-  readonly codeName: string;
-  readonly timeMs: number;
-  /** Undefined: nobody can read them. */
-  readonly operations: readonly Operation[] | undefined;
-  readonly operationCount: number | undefined;
-  readonly times: Partial<Record<(typeof STEPS)[number], number>>;
+const ROW = ["height", "timeMs", "proposer", "builder?", "paid", "transactionCount", "sealedCount", "view"] as const;
+const RESULT = ["hash", "code", "codeName?", "lane"] as const;
+const OPERATION = ["position?", "kind", "asset", "account", "amount", "terms?", "slots?", "code?", "codeName?", "advice?"] as const;
+const TRANSACTION = [...RESULT, "height", "index", "timeMs", "sender?", "operationCount?", { "operations?": OPERATION }] as const;
+const TIMES = STEPS.map((step) => `${step}?` as const);
+
+const rows = select(blocksRoute.response, [{ blocks: ROW }]);
+const block = select(blockRoute.response, [
+  ...ROW,
+  "hash",
+  "parentHash",
+  "transactions",
+  { "receipts?": RESULT, "bundleReceipts?": RESULT },
+]);
+const operation = select(executedOperation, OPERATION);
+const details = select(detailsRoute.response, [...TRANSACTION, { "times?": TIMES }]);
+const history = select(historyRoute.response, [{ transactions: TRANSACTION }, "next?"]);
+const BUILDER = ["bond", "feeRecipient", "unbondingHeight?"] as const;
+const account = select(accountRoute.response, ["executedHeight", { "record?": ["available"], "builder?": BUILDER }]);
+// The SDK's reader of a whole genesis needs the codecs, which only the worker loads.
+const assets = t.object({
+  genesis: t.object({ parameters: t.object({ feeAsset: t.u32 }), assets: t.list(t.object({ asset: t.u32, decimals: t.u8 }), LIST_MAX) }),
+});
+
+export type BlockRow = Infer<typeof rows>["blocks"][number];
+export type ShownBlock = NonNullable<ReturnType<typeof blockOf>>;
+export type Operation = ReturnType<typeof describeOperation>;
+export type Details = ReturnType<typeof describeTransaction>;
+export type ShownAccount = NonNullable<ReturnType<typeof accountOf>>;
+export type Assets = NonNullable<ReturnType<typeof assetsOf>>;
+
+export const blockRowsOf = (json: unknown): readonly BlockRow[] | undefined => rows.read(json)?.blocks;
+
+/** `results` are in the order of the block, followed by those of its bundle. */
+export function blockOf(json: unknown) {
+  const response = block.read(json);
+  const results = [...(response?.receipts ?? []), ...(response?.bundleReceipts ?? [])];
+  return response && { ...response, results: results.map((result) => ({ ...result, codeName: nameOfCode(result.code, result.codeName) })) };
 }
 
-export interface Operation {
-  readonly kind: string;
-  readonly asset: number;
-  readonly account: string;
-  readonly amount: bigint;
-  /** Of its first slot. */
-  readonly position: number | undefined;
-  /** What to do about its failure. */
-  readonly advice: string | undefined;
-  /** The fields of an operation on markets or of a declared module, in words. */
-  readonly terms: string | undefined;
-  /** Undefined: it did not run. */
-  readonly code: number | undefined;
-  readonly codeName: string | undefined;
+export function detailsOf(json: unknown): Details | undefined {
+  const response = details.read(json);
+  return response && describeTransaction(response, response.times);
 }
 
-export interface ShownAccount {
-  readonly available: bigint | undefined;
-  readonly executedHeight: number;
-  readonly builder: { readonly bond: bigint; readonly feeRecipient: string; readonly unbondingHeight: number | undefined } | undefined;
+export function operationOf(json: unknown): Operation | undefined {
+  const response = operation.read(json);
+  return response && describeOperation(response);
 }
 
-export interface Assets {
-  readonly feeAsset: number;
-  /** Decimals by asset. */
-  readonly decimals: ReadonlyMap<number, number>;
+export function historyOf(json: unknown): { readonly transactions: readonly Details[]; readonly next: string | undefined } | undefined {
+  const response = history.read(json);
+  return response && { transactions: response.transactions.map((each) => describeTransaction(each)), next: response.next };
 }
 
-const LIST_MAX = 65_536;
-
-export const blockRowsOf = (value: unknown): readonly BlockRow[] | undefined =>
-  listOf(objectOf(value)?.blocks, (item) => blockRowOf(objectOf(item)), LIST_MAX);
-
-function blockRowOf(json: JsonObject | undefined): BlockRow | undefined {
-  const [height, timeMs, proposer] = [integerOf(json?.height), integerOf(json?.timeMs), integerOf(json?.proposer)];
-  if (json === undefined || height === undefined || timeMs === undefined || proposer === undefined) return undefined;
-  const count = (name: string): number => integerOf(json[name]) ?? 0;
-  return {
-    ...{ height, timeMs, proposer, builder: textOf(json.builder), paid: amountOf(json.paid) ?? 0n },
-    ...{ transactionCount: count("transactionCount"), sealedCount: count("sealedCount"), view: count("view") },
-  };
+export function accountOf(json: unknown) {
+  const response = account.read(json);
+  return response && { ...response, available: response.record?.available };
 }
 
-export function blockOf(value: unknown): ShownBlock | undefined {
-  const json = objectOf(value);
-  const row = blockRowOf(json);
-  const [hash, parentHash] = [textOf(json?.hash), textOf(json?.parentHash)];
-  const transactions = listOf(json?.transactions, textOf, LIST_MAX);
-  if (row === undefined || hash === undefined || parentHash === undefined || transactions === undefined) return undefined;
-  const results = [json?.receipts, json?.bundleReceipts].flatMap((list) => listOf(list, resultOf, LIST_MAX) ?? []);
-  return { ...row, hash, parentHash, transactions, results };
+/** The fee asset, and the decimals of each asset of the genesis. */
+export function assetsOf(json: unknown): { readonly feeAsset: number; readonly decimals: ReadonlyMap<number, number> } | undefined {
+  const genesis = assets.read(json)?.genesis;
+  return (
+    genesis && { feeAsset: genesis.parameters.feeAsset, decimals: new Map(genesis.assets.map(({ asset, decimals }) => [asset, decimals])) }
+  );
 }
 
-function resultOf(value: unknown): Result | undefined {
-  const json = objectOf(value);
-  const [hash, code] = [textOf(json?.hash), integerOf(json?.code)];
-  if (hash === undefined || code === undefined) return undefined;
-  return { hash, code, codeName: nameOfCode(code, json?.codeName), lane: textOf(json?.lane) ?? "" };
+/** Proofs cover result codes and not their names, so a node must not be able to call a failure "ok", or a success anything else. */
+const nameOfCode = (code: number, reported = "unknown"): string => (code === 0 ? "ok" : `code ${code}: ${reported}`);
+
+function describeTransaction(
+  transaction: Infer<typeof history>["transactions"][number],
+  times: { [Step in (typeof STEPS)[number]]?: number | undefined } = {},
+) {
+  const { code, codeName, operations } = transaction;
+  return { ...transaction, codeName: nameOfCode(code, codeName), operations: operations?.map(describeOperation), times };
 }
 
-/** Proofs have numbers, and names are the node's: it must not be able to call a failure "ok", or a success anything else. */
-function nameOfCode(code: number, reported: unknown): string {
-  return code === 0 ? "ok" : `code ${code}: ${textOf(reported) ?? "unknown"}`;
-}
-
-export function detailsOf(value: unknown): Details | undefined {
-  const json = objectOf(value);
-  const result = resultOf(value);
-  const [height, index, timeMs] = [integerOf(json?.height), integerOf(json?.index), integerOf(json?.timeMs)];
-  if (json === undefined || result === undefined || height === undefined || index === undefined || timeMs === undefined) return undefined;
-  const times = objectOf(json.times) ?? {};
-  return {
-    ...{ ...result, height, index, timeMs, sender: textOf(json.sender) },
-    operations: listOf(json.operations, operationOf, LIST_MAX),
-    operationCount: integerOf(json.operationCount),
-    times: Object.fromEntries(STEPS.flatMap((name) => (numberOf(times[name]) === undefined ? [] : [[name, numberOf(times[name])]]))),
-  };
-}
-
-export function operationOf(value: unknown): Operation | undefined {
-  const json = objectOf(value);
-  const [kind, asset, account, amount] = [textOf(json?.kind), integerOf(json?.asset), textOf(json?.account), amountOf(json?.amount)];
-  if (kind === undefined || asset === undefined || account === undefined || amount === undefined) return undefined;
-  const isDeclared = json?.slots !== undefined;
+/** `terms` has, as text, the fields of an operation on markets or of a declared module. */
+function describeOperation({ terms = {}, slots, codeName, ...rest }: Infer<typeof operation>) {
+  const isDeclared = slots !== undefined;
   // Users write the text of a declared operation. It is shown whole and in quotes, so that it cannot pass for another field.
   const termText = (term: unknown): string => (isDeclared ? JSON.stringify(term) : String(term).slice(0, 64));
-  const fields = Object.entries(objectOf(json?.terms) ?? {}).map(([name, term]) => `${name} ${termText(term)}`);
-  const terms = fields.length === 0 && !isDeclared ? undefined : fields.join(", ");
-  const code = integerOf(json?.code);
-  const codeName = code === undefined ? undefined : nameOfCode(code, json?.codeName);
-  return { kind, asset, account, amount, code, terms, codeName, position: integerOf(json?.position), advice: textOf(json?.advice) };
-}
-
-export interface HistoryPage {
-  readonly transactions: readonly Details[];
-  /** Of the next page; undefined: this is the last one. */
-  readonly next: string | undefined;
-}
-
-export function historyOf(value: unknown): HistoryPage | undefined {
-  const json = objectOf(value);
-  const transactions = listOf(json?.transactions, detailsOf, LIST_MAX);
-  return transactions === undefined ? undefined : { transactions, next: textOf(json?.next) };
-}
-
-export function accountOf(value: unknown): ShownAccount | undefined {
-  const json = objectOf(value);
-  const executedHeight = integerOf(json?.executedHeight);
-  if (json === undefined || executedHeight === undefined) return undefined;
-  const builder = objectOf(json.builder);
+  const fields = Object.entries(terms).map(([name, term]) => `${name} ${termText(term)}`);
   return {
-    executedHeight,
-    available: signedAmountOf(objectOf(json.record)?.available),
-    builder: builder && {
-      ...{ bond: amountOf(builder.bond) ?? 0n, feeRecipient: textOf(builder.feeRecipient) ?? "" },
-      unbondingHeight: integerOf(builder.unbondingHeight),
-    },
+    ...rest,
+    terms: fields.length === 0 && !isDeclared ? undefined : fields.join(", "),
+    codeName: rest.code === undefined ? undefined : nameOfCode(rest.code, codeName),
   };
-}
-
-/** Those of genesis. */
-export function assetsOf(value: unknown): Assets | undefined {
-  const genesis = objectOf(objectOf(value)?.genesis);
-  const feeAsset = integerOf(objectOf(genesis?.parameters)?.feeAsset);
-  if (feeAsset === undefined) return undefined;
-  const assetOf = (item: unknown): readonly [number, number] | undefined => {
-    const [asset, decimals] = [integerOf(objectOf(item)?.asset), integerOf(objectOf(item)?.decimals)];
-    return asset === undefined || decimals === undefined ? undefined : [asset, decimals];
-  };
-  return { feeAsset, decimals: new Map(listOf(genesis?.assets, assetOf, LIST_MAX) ?? []) };
 }

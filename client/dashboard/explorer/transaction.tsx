@@ -2,7 +2,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { TransactionHash } from "../../../types/ids.ts";
-import { integerOf, objectOf, textOf } from "../../json.ts";
+import { transactionRoute } from "../../../types/rpc/transactions.ts";
+import { select } from "../../../types/schema/index.ts";
 import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
 import { useProof } from "../proof/prove.ts";
@@ -24,7 +25,7 @@ interface TransactionProps {
 export function TransactionPage({ feed, node, hash }: TransactionProps) {
   const path = `/v1/transactions/${encodeURIComponent(hash)}`;
   const status = useAnswer(`${node}${path}`, statusOf, AGAIN_MS);
-  const isFinal = status?.name === "final";
+  const isFinal = status?.status === "final";
   const details = useAnswer(isFinal ? `${node}${path}/details` : undefined, detailsOf);
   const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
   const proof = useProof<"place">(node, isFinal ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isFinal}`);
@@ -63,19 +64,15 @@ export function TransactionPage({ feed, node, hash }: TransactionProps) {
   );
 }
 
-function statusOf(value: unknown) {
-  const json = objectOf(value);
-  const name = textOf(json?.status);
-  if (name === undefined) return undefined;
-  const dropped = objectOf(json?.dropped);
-  return { name, height: integerOf(json?.height), expiryHeight: integerOf(json?.expiryHeight), advice: textOf(dropped?.advice) };
-}
+const statusOf = select(transactionRoute.response, ["status", "height?", "expiryHeight?", { "dropped?": ["advice"] }]).read;
 
-function describe({ name, height, expiryHeight, advice }: NonNullable<ReturnType<typeof statusOf>>): string {
-  if (name === "ordered") return `Its place in block ${height} is final; its block waits to be opened and executed.`;
-  if (name === "pending")
+function describe(response: NonNullable<ReturnType<typeof statusOf>>): string {
+  if ("height" in response) return `Its place in block ${response.height} is final; its block waits to be opened and executed.`;
+  if (response.status === "pending") {
+    const { expiryHeight } = response;
     return `It waits in the pool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
-  return advice === undefined ? "This node does not know it." : `It was dropped: ${advice}.`;
+  }
+  return response.dropped === undefined ? "This node does not know it." : `It was dropped: ${response.dropped.advice}.`;
 }
 
 type FinalProps = TransactionProps & { readonly details: Details };

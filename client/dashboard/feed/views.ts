@@ -1,70 +1,46 @@
-/** The latest views as a node tells them, and a window over the last minutes. Times are those of this browser's clock. */
+/** The latest views as a node reports them, and a window over the last minutes. Times are by this browser's clock. */
 
-import { integerOf, type JsonObject, listOf, objectOf, textOf } from "../../json.ts";
-import { numberOf } from "../ask.ts";
+import { latestViewsRoute } from "../../../types/rpc/views.ts";
+import { type Infer, select } from "../../../types/schema/index.ts";
 
-export interface SeenView {
-  readonly view: number;
-  readonly startMs: number;
-  readonly leader: number | undefined;
-  readonly height: number | undefined;
-  /** After the start of the view, as all that follows. */
-  readonly proposedMs: number | undefined;
-  /** By validator: when its vote came, or failing that its commit vote. */
-  readonly votesMs: readonly (number | undefined)[];
-  readonly gaveUp: readonly number[];
-  readonly certifiedMs: number | undefined;
-  readonly finalMs: number | undefined;
-  readonly executed:
-    | { readonly atMs: number; readonly transactionCount: number; readonly sealedCount: number; readonly isBuilt: boolean }
-    | undefined;
-  /** In a sentence. */
-  readonly why: string;
+const VIEW = [
+  "view",
+  "startTimeMs",
+  "why",
+  "proposal?",
+  "votesMs",
+  "commitVotesMs",
+  "timeoutsMs",
+  "certifiedMs?",
+  "finalMs?",
+  "executed?",
+] as const;
+const latest = select(latestViewsRoute.response, ["timeMs", "finalHeight", "quietMs?", "whyNotFinal?", "weights", { views: VIEW }]);
+
+export type SeenView = ReturnType<typeof seenViewOf>;
+
+/** `nowMs` is when the response arrived. `lastFinalMs` is when the node last executed a block, or undefined if it has not since its start. */
+export function latestViewsOf(json: unknown, nowMs: number) {
+  const response = latest.read(json);
+  if (response === undefined) return undefined;
+  const { timeMs, finalHeight, quietMs, whyNotFinal, weights } = response;
+  const views = response.views.map((view) => seenViewOf(view, { aheadMs: timeMs - nowMs, count: weights.length }));
+  return { finalHeight, weights, views, whyNotFinal, lastFinalMs: quietMs === undefined ? undefined : nowMs - quietMs };
 }
 
-export interface LatestViews {
-  readonly finalHeight: number;
-  /** When a block became final there last; undefined: none did since its start. */
-  readonly lastFinalMs: number | undefined;
-  readonly whyNotFinal: string | undefined;
-  readonly weights: readonly number[];
-  readonly views: readonly SeenView[];
-}
-
-const VIEWS_MAX = 4_096;
-const VALIDATORS_MAX = 1_024;
-
-/** `nowMs`: when the answer came. */
-export function latestViewsOf(value: unknown, nowMs: number): LatestViews | undefined {
-  const json = objectOf(value);
-  const weights = listOf(json?.weights, integerOf, VALIDATORS_MAX);
-  const [timeMs, finalHeight] = [numberOf(json?.timeMs), integerOf(json?.finalHeight)];
-  if (json === undefined || weights === undefined || timeMs === undefined || finalHeight === undefined) return undefined;
-  const views = listOf(json.views, (item) => viewOf(objectOf(item), { aheadMs: timeMs - nowMs, count: weights.length }), VIEWS_MAX);
-  if (views === undefined) return undefined;
-  const quietMs = numberOf(json.quietMs);
-  return {
-    ...{ finalHeight, weights, views, whyNotFinal: textOf(json.whyNotFinal) },
-    lastFinalMs: quietMs === undefined ? undefined : nowMs - quietMs,
-  };
-}
-
-function viewOf(json: JsonObject | undefined, node: { readonly aheadMs: number; readonly count: number }): SeenView | undefined {
-  const [view, startTimeMs] = [integerOf(json?.view), numberOf(json?.startTimeMs)];
-  if (json === undefined || view === undefined || startTimeMs === undefined) return undefined;
-  const [proposal, executed] = [objectOf(json.proposal), objectOf(json.executed)];
-  const [votes, commits, timeouts] = [json.votesMs, json.commitVotesMs, json.timeoutsMs].map((times) => objectOf(times) ?? {});
+/** All other times count from `startMs`. */
+function seenViewOf(reported: Infer<typeof latest>["views"][number], node: { readonly aheadMs: number; readonly count: number }) {
+  const { startTimeMs, proposal, votesMs, commitVotesMs, timeoutsMs, ...rest } = reported;
   const indices = Array.from({ length: node.count }, (_, index) => index);
   return {
-    ...{ view, startMs: startTimeMs - node.aheadMs, why: textOf(json.why) ?? "" },
-    ...{ leader: integerOf(proposal?.leader), height: integerOf(proposal?.height), proposedMs: numberOf(proposal?.atMs) },
-    votesMs: indices.map((index) => numberOf(votes?.[index]) ?? numberOf(commits?.[index])),
-    gaveUp: indices.filter((index) => timeouts?.[index] !== undefined),
-    ...{ certifiedMs: numberOf(json.certifiedMs), finalMs: numberOf(json.finalMs) },
-    executed: executed && {
-      ...{ atMs: numberOf(executed.atMs) ?? 0, transactionCount: integerOf(executed.transactionCount) ?? 0 },
-      ...{ sealedCount: integerOf(executed.sealedCount) ?? 0, isBuilt: executed.isBuilt === true },
-    },
+    ...rest,
+    startMs: startTimeMs - node.aheadMs,
+    leader: proposal?.leader,
+    height: proposal?.height,
+    proposedMs: proposal?.atMs,
+    /** By validator: when its vote arrived, or else its commit vote. */
+    votesMs: indices.map((index) => votesMs[index] ?? commitVotesMs[index]),
+    gaveUp: indices.filter((index) => timeoutsMs[index] !== undefined),
   };
 }
 
@@ -77,7 +53,7 @@ export function voteDelayMs({ votesMs, proposedMs }: SeenView, validator: number
 export interface ViewWindow {
   /** Ascending. */
   readonly views: readonly SeenView[];
-  /** The lowest view of which more may be told. */
+  /** The lowest view for which more votes may still arrive. */
   readonly next: number;
   take(views: readonly SeenView[], nowMs: number): void;
 }

@@ -42,10 +42,10 @@ export function Lanes({ feed }: { readonly feed: Feed }) {
           <Shares builders={builders.blocksByBuilders} proposers={builders.blocksBySelf} />
           <p class="soft">
             {countOf(builders.links, "builder")} linked, {countOf(builders.bidsReceived, "bid")}, {numberText(builders.paid)} paid
-            {builders.last?.builder !== undefined && (
+            {builders.lastBlock?.builder !== undefined && (
               <>
-                ; last <a href={`#/account/${builders.last.builder}`}>{shortHash(builders.last.builder)}</a> for{" "}
-                {numberText(builders.last.paid)}
+                ; last <a href={`#/account/${builders.lastBlock.builder}`}>{shortHash(builders.lastBlock.builder)}</a> for{" "}
+                {numberText(builders.lastBlock.paid)}
               </>
             )}
           </p>

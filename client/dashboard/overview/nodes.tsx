@@ -43,7 +43,7 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
   const others = weights.flatMap((_, validator): readonly Seen[] => {
     if (validator === witness?.validator) return [];
     const peer = peerOf(validator);
-    const seen = { finalHeight: peer?.finalHeight, roundTripMs: peer?.roundTripMs, own: undefined };
+    const seen = { finalHeight: peer?.status?.finalHeight, roundTripMs: peer?.roundTripMs, own: undefined };
     return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not linked" : "linked", ...seen }];
   });
   return [...asked, ...others];

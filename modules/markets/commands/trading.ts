@@ -3,7 +3,6 @@
 
 import process from "node:process";
 import type { Command } from "commander";
-import * as z from "zod";
 import {
   type AccountId,
   type Answer,
@@ -29,6 +28,7 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf, integerOf, printResult } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type SubaccountId } from "../../../types/markets/markets.ts";
+import { agentRoute } from "../../../types/markets/routes.ts";
 import { PRICE_MAX } from "../limits.ts";
 import {
   adviceOn,
@@ -199,12 +199,10 @@ async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = (_: Val
   return answer.ok && isDone(answer) ? answer.value : undefined;
 }
 
-const agentSchema = z.object({ serves: z.object({ owner: z.string().regex(/^[0-9a-f]{64}$/), number: z.int() }) });
-
 /** X10: the subaccount that an agent trades for. Undefined if the account is no agent, or the node does not say. */
 async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
   const answer = await fetchJson(options, `accounts/${account}/agent`).catch(() => undefined);
-  return agentSchema.safeParse(answer).data?.serves as SubaccountId | undefined;
+  return agentRoute.response.read(answer)?.serves;
 }
 
 async function hasSubaccount(options: Trading, number: number): Promise<boolean> {

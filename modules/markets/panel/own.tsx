@@ -61,8 +61,8 @@ export function Own({ node, owner, market, cancel }: OwnProps & { readonly marke
 
 function OwnFill({ node, owner, fill }: OwnProps & { readonly fill: Fill }) {
   const { height, index, market, price, size } = fill;
-  const party = fill.buyer === owner ? "buyer" : "seller";
-  const proof = useFillProof(node, { type: "fill", height, index, party, owner, number: fill.subaccounts[party] });
+  const party = fill.buyer.owner === owner ? "buyer" : "seller";
+  const proof = useFillProof(node, { type: "fill", height, index, party, owner, number: fill[party].subaccount ?? 0 });
   const checked = asShown(
     proof,
     ({ value: { event } }) => event.type === "fill" && event.market === market && event.price === price && event.size === size,
