@@ -59,15 +59,15 @@ export async function startFakeValidator(): Promise<FakeValidator> {
     const from = Number(url.searchParams.get("from"));
     const count = Number(url.searchParams.get("count"));
     const asked = fake.blocks.filter(({ height }) => height >= from && height < from + count);
-    const blocks = asked.map(({ hash, stateRoot, builder, ...block }) => ({
+    const blocks = asked.map(({ hash, stateRoot, ...block }) => ({
       view: block.height,
       sealedCount: 0,
       keygenCount: 0,
+      builder: null,
       paid: "0",
       ...block,
       hash: hashOf(hash),
       stateRoot: stateRoot && hashOf(stateRoot),
-      builder: builder ? hashOf(builder) : null,
     }));
     return { status: 200, body: JSON.stringify({ blocks }) };
   }
@@ -89,7 +89,7 @@ export async function startFakeValidator(): Promise<FakeValidator> {
 }
 
 /** 32 bytes in hex that stand for a short name. */
-export const hashOf = (name: string): string => Buffer.from(name.padEnd(32)).toString("hex");
+const hashOf = (name: string): string => Buffer.from(name.padEnd(32)).toString("hex");
 
 /** Blocks 1 to `count` that all validators of one test share. */
 export function chainOf(count: number): FakeBlock[] {

@@ -126,13 +126,15 @@ t.test("summaryOf: sealed, what was submitted, ordered, opened and failed, and h
   t.notMatch(describeSummary(summaryOf(resultOf())), /sealed/);
 });
 
+const [AA, BB] = ["aa".repeat(32), "bb".repeat(32)];
+
 t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waited, and what followed when they were killed", async (t) => {
   const { fakes, monitor } = await start(t, 2);
   const waited = { histogram: { boundsMs: [1, 10, 100], counts: [0, 3, 0] } };
   const built = chainOf(6).map((block, index) => ({
     ...block,
     view: block.height + (index >= 4 ? 2 : 0),
-    builder: [null, "aa", "bb", "aa", null, null][index] ?? null,
+    builder: [null, AA, BB, AA, null, null][index] ?? null,
     paid: ["0", "5", "7", "5", "0", "0"][index] ?? "0",
     bundleTransactions: index === 2 ? 4 : 0,
   }));
@@ -168,7 +170,7 @@ t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waite
   };
   const summary = summaryOf(result);
   t.match(summary.builders, {
-    blocksByBuilder: { aa: 2, bb: 1 },
+    blocksByBuilder: { [AA]: 2, [BB]: 1 },
     blocksBySelf: 2,
     builtShare: 0.6667,
     bids: 9,
@@ -178,7 +180,7 @@ t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waite
   });
   t.ok((summary.builders?.bidToProposalMs.p50 ?? 0) > 1 && (summary.builders?.bidToProposalMs.p99 ?? 99) <= 10);
   t.equal(summary.transactions.finalized, 6 * 2 - 2, "registrations are nobody's load");
-  t.match(describeSummary(summary), /2 by aa, 1 by bb, 2 by their proposers; 66\.7 % built before they were killed; 9 bids, 17 paid/);
+  t.match(describeSummary(summary), /2 by a{8}, 1 by b{8}, 2 by their proposers; 66\.7 % built before they were killed; 9 bids, 17 paid/);
   const alive = summaryOf({ ...result, builders: { ...builders, killedAt: undefined } });
   t.equal(alive.builders?.builtShare, 0.6);
   t.match(describeSummary(alive), /60\.0 % built; 9 bids/);
