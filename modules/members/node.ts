@@ -3,9 +3,10 @@
 
 import { validatorIndexOf } from "../../engine/replica/epochs/choose_set.ts";
 import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
+import type { EpochsCore } from "../../node/machine/epochs.ts";
 import type { NodeModule } from "../../node/modules/interface.ts";
 import type { ServiceContext } from "../../node/modules/service.ts";
-import type { EpochsCore, NodeCore } from "../../node/rpc/core.ts";
+import type { NodeCore } from "../../node/rpc/core.ts";
 import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
 import { BOUNDARIES_MAX, boundaryCodec } from "../../types/blocks/boundary.ts";

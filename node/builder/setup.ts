@@ -21,8 +21,8 @@ import { type BundleIngress, createBundleIngress } from "../ingress/bundle_ingre
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import { BUILDER_AGENT_LIMITS } from "../limits.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import type { BuilderCore } from "../rpc/core.ts";
 import { type BuilderAgent, createBuilderAgent } from "./agent.ts";
+import type { BuilderCore } from "./interface.ts";
 import { standingOf } from "./standing.ts";
 
 export interface BuilderParts {

@@ -18,7 +18,6 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { TransactionIngressLimits } from "../limits.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
-import type { SubmitResult } from "../rpc/core.ts";
 import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
 import type { Submission } from "./client_queue.ts";
 import { BAD_SIGNATURE, BUSY, FAULT_CODES, STOPPING } from "./refusals.ts";
@@ -373,3 +372,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     },
   };
 }
+
+/** A transaction that did not parse has no hash. */
+export type SubmitResult =
+  | { readonly hash: TransactionHash; readonly refusal: undefined }
+  | { readonly hash: TransactionHash | undefined; readonly refusal: Refusal };

@@ -2,12 +2,16 @@
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
-import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
+import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
 import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { Epoch } from "../../types/ids.ts";
+import type { SlashRecord } from "../../types/members/member_table.ts";
+import type { Member } from "../../types/members/members.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { NodeIdentity } from "../config/identity.ts";
 import { createNumberBook, type NumberBook } from "../network/validator_numbers.ts";
@@ -37,4 +41,15 @@ export function createNodeEpochs(
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
   return { machine, links, own: identity.isValidator ? own : undefined, accusations: storedAccusations(store, genesis) };
+}
+
+/** The state of a validator set that can change. */
+export interface EpochsCore {
+  readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
+  /** The candidates after the last executed block. */
+  readonly members: readonly Member[];
+  readonly convictions: readonly SlashRecord[];
+  /** Undefined: this node follows the chain and never signs. */
+  readonly own: Omit<OwnKeys, "sign"> | undefined;
+  boundary(epoch: Epoch): BoundaryProof | undefined;
 }

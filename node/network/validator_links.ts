@@ -5,8 +5,13 @@ import { isOwnValidator } from "../../engine/replica/epochs/epochs.ts";
 import type { PeerInfo, UnreachablePeer } from "../../p2p/interface.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
+import type { NodeIdentity } from "../config/identity.ts";
 import type { NodeEpochs } from "../machine/epochs.ts";
-import type { Machine } from "../machine/machine.ts";
+
+interface ValidatorSetSource {
+  readonly identity: NodeIdentity;
+  readonly epochs: NodeEpochs | undefined;
+}
 
 export interface CurrentValidators {
   readonly validators: readonly Validator[];
@@ -15,10 +20,7 @@ export interface CurrentValidators {
   readonly peers: readonly PeerInfo[];
 }
 
-export function currentValidators(
-  { identity, epochs }: Pick<Machine, "identity" | "epochs">,
-  peers: readonly PeerInfo[],
-): CurrentValidators {
+export function currentValidators({ identity, epochs }: ValidatorSetSource, peers: readonly PeerInfo[]): CurrentValidators {
   if (epochs === undefined) return { validators: identity.genesis.validators, self: identity.self, peers };
   const { validators } = epochs.machine.state.set;
   const self = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
@@ -63,7 +65,7 @@ export function unreachableValidators(epochs: NodeEpochs | undefined, peers: rea
 }
 
 /** By the numbers of links; 0 for those without a seat. */
-export function weightsOfLinks(machine: Pick<Machine, "identity" | "epochs">): readonly number[] {
+export function weightsOfLinks(machine: ValidatorSetSource): readonly number[] {
   const { validators } = currentValidators(machine, []);
   const length = machine.epochs?.links.end ?? validators.length;
   return Array.from({ length }, (_, link) => validators[indexOfLink(machine.epochs, ValidatorIndex.of(link)) ?? -1]?.weight ?? 0);

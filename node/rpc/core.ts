@@ -1,30 +1,22 @@
-/** What the RPC asks of the node. Handlers know nothing else, so they are tested against a fake of this. */
+/** The interface through which the RPC reads the node. Handlers use nothing else, so tests run them against a fake. */
 
-import type { BundleId, BundleStatus } from "../../engine/builder/bundle.ts";
-import type { BuilderStatus } from "../../engine/builder/interface.ts";
-import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
-import type { OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
-import type { BoundaryProof } from "../../types/blocks/boundary.ts";
-import type { Builder } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { AccountId, BlockHash, ChainId, Epoch, Height, TransactionHash } from "../../types/ids.ts";
-import type { SlashRecord } from "../../types/members/member_table.ts";
-import type { Member } from "../../types/members/members.ts";
+import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
-import type { LastBid } from "../builder/agent.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
-import type { BuilderStanding } from "../builder/standing.ts";
+import type { BuilderCore } from "../builder/interface.ts";
 import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
-import type { BundleRequest, SubmitBundleResult } from "../ingress/bundle_ingress.ts";
+import type { SubmitResult } from "../ingress/transaction_ingress.ts";
+import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
@@ -33,22 +25,17 @@ import type { HistogramSnapshot } from "./readers/histogram.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
 import type { SealingAnswer } from "./readers/sealing_response.ts";
 
-/** A transaction that did not parse has no hash. */
-export type SubmitResult =
-  | { readonly hash: TransactionHash; readonly refusal: undefined }
-  | { readonly hash: TransactionHash | undefined; readonly refusal: Refusal };
-
 export type TransactionStatus =
-  /** `refusal`: why it left the pool of this node lately, where that is remembered. */
+  /** `refusal`: why it recently left this node's pool, if the node remembers. */
   | { readonly status: "unknown"; readonly refusal: Refusal | undefined }
-  /** `expiryHeight`: the last one at which it may be ordered. */
+  /** `expiryHeight`: the last height at which it may be ordered. */
   | { readonly status: "pending"; readonly expiryHeight?: Height | undefined }
-  /** Its place is final; it waits to be opened and executed here. */
+  /** Its position is final, and this node has yet to decrypt and execute it. */
   | { readonly status: "ordered"; readonly height: Height; readonly index: number }
   | {
       readonly status: "final";
       readonly height: Height;
-      /** Of the block's transactions; what its bundle executed is counted from their number on. */
+      /** Among the block's transactions. Those of its bundle are numbered after them. */
       readonly index: number;
       readonly place: LanePlace;
       readonly blockHash: BlockHash;
@@ -56,7 +43,7 @@ export type TransactionStatus =
       readonly operationCodes: readonly number[];
     };
 
-/** Where in its block a transaction stands, and who built that part of it. */
+/** A transaction's position in its block, and who built the block. */
 export interface LanePlace {
   readonly lane: "sealed" | "bundle" | "open";
   /** In the lane, from 0. */
@@ -65,21 +52,6 @@ export interface LanePlace {
   readonly builder: AccountId | undefined;
   /** What the builder paid for the block. */
   readonly paid: bigint;
-}
-
-/** A builder's own part of its node. */
-export interface BuilderCore {
-  readonly account: AccountId;
-  /** Undefined: not registered. */
-  readonly registered: (Pick<Builder, "bond" | "feeRecipient" | "endpoint"> & { readonly isActive: boolean }) | undefined;
-  /** Why it builds, or does not. */
-  readonly standing: BuilderStanding;
-  readonly status: BuilderStatus;
-  readonly lastBid: LastBid | undefined;
-  /** Validators that take bids from us now. */
-  readonly links: number;
-  submitBundle(request: BundleRequest): Promise<SubmitBundleResult>;
-  bundle(id: BundleId): BundleStatus | undefined;
 }
 
 export interface StoredBlock {
@@ -92,32 +64,21 @@ export interface StoredBlock {
 /** Without the fields that modules add. */
 export type AccountResponse = Omit<ResponseOf<typeof accountRoute>, "builder">;
 
-/** The state of a validator set that can change. */
-export interface EpochsCore {
-  readonly machine: Pick<EpochMachine, "state" | "next" | "validators">;
-  /** The candidates after the last executed block. */
-  readonly members: readonly Member[];
-  readonly convictions: readonly SlashRecord[];
-  /** Undefined: this node follows the chain and never signs. */
-  readonly own: Omit<OwnKeys, "sign"> | undefined;
-  boundary(epoch: Epoch): BoundaryProof | undefined;
-}
-
 export interface NodeCore {
   readonly chainId: ChainId;
   readonly genesis: Genesis;
   /** One result for each transaction, in order. Never rejects. */
   submit(transactions: readonly Uint8Array[], connection?: string): Promise<readonly SubmitResult[]>;
-  /** W2: why large requests are refused unread; undefined: they are read. */
+  /** W2: why admission control rejects large requests without reading them; undefined while it accepts them. */
   readonly closed: Refusal | undefined;
   transaction(hash: TransactionHash): TransactionStatus;
-  /** When a client gave it to this node, on the monotonic clock; undefined: none did, or it is forgotten. */
+  /** When a client submitted it to this node, on the monotonic clock; undefined if none did, or the node no longer remembers. */
   acceptedAtMs(hash: TransactionHash): number | undefined;
   readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
   blockAt(height: Height): StoredBlock | undefined;
-  /** Y4; undefined: `blockAt` knows. */
+  /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;
   heightOf(hash: BlockHash): Height | undefined;
   /** The views that led to a height, as far as this node saw them and remembers. */
@@ -125,11 +86,11 @@ export interface NodeCore {
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   /** Undefined where the application has no accounts. */
   account(query: { readonly account: AccountId; readonly asset: number }): AccountResponse | undefined;
-  /** Undefined on a chain with one validator set for good. */
+  /** Undefined on a chain whose validator set cannot change. */
   readonly epochs?: EpochsCore | undefined;
-  /** What transactions said. Undefined where the application has no accounts. */
+  /** Decodes the transactions of a block. Undefined where the application has no accounts. */
   readonly contents: ReadContents | undefined;
-  /** Undefined where this node keeps none. */
+  /** Undefined if this node keeps no history of accounts. */
   readonly history: Pick<HistoryIndexer, "find" | "height"> | undefined;
   describeCode(code: number): string;
   /** Does this result say that a sealed transaction paid and had no content that could run? */
@@ -141,24 +102,24 @@ export interface NodeCore {
   readonly builder: BuilderCore | undefined;
   readonly replica: ReplicaStatus;
   readonly oldestHeight: Height;
-  /** E36: URLs of archives, for whoever asks for less than that. */
+  /** E36: URLs of archive nodes, for clients that ask for a pruned height. */
   readonly archives?: readonly string[] | undefined;
-  /** How far a snapshot of others is loaded. */
+  /** The progress of state sync. */
   readonly joining: { readonly progress: StateSyncProgress };
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachableValidator[];
   /** Ed25519 public keys of the validators, present or next, with a working direct link. */
   readonly linkedKeys: readonly string[];
-  /** From arrival here to a certain order, of open transactions and of sealed ones. */
+  /** The time from arrival at this node to finality, for open and for sealed transactions. */
   readonly finality: HistogramSnapshot;
   readonly sealedFinality: HistogramSnapshot;
-  /** From a certain order to opened, of sealed transactions. */
+  /** The time from finality to decryption, for sealed transactions. */
   readonly opening: HistogramSnapshot;
-  readonly identity: NodeIdentity;
+  readonly identity: ReportedIdentity;
   readonly usage: UsageCore;
 }
 
-/** What the node's disk and ledger do and hold. */
+/** Measurements of the node's disk and ledger. */
 export interface UsageCore {
   readonly meters: MeterReadings;
   disk(): Promise<DiskUsage | undefined>;
@@ -168,7 +129,7 @@ export interface UsageCore {
   readonly tableSizes: (() => readonly TableSize[]) | undefined;
 }
 
-export interface NodeIdentity {
+export interface ReportedIdentity {
   readonly applicationName: string;
   readonly runtime: string;
   /** Undefined for an observer. */

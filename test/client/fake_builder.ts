@@ -11,12 +11,12 @@ import { sha256 } from "../../crypto/hashes.ts";
 import { failureOf } from "../../engine/builder/bundle.ts";
 import { type BundlePool, createBundlePool } from "../../engine/builder/bundle_pool.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
+import type { BuilderCore } from "../../node/builder/interface.ts";
 import type { BundleRequest, SubmitBundleResult } from "../../node/ingress/bundle_ingress.ts";
-import type { BuilderCore, LanePlace } from "../../node/rpc/core.ts";
+import type { LanePlace } from "../../node/rpc/core.ts";
 import type { ParsedTransaction, SignatureCheck, TransactionReceipt } from "../../types/application.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
-import type { AccountId, BlockHash, BundleId, ChainId } from "../../types/ids.ts";
-import { Height, TimestampMs } from "../../types/ids.ts";
+import { type AccountId, type BlockHash, type BundleId, type ChainId, Height, TimestampMs } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { appOf } from "../node/rpc/fake_core.ts";
 

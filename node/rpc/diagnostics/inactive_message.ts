@@ -5,7 +5,7 @@ import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { ANY_STORE, isBarred } from "../../../types/members/members.ts";
-import type { EpochsCore } from "../core.ts";
+import type { EpochsCore } from "../../machine/epochs.ts";
 
 const ROTATE = "`sealstone validator rotate`, with the owner's key";
 

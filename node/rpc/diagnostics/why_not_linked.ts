@@ -4,7 +4,7 @@ import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import { hasLinkedQuorum } from "../../../engine/replica/epochs/linked_quorum.ts";
 import type { Member } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
-import type { EpochsCore } from "../core.ts";
+import type { EpochsCore } from "../../machine/epochs.ts";
 
 export interface LinkView {
   /** Ed25519 public keys of the validators with a working link. */

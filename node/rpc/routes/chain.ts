@@ -1,4 +1,4 @@
-/** Reading the chain: blocks, certificates, accounts with proofs, genesis. */
+/** Serves the genesis, blocks and certificates. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";

@@ -25,14 +25,14 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
   return stalled === undefined || unlinked === undefined ? (stalled ?? unlinked) : `${stalled}. ${unlinked}`;
 }
 
-type Standing = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "joining" | "views">;
+type Progress = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "joining" | "views">;
 
-export function whyNotReady(core: Standing): string | undefined {
+export function whyNotReady(core: Progress): string | undefined {
   const { replica, peers, genesis } = core;
   const { executedHeight, isCatchingUp, hasDiverged } = replica;
   if (hasDiverged) return "this node's state differs from a certified one";
   if (peers.length === 0 && genesis.validators.length > 1) return "no other node is connected";
-  // Until it has executed a block, the node knows nothing better than what any peer says.
+  // Until the node has executed a block, it takes the height that any peer reports.
   const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
   const { progress } = core.joining;
   const loaded = progress.phase === "loading" ? progress.height : 0;
@@ -42,7 +42,7 @@ export function whyNotReady(core: Standing): string | undefined {
 }
 
 /** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
-function vouchedHeight({ peers, genesis, epochs }: Standing): number {
+function vouchedHeight({ peers, genesis, epochs }: Progress): number {
   const validators = epochs?.machine.state.set.validators ?? genesis.validators;
   const total = validators.reduce((sum, { weight }) => sum + weight, 0);
   const claims = validators.map(({ weight }, index) => ({

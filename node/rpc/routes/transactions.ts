@@ -7,7 +7,8 @@ import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts
 import { transactionBatchCodec } from "../../../types/message.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
-import type { NodeCore, SubmitResult, TransactionStatus } from "../core.ts";
+import type { SubmitResult } from "../../ingress/transaction_ingress.ts";
+import type { NodeCore, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";

@@ -3,14 +3,13 @@
 import t from "tap";
 import { membersOf } from "../../../modules/members/node.ts";
 import type { NodeConfig } from "../../../node/config/config.ts";
-import type { NodeEpochs } from "../../../node/machine/epochs.ts";
+import type { EpochsCore, NodeEpochs } from "../../../node/machine/epochs.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { reportLinks } from "../../../node/network/linked_validators.ts";
 import { followValidators } from "../../../node/network/network.ts";
 import type { RenewableNetwork } from "../../../node/network/renewable_network.ts";
 import { currentValidators, nameOfLink, unreachableValidators, weightsOfLinks } from "../../../node/network/validator_links.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
-import type { EpochsCore } from "../../../node/rpc/core.ts";
 import type { PeerAddresses, PeerInfo } from "../../../p2p/interface.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { Epoch, Height, ValidatorIndex } from "../../../types/ids.ts";

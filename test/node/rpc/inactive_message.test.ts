@@ -1,7 +1,7 @@
 /** What a node says that has a validator's keys and does not sign. */
 
 import t from "tap";
-import type { EpochsCore } from "../../../node/rpc/core.ts";
+import type { EpochsCore } from "../../../node/machine/epochs.ts";
 import { inactiveMessage } from "../../../node/rpc/diagnostics/inactive_message.ts";
 import type { StoreId } from "../../../types/ids.ts";
 import { ANY_STORE, FIRST_STANDING, type Member } from "../../../types/members/members.ts";

@@ -2,7 +2,7 @@
 
 import { Validator } from "@seriousme/openapi-schema-validator";
 import t from "tap";
-import type { BuilderCore } from "../../../node/rpc/core.ts";
+import type { BuilderCore } from "../../../node/builder/interface.ts";
 import { description } from "./described.ts";
 import { appOf, call } from "./fake_core.ts";
 

@@ -1,7 +1,7 @@
 /** What a validator or a candidate says when it lacks links with a quorum. Members are named by letters; "e" has registered a wrong address. */
 
 import t from "tap";
-import type { EpochsCore } from "../../../node/rpc/core.ts";
+import type { EpochsCore } from "../../../node/machine/epochs.ts";
 import { type LinkView, whyNotLinked, whyValidatorNotLinked } from "../../../node/rpc/diagnostics/why_not_linked.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
