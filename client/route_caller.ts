@@ -28,7 +28,12 @@ export type CallRoute = <R extends Route, T = ResponseOf<R>>(
 ) => Promise<Answer<T>>;
 
 export function createRouteCaller(node: RpcOptions): CallRoute {
-  return <R extends Route, T>(route: R, given: ArgumentsOf<R>, options: RouteCallOptions<T> = {}) => {
+  return async <R extends Route, T>(route: R, given: ArgumentsOf<R>, options: RouteCallOptions<T> = {}) => {
+    const [illFormed] = Object.entries(given).find(([, value]) => typeof value === "string" && !value.isWellFormed()) ?? [];
+    if (illFormed !== undefined) {
+      const error = { code: "badRequest", message: `${illFormed} is not well-formed Unicode`, advice: "correct it; nothing was sent" };
+      return { ok: false, failure: refusalOf({ httpStatus: 400, json: { error } }) };
+    }
     const { read = route.response.read as (json: unknown) => T | undefined } = options;
     return callPath(node, urlOf(route, given), { ...options, read, otherResponses: route.otherResponses });
   };

@@ -61,7 +61,7 @@ export function parameter<T, const Options extends ParameterOptions<NoInfer<T>>>
 
 export const pathParametersOf = ({ path }: Route): readonly string[] => path.match(/(?<=\/:)\w+/g) ?? [];
 
-/** The path and the query of a request. The node validates the values. */
+/** The path and the query of a request. The node validates the values. A URL cannot carry ill-formed Unicode, so the caller refuses that first. */
 export function urlOf<R extends Route>(route: R, given: ArgumentsOf<R>): string {
   const inPath = new Map<string, string>();
   const query: string[] = [];
@@ -69,7 +69,7 @@ export function urlOf<R extends Route>(route: R, given: ArgumentsOf<R>): string 
   for (const [name, { format }] of Object.entries(route.parameters ?? {})) {
     const value = (given as Readonly<Record<string, unknown>>)[name];
     if (value === undefined) continue;
-    const text = encodeURIComponent(format(value));
+    const text = encodeURIComponent(format(value).toWellFormed());
     if (pathNames.includes(name)) inPath.set(name, text);
     else query.push(`${name}=${text}`);
   }
