@@ -34,7 +34,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   client: { values: ["types", "crypto"], typesOnly: [] },
   "node/cli": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
-  testnet: { values: [...UP_TO_NODE, "client", "simulator", "node/cli"], typesOnly: [] },
+  testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
   "client/dashboard": { values: ["types", "client"], typesOnly: [] },
   scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard"], typesOnly: [] },
   test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard", "scripts"], typesOnly: [] },

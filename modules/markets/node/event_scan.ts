@@ -1,4 +1,4 @@
-/** Looks through a block's events without decoding them. Nearly all are about quotes, and decoding one costs more than the ledger took to make it. */
+/** Scans a block's events without decoding them. Most are about quotes, and decoding one costs more than the ledger took to make it. */
 
 import {
   decodeMarketEvents,
@@ -9,7 +9,7 @@ import {
 } from "../../../types/markets/market_event.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 
-/** Of all subaccounts that the events name. */
+/** The slots of all subaccounts that the events name. */
 export function slotsIn(events: Uint8Array): ReadonlySet<number> {
   const view = viewOf(events);
   const slots = new Set<number>();
@@ -22,7 +22,7 @@ export function slotsIn(events: Uint8Array): ReadonlySet<number> {
 
 export interface PlacedEvent {
   readonly event: MarketEvent;
-  /** In its block. */
+  /** Among the events of its block. */
   readonly index: number;
 }
 
@@ -31,7 +31,7 @@ export function eventsOfType(events: Uint8Array, type: MarketEvent["type"]): rea
   return decodedWhere(events, (at) => events[at] === wanted);
 }
 
-/** Trades, and what happened to orders that have an id of their owner's. */
+/** Trades, and the events of orders that have an id from their owner. */
 export function eventsButOfQuotes(events: Uint8Array): readonly PlacedEvent[] {
   const view = viewOf(events);
   return decodedWhere(events, (at) => events[at] === MARKET_EVENT_TYPES.fill || wordAt(view, at, EVENT.id + 1) < ORDER_ID_MAX / 2 ** 32);

@@ -1,8 +1,8 @@
-/** What happened in the markets, block by block, with candles of the trades. A file of its own beside the store, written behind execution. Only executing
- *  blocks makes it: after a crash that of the last ones comes again, and a node that began with a snapshot knows what came after that.
+/** Stores the events of the markets by block, and candles of the trades, in an SQLite file beside the store. Only executing blocks produces events:
+ *  after a crash the replayed blocks bring the last ones again, and a node that started from a snapshot has those after the snapshot.
  *
- *  X59: each height has an entry in the list that the state root covers. Nodes of the tree over them are kept, so that a proof reads little, and heights from
- *  before this file are covered. */
+ *  X59: each height has an entry in a list that the state root covers. The file keeps inner nodes of that list's Merkle tree, so that a proof reads
+ *  few rows and can pass heights from before the file began. */
 
 import { rmSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
@@ -21,7 +21,7 @@ export interface MarketBlock {
   readonly receiptsRoot: Uint8Array;
 }
 
-/** Of one block in one market. */
+/** The trades of one block in one market. */
 export interface BlockTrades {
   readonly market: number;
   /** In ticks. */
@@ -41,7 +41,7 @@ export interface Candle extends BlockTrades {
 export const CANDLE_SPANS_MS = { "1s": 1_000, "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 } as const;
 export type CandleSpan = keyof typeof CANDLE_SPANS_MS;
 
-/** Whose subaccount events mean by a slot, from this height on. */
+/** The subaccount that a slot stands for, from this height on. */
 export interface SlotName extends SubaccountId {
   readonly slot: number;
 }
@@ -53,7 +53,7 @@ export interface WrittenBlock extends MarketBlock {
 
 export const MARKETS_FILE = "markets.sqlite";
 
-/** Levels of the tree over all heights whose complete nodes are kept: each has 256 of the one below. */
+/** The complete nodes of every eighth level are kept, so each covers 256 kept nodes of the level below. */
 export const KEPT_LEVELS = 8;
 const FORGOTTEN_AT_ONCE = 64;
 
@@ -84,7 +84,7 @@ export class MarketEvents {
     this.#height = Height.of(Number(marks?.height));
   }
 
-  /** What is of another chain or another release, or is damaged, is deleted and begun anew. Throws when the file cannot be used now. */
+  /** Deletes and recreates a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
   static open({ file, chainId }: { readonly file: string; readonly chainId: ChainId }): MarketEvents {
     let database: DatabaseSync | undefined;
     try {
@@ -93,7 +93,7 @@ export class MarketEvents {
       const marks = database.prepare("SELECT version, chain FROM marks").get();
       if (marks?.version === VERSION && marks.chain === chainId) return new MarketEvents(database);
     } catch (error) {
-      // A new file has no marks, and a damaged one begins again. No block gives the events back, so a full disk must not cost them.
+      // A new file has no marks, and a damaged one is recreated. The events cannot be derived again, so a full disk must not delete them.
       if (!(error instanceof Error) || isSqliteUnavailable(error)) {
         database?.close();
         throw error;
@@ -116,12 +116,12 @@ export class MarketEvents {
     return this.#height;
   }
 
-  /** What its rows take. The room of forgotten ones is used again, so the file is as large as this ever was. */
+  /** The bytes in use. SQLite reuses the pages of deleted rows, so the file has the highest size that this ever had. */
   get bytes(): number {
     return Number(this.#statements.measure.get()?.bytes);
   }
 
-  /** The next heights, in order. Behind a gap it knows only what comes after that. */
+  /** Appends blocks, in order. After a gap, only the heights that follow it are known. */
   write(blocks: readonly WrittenBlock[]): void {
     let [first, height] = [this.#first, this.#height];
     this.#database.exec("BEGIN");
@@ -135,7 +135,7 @@ export class MarketEvents {
       this.#statements.setMarks.run(first, height);
       this.#database.exec("COMMIT");
     } catch (error) {
-      // Where the disk is full, SQLite may have gone back by itself.
+      // On a full disk, SQLite may have rolled back already.
       if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
       throw error;
     }
@@ -166,7 +166,7 @@ export class MarketEvents {
     return row && concatBytes([row.events_root as Uint8Array, row.receipts_root as Uint8Array]);
   }
 
-  /** Of the tree over all entries; undefined: not kept. */
+  /** A node of the Merkle tree over all entries. Undefined: it is not kept. */
   nodeAt(level: number, position: number): Uint8Array | undefined {
     return this.#statements.findNode.get(level, position)?.root as Uint8Array | undefined;
   }
@@ -175,23 +175,29 @@ export class MarketEvents {
     this.#statements.insertNode.run(level, position, root);
   }
 
-  /** Whose subaccount events of this height mean. */
+  /** The subaccount that a slot stood for at this height. */
   nameOf(slot: number, height: Height): SubaccountId | undefined {
     const row = this.#statements.findSlot.get(slot, height);
     return row && { owner: row.owner as AccountId, number: Number(row.number) };
   }
 
-  /** The last ones that begin before `beforeMs`, in their order. A span without a trade has none. */
+  /** The last candles that start before `beforeMs`, the oldest first. A span without a trade has none. */
   candles(query: { readonly market: number; readonly span: CandleSpan; readonly beforeMs: number; readonly count: number }): Candle[] {
     const { market, span, beforeMs, count } = query;
     const rows = this.#statements.findCandles.all(market, CANDLE_SPANS_MS[span], beforeMs, count);
     return rows.reverse().map((row) => ({
-      ...{ market, startMs: TimestampMs.of(Number(row.start)), open: Number(row.open), high: Number(row.high), low: Number(row.low) },
-      ...{ close: Number(row.close), size: Number(row.size), trades: Number(row.trades) },
+      market,
+      startMs: TimestampMs.of(Number(row.start)),
+      open: Number(row.open),
+      high: Number(row.high),
+      low: Number(row.low),
+      close: Number(row.close),
+      size: Number(row.size),
+      trades: Number(row.trades),
     }));
   }
 
-  /** One short piece; false when nothing below this height is left. Candles of a minute or more and the tree over all heights stay. */
+  /** Deletes a few heights. Returns false when nothing below `below` is left. Candles of a minute or more and the Merkle nodes stay. */
   forgetSome(below: Height): boolean {
     if (below <= this.#first) return false;
     const first = Height.of(Math.min(below, this.#first + FORGOTTEN_AT_ONCE));
@@ -228,7 +234,7 @@ function prepareStatements(database: DatabaseSync) {
     findSlot: prepare("SELECT owner, number FROM slots WHERE slot = ? AND height <= ? ORDER BY height DESC LIMIT 1"),
     forgetEvents: prepare("UPDATE blocks SET events = x'' WHERE height >= ? AND height < ?"),
     forget: prepare("DELETE FROM blocks WHERE height < ?"),
-    // The markets are found one after the other, so that only what goes is read. The last second may go on in the next block.
+    // Markets are looked up one by one, so that only rows to be deleted are read. The last second may continue in the next block.
     forgetSeconds: prepare(`WITH RECURSIVE traded (market) AS (
         SELECT min(market) FROM candles UNION ALL
         SELECT (SELECT min(market) FROM candles WHERE market > traded.market) FROM traded WHERE market IS NOT NULL)

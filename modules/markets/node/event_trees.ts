@@ -1,4 +1,4 @@
-/** Trees over what markets leave behind: siblings of one event or receipt of a block, and of one entry of the list that has an entry for each height (X59). */
+/** X59: computes Merkle paths for one event or receipt of a block, and for one entry of the list that has an entry for each height. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
@@ -12,12 +12,12 @@ const hashPair = (left: Node, right: Node): Node => sha256(concatBytes([left, ri
 
 const NODE_BYTES = 32;
 const ZERO: Node = new Uint8Array(NODE_BYTES);
-/** By depth: the root over nothing. */
+/** The root of an empty subtree, by depth. */
 const EMPTY: Node[] = [ZERO];
 while (EMPTY.length <= HISTORY_DEPTH) EMPTY.push(hashPair(EMPTY.at(-1) as Node, EMPTY.at(-1) as Node));
 const emptyAt = (depth: number): Node => EMPTY[depth] as Node;
 
-/** Of one of a block's events or receipts, which have 64 bytes each: up to the list's depth, without its length. */
+/** The path of one of a block's events or receipts, which have 64 bytes each. It ends below the node that mixes in the list's length. */
 export function siblingsOfPair(pairs: Uint8Array, { index, depth }: { readonly index: number; readonly depth: number }): readonly Node[] {
   const siblings: Node[] = [];
   for (let level = 0, below = pairs; level < depth; level++) {
@@ -32,7 +32,7 @@ export function siblingsOfPair(pairs: Uint8Array, { index, depth }: { readonly i
   return siblings;
 }
 
-/** Position of the sibling at a level of the way up from a leaf. Heights outgrow the 32 bits of `^`. */
+/** The position of the sibling at one level of a leaf's path. It avoids `^`, because heights outgrow 32 bits. */
 function besideOf(leaf: number, level: number): number {
   const position = Math.floor(leaf / 2 ** level);
   return position % 2 === 0 ? position + 1 : position - 1;
@@ -40,7 +40,7 @@ function besideOf(leaf: number, level: number): number {
 
 type Entries = Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode">;
 
-/** Alike, for the list of `count` entries. Undefined: this node does not know enough of the heights before. */
+/** The path of one height in the list of `count` entries. Undefined: this node lacks earlier heights. */
 export function siblingsOfEntry(
   entries: Entries,
   { height, count }: { readonly height: number; readonly count: number },
@@ -66,7 +66,7 @@ function nodeAt(entries: Entries, { level, position, count }: TreePosition): Nod
     const roots = entries.rootsAt(position);
     return roots && sha256(roots);
   }
-  // Where the last entry is missing all are, or a node above them is kept.
+  // The right side comes first: if its last entry is missing, all earlier ones are too, unless a node above them is kept.
   const right = nodeAt(entries, { level: level - 1, position: 2 * position + 1, count });
   const left = right && nodeAt(entries, { level: level - 1, position: 2 * position, count });
   const node = left && hashPair(left, right);
@@ -80,7 +80,7 @@ export function noteEntry(entries: Entries, height: number): void {
     nodeAt(entries, { level, position: (height + 1) / 2 ** level - 1, count: height + 1 });
 }
 
-/** Keeps the nodes that cover the first `count` entries: `edge` from the leaves up, as the state has them. Undefined: there were no markets, and all are zero. */
+/** Keeps the nodes that cover the first `count` entries. `edge` has them from the leaves up; undefined means no markets so far, and all are zero. */
 export function noteEdge(entries: Entries, count: number, edge: readonly Node[] | undefined): void {
   const nodes = edge?.values();
   for (let level = 0; level < HISTORY_DEPTH; level++) {

@@ -1,4 +1,4 @@
-/** What this node remembers of the markets beyond the newest state: every event, candles, and where the events of an order or of an account's trades stand. */
+/** Reads the history of the markets: events, candles, the status of orders, an account's trades, and proofs. */
 
 import { receiptPairs } from "../../../ledger/tables/merkle_list.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
@@ -15,13 +15,13 @@ import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
 
 export interface MarketHistory extends Pick<MarketEvents, "candles"> {
-  /** Everything from here on is known. */
+  /** The first known height. */
   readonly first: Height;
-  /** Up to here orders and trades are found. */
+  /** Orders and trades are indexed up to this height. */
   readonly indexedHeight: Height;
   eventsAt(height: Height, type: MarketEvent["type"]): readonly StreamedEvent[] | undefined;
-  eventAt(place: EventPosition): StreamedEvent | undefined;
-  /** The newest trades of a market, the oldest first: at most `count`, from heights between these. Where very much happened, fewer heights are looked at. */
+  eventAt(position: EventPosition): StreamedEvent | undefined;
+  /** The newest `count` trades of a market between two heights, the oldest first. It scans fewer heights if they have very many events. */
   latestFills(wanted: {
     readonly market: number;
     readonly fromHeight: Height;
@@ -32,18 +32,18 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   trades(owner: AccountId, wanted: { readonly before: EventPosition | undefined; readonly count: number }): readonly StreamedEvent[];
   /** Undefined: there was no such order, as far as this node knows. */
   order(name: OrderName): OrderOutcome | undefined;
-  /** For the state after a height, whose list of heights has `historyCount` entries. Undefined: there is no such event, or this node knows too little. */
-  prove(place: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
-  /** Alike. `receipts`: all of that height, in the order of execution. */
+  /** Proves an event against a state whose history has `historyCount` entries. Undefined: there is no such event, or this node lacks heights. */
+  prove(position: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
+  /** The same for a receipt. `receipts` are all of that height, in the order of execution. */
   proveReceipt(
-    place: EventPosition & { readonly receipts: readonly TransactionReceipt[] },
+    position: EventPosition & { readonly receipts: readonly TransactionReceipt[] },
     historyCount: number,
   ): Omit<ReceiptProof, "stateSiblings"> | undefined;
 }
 
 /** Events of one order that are read at a time. */
 const PAGE = 256;
-/** Of events that are looked through for the latest trades. */
+/** The most event bytes that are scanned for the latest trades. */
 const LOOKED_THROUGH_BYTES = 2 ** 24;
 
 export function createMarketHistory(parts: {
@@ -54,7 +54,7 @@ export function createMarketHistory(parts: {
   const { events, recorder, index } = parts;
 
   const namesAt = (height: Height) => (slot: number) => recorder.nameOf(slot, height);
-  /** One order may have thousands of trades in one block. */
+  /** Cached, because one order may have thousands of trades in one block. */
   let lastRead: MarketBlock | undefined;
 
   function blockAt(height: Height): MarketBlock | undefined {
@@ -68,7 +68,7 @@ export function createMarketHistory(parts: {
     return block && withNames(eventsOfType(block.events, type), block, namesAt(height));
   }
 
-  function reportedAt({ height, index: at }: EventPosition): readonly StreamedEvent[] {
+  function eventsAtPosition({ height, index: at }: EventPosition): readonly StreamedEvent[] {
     const block = blockAt(height);
     return block === undefined ? [] : streamedEvents(block, namesAt(height), { first: at, count: 1 });
   }
@@ -90,10 +90,10 @@ export function createMarketHistory(parts: {
 
   function* eventsOf(name: OrderName): Generator<StreamedEvent> {
     for (let before: EventPosition | undefined; ; ) {
-      const places = index.eventsOf(name, { before, count: PAGE });
-      for (const place of places) yield* reportedAt(place);
-      before = places.at(-1);
-      if (places.length < PAGE) return;
+      const positions = index.eventsOf(name, { before, count: PAGE });
+      for (const position of positions) yield* eventsAtPosition(position);
+      before = positions.at(-1);
+      if (positions.length < PAGE) return;
     }
   }
 
@@ -105,9 +105,9 @@ export function createMarketHistory(parts: {
       return index.height;
     },
     eventsAt,
-    eventAt: (place) => reportedAt(place)[0],
+    eventAt: (position) => eventsAtPosition(position)[0],
     latestFills,
-    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(reportedAt),
+    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(eventsAtPosition),
     order: (name) => outcomeOf(name, eventsOf(name)),
     candles: (query) => events.candles(query),
     ...proversOf(events, recorder),
@@ -116,7 +116,7 @@ export function createMarketHistory(parts: {
 
 function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
   function entryAt(height: Height, historyCount: number) {
-    // What waits to be written is part of the list.
+    // The proof needs the queued blocks too.
     recorder.flush();
     const block = recorder.blockAt(height);
     const historySiblings = block && siblingsOfEntry(events, { height, count: historyCount });

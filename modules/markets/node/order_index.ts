@@ -1,5 +1,5 @@
-/** Finds what became of an order, and the trades of an account: where their events stand, behind execution and by short steps, as the history of accounts is
- *  kept (I4). Quotes are found by their trades alone. */
+/** Indexes the events of each order and the trades of each account. Like the history of accounts (I4), it is written after execution in short steps.
+ *  Quotes are indexed only by their trades. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { createBackgroundWork } from "../../../node/history/background.ts";
@@ -19,25 +19,25 @@ export interface OrderName extends SubaccountId {
 }
 
 export interface OrderIndex {
-  /** Everything up to this height is in it. */
+  /** The last indexed height. */
   readonly height: Height;
-  /** Places of events, the newest first. */
+  /** Positions of events, the newest first. */
   tradesOf(owner: AccountId, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
   eventsOf(order: OrderName, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
-  /** There are new heights. */
+  /** Call it when there are new heights. */
   noteFinal(): void;
   stop(): void;
 }
 
-/** Events of a block that are indexed. Only one that cancels nearly all orders of a full chain has more; streams and proofs have those too. */
+/** The most events of one block that are indexed. Only cancelling nearly all orders of a full chain makes more; streams and proofs still have those. */
 export const EVENTS_MAX = 2 ** 20;
 
 export function startOrderIndex(options: {
-  /** Made with EVENTS_MAX places. */
+  /** Opened with `placesMax: EVENTS_MAX`. */
   readonly places: HistoryRanges;
   readonly recorder: Pick<MarketRecorder, "first" | "height" | "blockAt" | "nameOf">;
   readonly blockHashAt: (height: Height) => BlockHash | undefined;
-  /** What the node still has: what lies below is forgotten. */
+  /** The node's oldest block. The index forgets everything below it. */
   readonly oldestHeight: () => Height;
   readonly log: Pick<Logger, "warn">;
 }): OrderIndex {
@@ -83,10 +83,10 @@ export function startOrderIndex(options: {
   };
 }
 
-/** An order is found as an account would be, under the hash of its name. */
+/** An order is indexed like an account, under the hash of its name. */
 const keyOf = ({ owner, number, id }: OrderName): AccountId => toHex<AccountId>(sha256(asciiBytes(`${owner}/${number}/${id}`)));
 
-/** The owners of a trade; and orders, but for quotes. */
+/** The keys of an event: the owners of a trade, and its orders unless they are quotes. */
 function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | undefined): ReadonlySet<AccountId> {
   const keys = new Set<AccountId>();
   const orders = event.type === "market" ? [] : event.type === "fill" ? [event.buyer, event.seller] : [event];

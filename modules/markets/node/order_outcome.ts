@@ -1,4 +1,4 @@
-/** What became of an order, from its events alone. */
+/** Derives the status of an order from its events. */
 
 import type { Height } from "../../../types/ids.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
@@ -8,7 +8,7 @@ import type { OrderName } from "./order_index.ts";
 
 export interface OrderOutcome {
   readonly status: "open" | "filled" | "gone";
-  /** Of one that is gone. */
+  /** Why the order ended, if its status is `gone`. */
   readonly why: GoneReason | null;
   readonly market: number;
   readonly side: Side;
@@ -20,7 +20,7 @@ export interface OrderOutcome {
   readonly fees: number;
   /** Lots that are open, or were when it ended. */
   readonly openSize: number;
-  /** Of its last event. */
+  /** The height of its last event. */
   readonly height: Height;
   readonly index: number;
   readonly timeMs: number;
@@ -33,7 +33,7 @@ interface Step extends Pick<OrderOutcome, "why" | "market" | "side" | "height" |
   readonly openSize: number;
 }
 
-/** `events`: those of its name, the newest first. An earlier order may have had the same. */
+/** `events` are those of the order's name, the newest first. They may include an earlier order with the same name. */
 export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): OrderOutcome | undefined {
   const steps: Step[] = [];
   for (const reported of events) {

@@ -1,5 +1,5 @@
-/** Keeps what the ledger tells of the markets, behind execution and never in its way: executing a block only notes its events, and a timer writes them. Before
- *  a snapshot is taken all is written, so that whatever a crash takes comes again when the blocks behind that snapshot are replayed. */
+/** Records the events of the markets without delaying execution: executing a block only queues its events, and a timer writes them. The queue is
+ *  written before each snapshot, so whatever a crash loses is produced again when the blocks after that snapshot are replayed. */
 
 import { messageOf } from "../../../node/command/failure.ts";
 import { createBackgroundWork } from "../../../node/history/background.ts";
@@ -15,13 +15,13 @@ export interface MarketRecorder {
   /** All heights from here to `height` are known. */
   readonly first: Height;
   readonly height: Height;
-  /** A block will be executed. `historyEdge`: what covers the heights before it, as the state has it; asked for behind a gap. */
+  /** Call it before a block is executed. After a gap it reads `historyEdge`: the state's Merkle nodes that cover the earlier heights. */
   prepare(height: Height, historyEdge: () => readonly Uint8Array[] | undefined): void;
-  /** A block was executed; in order. */
+  /** Call it after each executed block, in order. */
   note(block: Pick<ExecutableBlock, "height" | "timeMs">, result: Pick<ExecutionResult, "events">, reader: MarketsReader | undefined): void;
   /** Writes everything now. */
   flush(): void;
-  /** Undefined: not known here. */
+  /** Undefined: this node has no events of that height. */
   blockAt(height: Height): MarketBlock | undefined;
   nameOf(slot: number, height: Height): SubaccountId | undefined;
   stop(): void;
@@ -31,23 +31,23 @@ const BLOCKS_AT_ONCE = 64;
 
 export function createMarketRecorder(options: {
   readonly events: MarketEvents;
-  /** What the node still has: what lies below is forgotten, but for candles. */
+  /** The node's oldest block. Everything below it is deleted, except candles. */
   readonly oldestHeight: () => Height;
   readonly log: Pick<Logger, "warn">;
-  /** Of what waits to be written, about. */
+  /** The approximate bound on the queue. */
   readonly waitingBytesMax: number;
 }): MarketRecorder {
   const { events, log } = options;
   const waiting = new Map<Height, WrittenBlock>();
-  /** Of those that stand behind a gap, what covers the heights before them. */
+  /** For each queued block that follows a gap, the Merkle nodes that cover the earlier heights. */
   const edges = new Map<Height, readonly Uint8Array[] | undefined>();
-  /** As it was noted last. */
+  /** The latest known subaccount of each slot. */
   const names = new Map<number, SubaccountId>();
   let waitingBytes = 0;
 
-  function newNames(reported: Uint8Array, reader: MarketsReader): readonly SlotName[] {
+  function newNames(blockEvents: Uint8Array, reader: MarketsReader): readonly SlotName[] {
     const found: SlotName[] = [];
-    for (const slot of slotsIn(reported)) {
+    for (const slot of slotsIn(blockEvents)) {
       const name = reader.subaccountAt(slot);
       const known = names.get(slot);
       if (name === undefined || (known?.owner === name.owner && known.number === name.number)) continue;
@@ -67,7 +67,7 @@ export function createMarketRecorder(options: {
       edges.delete(block.height);
       waitingBytes -= bytesOf(block);
     }
-    // What fails here is made again for the proofs that need it.
+    // If this fails, a proof that needs the nodes computes them again.
     for (const { height } of blocks) noteEntry(events, height);
     return waiting.size > 0;
   }
@@ -86,8 +86,8 @@ export function createMarketRecorder(options: {
     }
   }
 
-  /** While the file cannot be written, what waits is forgotten again and again. Later it goes on behind a gap. */
-  function makeRoom(): void {
+  /** While the file cannot be written, the queue is dropped whenever it is full. Recording then resumes after a gap. */
+  function boundQueue(): void {
     if (waitingBytes < options.waitingBytesMax) return;
     flush();
     if (waiting.size === 0) return;
@@ -98,7 +98,7 @@ export function createMarketRecorder(options: {
 
   return {
     get first() {
-      // Behind a gap only what comes after it counts.
+      // After a gap, only the heights that follow it are known.
       const [next] = waiting.keys();
       return next === undefined || next === events.height + 1 ? events.first : next;
     },
@@ -106,17 +106,17 @@ export function createMarketRecorder(options: {
       return [...waiting.keys()].at(-1) ?? events.height;
     },
     prepare(height, historyEdge) {
-      makeRoom();
+      boundQueue();
       const known = [...waiting.keys()].at(-1) ?? events.height;
       if (height > known + 1 || known === 0) edges.set(height, historyEdge());
     },
-    note({ height, timeMs }, { events: reported }, reader) {
-      // What is replayed after a start is known already.
-      if (reported === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
+    note({ height, timeMs }, { events: blockEvents }, reader) {
+      // Blocks that are replayed at a start may be recorded already.
+      if (blockEvents === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
         edges.delete(height);
         return;
       }
-      const { bytes, eventsRoot, receiptsRoot } = reported;
+      const { bytes, eventsRoot, receiptsRoot } = blockEvents;
       const names = newNames(bytes, reader);
       const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
