@@ -48,9 +48,17 @@ export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): Ord
   const value = fills.reduce((sum, { size, price }) => sum + size * price, 0);
   const { why, market, side, height, index, timeMs, openSize, isEnd } = newest;
   return {
-    ...{ status: why !== null ? "gone" : isEnd ? "filled" : "open", why, market, side, filledSize },
+    status: why !== null ? "gone" : isEnd ? "filled" : "open",
+    why,
+    market,
+    side,
+    filledSize,
     averagePrice: filledSize === 0 ? null : value / filledSize,
-    ...{ fees: fills.reduce((sum, { fee }) => sum + fee, 0), openSize, height, index, timeMs },
+    fees: fills.reduce((sum, { fee }) => sum + fee, 0),
+    openSize,
+    height,
+    index,
+    timeMs,
   };
 }
 

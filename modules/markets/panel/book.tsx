@@ -1,10 +1,10 @@
-/** The order book: its depth as a picture, then asks above bids, with bars as long as all that stands up to there. */
+/** The order book: a depth chart, then asks above bids, with bars for the cumulative size. */
 
 import { countOf, numberText } from "../../../client/dashboard/words.ts";
 import type { Level, ShownBook } from "./answers.ts";
 
 interface Depth extends Level {
-  /** Of this price and all better ones. */
+  /** The size at this price and all better ones. */
   readonly total: number;
 }
 
@@ -23,7 +23,7 @@ export function Book({ book }: { readonly book: ShownBook | undefined }) {
   return (
     <section class="panel book" aria-labelledby="book-title">
       <h2 id="book-title">Order book</h2>
-      <DepthChart {...{ asks, bids, most }} />
+      <DepthChart asks={asks} bids={bids} most={most} />
       <table>
         <thead>
           <tr>
@@ -46,12 +46,12 @@ export function Book({ book }: { readonly book: ShownBook | undefined }) {
   );
 }
 
-/** Prices from left to right, and over each what could be traded up to it. */
+/** Prices run from left to right, and the height is the cumulative size. */
 function DepthChart({ asks, bids, most }: { readonly asks: readonly Depth[]; readonly bids: readonly Depth[]; readonly most: number }) {
   const [ask, bid] = [asks[0], bids[0]];
   if (ask === undefined || bid === undefined) return null;
   const middle = (ask.price + bid.price) / 2;
-  // As far as both sides go: one order far away would squeeze all others.
+  // The chart ends where the shorter side does, or one distant order would squeeze all others.
   const reach = 1 + Math.min((asks.at(-1) ?? ask).price - middle, middle - (bids.at(-1) ?? bid).price);
   const [low, high] = [middle - reach, middle + reach];
   const across = (price: number): number => Math.max(0, Math.min(100, (50 * (price - low)) / reach));

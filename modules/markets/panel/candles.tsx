@@ -65,7 +65,7 @@ export function Candles({ node, market, bands }: { readonly node: string; readon
   );
 }
 
-/** By their order: a span without a trade has no candle, and no gap. */
+/** Candles are placed by their index, so a span without a trade leaves no gap. */
 const dataOf = (candles: readonly Candle[]): uPlot.AlignedData => [
   candles.map((_, index) => index),
   candles.map(({ low }) => low),
@@ -81,7 +81,10 @@ function optionsOf(width: number, shown: () => Shown): uPlot.Options {
     return startMs === undefined || at < 1 ? "" : new Date(startMs).toLocaleTimeString("en-GB");
   };
   return {
-    ...{ width, height: HEIGHT, legend: { show: false }, padding: [8, 0, 0, 0] },
+    width,
+    height: HEIGHT,
+    legend: { show: false },
+    padding: [8, 0, 0, 0],
     cursor: { drag: { x: false, y: false }, points: { show: false } },
     scales: {
       x: { time: false, range: (_, min, max) => [min - 1, Math.max(max, 20) + 1] },
@@ -99,7 +102,7 @@ function optionsOf(width: number, shown: () => Shown): uPlot.Options {
   };
 }
 
-/** A moment stands at the right edge of the last candle that had begun; after the last one there is room for what goes on. */
+/** Maps a time to the right edge of the last candle that had started by then. Ongoing faults are drawn after the last candle. */
 function timeAxisOf(candles: readonly Candle[]): TimeAxis {
   const toMs = Date.now();
   const xOf = (timeMs: number): number =>

@@ -64,7 +64,7 @@ export function MarketPage({ feed, name }: { readonly feed: Feed; readonly name:
       <div class="venue">
         <div>
           <Candles key={market.market} node={node} market={market.market} bands={bands} />
-          <Trade key={`trade ${market.market}`} {...{ node, market }} isTestnet={feed.site.testnet !== undefined} />
+          <Trade key={`trade ${market.market}`} node={node} market={market} isTestnet={feed.site.testnet !== undefined} />
         </div>
         <div>
           <Book book={book ?? undefined} />

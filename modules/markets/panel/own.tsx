@@ -51,7 +51,7 @@ export function Own({ node, owner, market, cancel }: OwnProps & { readonly marke
         <h3>Your trades</h3>
         <ul class="fills">
           {page?.fills.map((fill) => (
-            <OwnFill key={`${fill.height}.${fill.index}`} {...{ node, owner, fill }} />
+            <OwnFill key={`${fill.height}.${fill.index}`} node={node} owner={owner} fill={fill} />
           ))}
         </ul>
       </div>

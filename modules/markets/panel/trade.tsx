@@ -1,5 +1,5 @@
-/** Trades for an account whose seed is in this page: places orders, sealed where others could gain by knowing them, cancels them, and shows what they brought,
- *  each trade with its proof. The seed is kept in memory alone, and goes away with the page. */
+/** The trading form. It places and cancels orders for an account whose seed the user enters, and seals orders that could be front-run. The seed is kept
+ *  only in memory and is gone when the page closes. */
 
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
@@ -19,7 +19,7 @@ interface Trader {
 
 const trader = createStore<Trader | undefined>(undefined);
 const EVERY_MS = 1_000;
-/** Brought into the markets, of the asset that prices are in. */
+/** The first deposit, in the quote asset. */
 const GRAINS = 10_000_000_000;
 
 interface TradeProps {
@@ -43,7 +43,7 @@ export function Trade({ node, market, isTestnet }: TradeProps) {
           </>
         )}
       </header>
-      {who === undefined ? <Begin {...{ node, market, isTestnet }} /> : <Desk {...{ node, market, who }} />}
+      {who === undefined ? <Begin node={node} market={market} isTestnet={isTestnet} /> : <Desk node={node} market={market} who={who} />}
     </section>
   );
 }
@@ -145,7 +145,7 @@ function Desk({ node, market, who: { account, seed } }: { readonly node: string;
   };
   return (
     <>
-      <OrderForm {...{ mode, setMode, place }} isBusy={said?.isBusy === true} />
+      <OrderForm mode={mode} setMode={setMode} place={place} isBusy={said?.isBusy === true} />
       <p role="status" class={said?.isDone === false ? "warn" : "soft"}>
         {said?.text}
         {outcome && `: ${outcome}`}
