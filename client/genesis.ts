@@ -15,6 +15,8 @@ import {
 } from "../types/genesis.ts";
 import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
+import { PARAMETERS_BYTES_MAX } from "../types/modules/limits.ts";
+import { PLAN_MODULES_MAX } from "../types/modules/upgrade_plan.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
 import { count, height, timestamp } from "../types/rpc/values.ts";
@@ -60,6 +62,7 @@ const members = t.object({
   bondMin: t.optional(t.u128),
 });
 const feeLevels = t.list(t.object({ fromUnits: count, takerPpm: ppm, makerPpm: ppm }), FEE_LEVELS_MAX);
+const plannedModule = t.object({ id: t.u8, version: t.u16, declaration: t.hash, parameters: t.hex(PARAMETERS_BYTES_MAX) });
 
 const genesisJson = t.object({
   name,
@@ -73,6 +76,7 @@ const genesisJson = t.object({
   members: t.optional(members),
   markets: t.optional(t.object({ venue: t.account, subaccountFee: t.u128, orderUnitsMin: t.u32, bandPpm: t.u32, feeLevels })),
   origin: t.optional(t.object({ chainId: t.id<ChainId>(), height, stateRoot: t.id<StateRoot>() })),
+  plan: t.optional(t.object({ name, sequence: t.u32, height: count, modules: t.list(plannedModule, PLAN_MODULES_MAX) })),
 });
 
 /** A chain's id, which every signature covers, and its genesis, which names the first validators. */

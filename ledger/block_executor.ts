@@ -9,6 +9,8 @@ import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { Dispatch } from "./modules/dispatch.ts";
+import { LongExecutor } from "./modules/long_executor.ts";
+import { ModuleRuntime } from "./modules/runtime.ts";
 import { receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
@@ -16,6 +18,7 @@ import { releasePending } from "./transactions/operation_executor.ts";
 import { TRANSACTION_CODES, type TransactionCodeName } from "./transactions/result_codes.ts";
 import { feesOf, spendingOf } from "./transactions/transaction_cost.ts";
 import { TransactionExecutor } from "./transactions/transaction_executor.ts";
+import { Upgrades } from "./upgrades/upgrades.ts";
 
 const NO_CODES: readonly number[] = [];
 const NO_EVENTS = new Uint8Array(0);
@@ -23,33 +26,43 @@ const NO_EVENTS = new Uint8Array(0);
 export class BlockExecutor {
   readonly dispatch = new Dispatch();
   readonly transactions: TransactionExecutor;
+  readonly runtime: ModuleRuntime;
+  readonly upgrades: Upgrades;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
 
   /** `state` is complete: genesis was applied to it, or a snapshot was loaded. */
   constructor(state: LedgerState, parameters: ChainParameters) {
     const { dispatch } = this;
-    const terms = { parameters, dispatch };
+    dispatch.start(state.modules);
+    const runtime = new ModuleRuntime(state, dispatch.reader, parameters.feeAsset);
+    const terms = { parameters, dispatch, runtime };
     this.#state = state;
-    this.transactions = new TransactionExecutor(state, parameters, dispatch);
+    this.runtime = runtime;
+    this.upgrades = new Upgrades({ state, runtime, dispatch });
+    this.transactions = new TransactionExecutor(state, parameters, dispatch, new LongExecutor(dispatch.reader, runtime, this.upgrades));
     this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.dryRun = (simulation) => this.#groups.simulate(simulation);
-    dispatch.start(state.modules);
   }
 
   execute(block: ExecutableBlock): ExecutionResult {
     const state = this.#state;
     const executor = this.transactions;
+    const { runtime, upgrades } = this;
     const { hooks, fees } = this.dispatch;
     const { built } = block;
     assert(block.height === state.meta.height + 1, "blocks are executed in order of height");
     assert(block.bundle === undefined || built !== undefined, "L21: only a built block has a bundle");
     assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
+    upgrades.requireModules(block.height);
+    runtime.beginBlock(block);
     this.#activate(block.height);
+    upgrades.beginBlock(block);
     this.#expireDue(block.timeMs);
     for (const module of hooks) module.beginBlock?.(block);
+    runtime.runHooks("beginBlock");
     executor.begin(block);
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
     const lane = this.#executeLane(block);
@@ -58,6 +71,9 @@ export class BlockExecutor {
     const open = block.transactions.slice(lane.length).map((transaction) => executor.execute(transaction));
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
+    runtime.runHooks("endBlock");
+    upgrades.endBlock(block);
+    const declared = runtime.finishBlock();
     const events = state.history && this.#appendHistory([...lane, ...receiptsOf(bundle), ...open]);
     state.assertConserved();
     state.meta.advance(block.height, block.timeMs);
@@ -69,6 +85,7 @@ export class BlockExecutor {
       ...(paid === undefined || block.rules === 1 ? {} : { paid }),
       ...(builders.length === 0 ? {} : { builders }),
       ...(events === undefined ? {} : { events }),
+      ...declared,
     };
   }
 

@@ -23,6 +23,7 @@ export function firstStateOf(options: StateOptions, read: (() => Inheritance) | 
   const state = restoreState({ manifest, chunks, height, root }, { ...options, chainId }, 0);
   if (state === undefined) throw new WrongInheritance(`it is not the state with root ${root}`);
   for (const { store } of state.modules) store.inherit?.(inheritance, height);
+  state.tree.inherit();
   state.meta.words.set(idWords(options.chainId), META.chainId);
   state.meta.words.fill(0, META.switchMark);
   state.meta.advance(0, genesis.timeMs);

@@ -13,8 +13,9 @@ import { accountKey, hasSystemAccounts } from "./genesis_state.ts";
 import { firstStateOf } from "./inherited_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import type { Inheritance } from "./modules/hooks.ts";
-import type { ModuleState } from "./modules/interface.ts";
+import type { ModuleState, ModulesReader } from "./modules/interface.ts";
 import type { Suites, Switches } from "./modules/legacy.ts";
+import { createModulesReader } from "./modules/module_reader.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
@@ -57,6 +58,8 @@ export interface Ledger extends Application {
   isNonceFree(account: AccountId, nonce: number): boolean;
   /** The read interface of the module with this name, valid until the next `restore`. Undefined: the module is not active. */
   service(name: string): unknown;
+  /** The declared modules and upgrade plans, after the last executed block. */
+  readonly modules: ModulesReader;
   /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
   historyEdge(): readonly Uint8Array[] | undefined;
   tableSizes(): readonly TableSize[];
@@ -72,9 +75,10 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   const { parameters } = genesis;
   const stateOptions = { ...options, limits, hasher, indexSeed };
   let state = firstStateOf(stateOptions, options.readInheritance);
+  let executor = new BlockExecutor(state, parameters);
+  if (genesis.plan !== undefined) executor.upgrades.applyGenesisPlan(genesis.plan);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  let executor = new BlockExecutor(state, parameters);
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
   const senderSlot = (account: AccountId): number => state.accounts.find(accountKey(account, parameters.feeAsset));
 
@@ -115,7 +119,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     describeCode: createCodeNames(modules.map(({ api }) => api)),
     snapshot: () => takeSnapshot(state, root),
-    planOf: (manifest, wanted) => planOfManifest(manifest, wanted, hasher),
+    planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
     freezeAccounts: () => freezeAccounts(state, root),
     queryAccount: (query) => queryAccount(state, query, parameters.feeAsset),
@@ -126,6 +130,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     isNonceFree: (account, nonce) => state.nonces.judge(state.accounts.senderOf(senderSlot(account)), nonce) === "fresh",
     service: (name) => executor.dispatch.service(name),
+    modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades })),
     historyEdge: () => state.history?.edge(),
     tableSizes: () => state.tableSizes(),
   };

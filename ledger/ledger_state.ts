@@ -14,6 +14,8 @@ import type { LedgerLimits } from "./limits.ts";
 import type { ModuleStore } from "./modules/hooks.ts";
 import type { ModuleState } from "./modules/interface.ts";
 import type { Activation, Suites, Switches } from "./modules/legacy.ts";
+import { metaFieldOf } from "./modules/module_root.ts";
+import { ModuleTree } from "./modules/module_tree.ts";
 import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
@@ -59,7 +61,9 @@ export class LedgerState {
   readonly hasher: PairHasher;
   /** Returns the parent of two nodes. */
   readonly hashPair: HashPair = (left, right) => this.batch.hashPair(left, right);
-  readonly #options: StateOptions;
+  readonly options: StateOptions;
+  /** What upgrade plans have created (MK15). */
+  readonly tree: ModuleTree;
   /** The released root has a table in this field on every chain. This empty one stands there if no module of the list claims the field. */
   readonly #unclaimed: ModuleStore["tables"];
   #modules: readonly OpenModule[] = [];
@@ -75,18 +79,19 @@ export class LedgerState {
     this.batch = batch;
     this.seed = seed;
     this.hasher = options.hasher;
-    this.#options = options;
+    this.options = options;
     this.limits = limits;
     this.meta = new MetaRecord(undo, options.chainId);
     this.accounts = new AccountStore({ batch, undo, seed });
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
     this.assets = new AssetStore({ batch, undo });
+    this.tree = new ModuleTree({ batch, undo, seed, hashPair: this.hashPair });
     this.#unclaimed = [new RecordTable({ depth: FIELD_DEPTHS.builders[0], batch, keepsBefore: false })];
     this.#fields = this.#hashFields();
   }
 
-  /** In the order of the root's fields. */
+  /** In the order of the root's fields, without those of `tree`. */
   get tables(): readonly RecordTable[] {
     const own = [this.accounts, this.nonces, this.pendings, this.assets].map(({ table }) => table);
     return [...own, ...(this.storeIn("builders")?.tables ?? this.#unclaimed), ...(this.storeIn("markets")?.tables ?? [])];
@@ -97,8 +102,14 @@ export class LedgerState {
     return this.#modules;
   }
 
-  /** X59: one entry for each height. Undefined until a module that keeps a history is open. */
+  /** X59: one entry for each height. Undefined until a module that keeps a history is open, or a plan has activated any module. */
   get history(): HistoryList | undefined {
+    return this.#history;
+  }
+
+  /** Starts the history, unless the chain has one. The heights so far get empty entries. */
+  startHistory(): HistoryList {
+    this.#history ??= new HistoryList(this.meta.height + 1, this.hashPair);
     return this.#history;
   }
 
@@ -107,12 +118,18 @@ export class LedgerState {
     return this.#modules.find(({ api }) => api.legacy?.field === field)?.store;
   }
 
-  /** L28: opens the modules that genesis or the configuration activates at or below `height`. Returns those that were not open before. */
+  /** L28: opens the modules that a plan has activated (UP9), or that genesis or the configuration activates at or below `height`.
+   *  Returns those that were not open before. */
   openModules(height: number): readonly OpenModule[] {
-    const { genesis, modules, switches } = this.#options;
+    const { genesis, modules, switches } = this.options;
     return modules.flatMap((module) => {
       const { api, legacy } = module;
       if (legacy === undefined || this.#modules.some((open) => open.api === api)) return [];
+      const stored = this.tree.moduleOf(api.id);
+      const planned = stored && legacy.withPlanned?.(genesis, stored.planned.parameters);
+      if (stored !== undefined && planned !== undefined) {
+        return [this.openModule(module, { fromHeight: stored.fromHeight, parameters: legacy.parametersIn(planned) })];
+      }
       const parameters = legacy.parametersIn(genesis);
       const configured = switches?.[api.name];
       assert(parameters === undefined || configured === undefined, "L28: a module that genesis activates has no switch");
@@ -125,11 +142,11 @@ export class LedgerState {
   /** Gives a module with a legacy placement its empty tables. */
   openModule({ api, legacy }: ModuleState, activation: Activation | undefined): OpenModule {
     assert(legacy !== undefined, "L28: the module has a legacy placement");
-    const { genesis, modules, suites } = this.#options;
+    const { genesis, modules, suites } = this.options;
     const opened = { api, store: legacy.open({ state: this, genesis, activation, suites }) };
     const all = [...this.#modules, opened];
     this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
-    if (api.legacy?.keepsHistory === true) this.#history ??= new HistoryList(this.meta.height + 1, this.hashPair);
+    if (api.legacy?.keepsHistory === true) this.startHistory();
     return opened;
   }
 
@@ -140,6 +157,7 @@ export class LedgerState {
       { table: "senders", count: nonces.table.count - 1, countMax: limits.sendersMax },
       { table: "assets", count: assets.count, countMax: limits.assetsMax },
       ...[this.storeIn("builders"), this.storeIn("markets")].flatMap((store) => store?.tableSizes?.() ?? []),
+      ...this.tree.tableSizes(),
     ];
   }
 
@@ -215,7 +233,7 @@ export class LedgerState {
       pendings: this.pendings.table.root(),
       assets: this.assets.table.root(),
       builders: this.#rootOfField(this.storeIn("builders") ?? { tables: this.#unclaimed }),
-      meta: recordRoot(this.meta.bytes, this.hashPair),
+      meta: metaFieldOf(recordRoot(this.meta.bytes, this.hashPair), this.tree.hash(), this.hashPair),
       markets: this.#rootOfField(this.storeIn("markets")),
       history: this.#history?.root() ?? (ZERO_ROOTS[0] as Uint8Array),
     };

@@ -13,45 +13,45 @@ import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";
 import { TABLE_DEPTHS } from "./limits.ts";
-import { depthOf, type FieldRoots, listRoot, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
+import { metaFieldOf } from "./modules/module_root.ts";
+import {
+  hashTreeListing,
+  listTree,
+  matchesDeclarations,
+  openTree,
+  type TreeListing,
+  treeListingFromSsz,
+  treeListingToSsz,
+  treeListingType,
+} from "./modules/tree_listing.ts";
+import { recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
 import { HISTORY_DEPTH, type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
 import { META, RECORD_BYTES } from "./tables/record_layout.ts";
-import { PAGE_DEPTH, PAGE_RECORDS, type RecordTable } from "./tables/record_table.ts";
-
-/** One table: its records, the reserved one included, and the roots of its pages of 512 records. */
-interface TableListing {
-  readonly count: number;
-  readonly pageRoots: readonly Uint8Array[];
-}
-
-/** What a chain with markets has beside its tables: the record, and the right edge of the history (X59). */
-interface MarketsListing {
-  readonly meta: Uint8Array;
-  readonly edge: readonly Uint8Array[];
-}
+import { PAGE_RECORDS, type RecordTable } from "./tables/record_table.ts";
+import { isListing, listingFields, listTable, PAGES_MAX, rootOfListing, type TableListing } from "./tables/table_listing.ts";
 
 interface SnapshotManifest {
   readonly meta: Uint8Array;
-  readonly tables: readonly TableListing[];
-  /** Undefined: no markets, and none of their tables. */
-  readonly markets?: MarketsListing | undefined;
+  /** Those of the root's legacy fields. */
+  readonly tables: TableListing[];
+  /** The record beside the tables of the markets. Undefined: the chain has no markets, and none of their tables. */
+  readonly marketsMeta?: Uint8Array | undefined;
+  /** The right edge of the history (X59). Empty: the chain keeps none. */
+  readonly edge: Uint8Array[];
+  /** Undefined: the chain has had no upgrade plan. */
+  readonly tree?: TreeListing | undefined;
 }
 
 const DEPTHS = [TABLE_DEPTHS.accounts, TABLE_DEPTHS.senders, TABLE_DEPTHS.pendings, TABLE_DEPTHS.assets, ...FIELD_DEPTHS.builders] as const;
 const ALL_DEPTHS: readonly number[] = [...DEPTHS, ...FIELD_DEPTHS.markets];
-const PAGES_MAX = 2 ** (TABLE_DEPTHS.accounts - PAGE_DEPTH);
+const NO_RECORD = new Uint8Array(0);
 
-const listingType = ssz.container({ count: ssz.uint32, pageRoots: ssz.list(ssz.bytes(32), PAGES_MAX) }, "TableListing");
-const stateFields = { meta: ssz.bytes(RECORD_BYTES), tables: ssz.list(listingType, ALL_DEPTHS.length) };
-const marketsFields = { marketsMeta: ssz.bytes(RECORD_BYTES), edge: ssz.list(ssz.bytes(32), HISTORY_DEPTH) };
-
-const listingsToSsz = (tables: readonly TableListing[]) => tables.map(({ count, pageRoots }) => ({ count, pageRoots: [...pageRoots] }));
+const stateFields = { meta: ssz.bytes(RECORD_BYTES), tables: ssz.list(ssz.container(listingFields, "TableListing"), ALL_DEPTHS.length) };
+const edge = ssz.list(ssz.bytes(32), HISTORY_DEPTH);
 
 function areListings(tables: readonly TableListing[], depths: readonly number[]): boolean {
-  const isListing = ({ count, pageRoots }: TableListing, index: number): boolean =>
-    count > 0 && count <= 2 ** (depths[index] as number) && pageRoots.length === Math.ceil(count / PAGE_RECORDS);
-  return tables.length === depths.length && tables.every(isListing);
+  return tables.length === depths.length && tables.every((table, index) => isListing(table, depths[index] as number));
 }
 
 const plainManifestCodec: Codec<SnapshotManifest> = defineCodec({
@@ -59,38 +59,91 @@ const plainManifestCodec: Codec<SnapshotManifest> = defineCodec({
   version: 2,
   type: ssz.container(stateFields, "SnapshotManifest"),
   bytesMax: DEPTHS.length * PAGES_MAX * 32 + 1024,
-  toSsz: ({ meta, tables }: SnapshotManifest) => ({ meta, tables: listingsToSsz(tables) }),
-  fromSsz: (value) => (areListings(value.tables, DEPTHS) ? value : undefined),
+  toSsz: (manifest: SnapshotManifest) => manifest,
+  fromSsz: (value) => (areListings(value.tables, DEPTHS) ? { ...value, edge: [] } : undefined),
 });
 
 const marketsManifestCodec: Codec<SnapshotManifest> = defineCodec({
   name: "MarketsManifest",
   version: 3,
-  type: ssz.container({ ...stateFields, ...marketsFields }, "MarketsManifest"),
+  type: ssz.container({ ...stateFields, marketsMeta: ssz.bytes(RECORD_BYTES), edge }, "MarketsManifest"),
   bytesMax: ALL_DEPTHS.length * PAGES_MAX * 32 + 4096,
-  toSsz({ meta, tables, markets: listing }: SnapshotManifest) {
-    assert(listing !== undefined, "this manifest is of a chain with markets");
-    return { meta, tables: listingsToSsz(tables), marketsMeta: listing.meta, edge: [...listing.edge] };
+  toSsz({ marketsMeta, ...manifest }: SnapshotManifest) {
+    assert(marketsMeta !== undefined, "this manifest is of a chain with markets");
+    return { ...manifest, marketsMeta };
   },
-  fromSsz: ({ meta, tables, marketsMeta, edge }) =>
-    areListings(tables, ALL_DEPTHS) ? { meta, tables, markets: { meta: marketsMeta, edge } } : undefined,
+  fromSsz: (value) => (areListings(value.tables, ALL_DEPTHS) ? value : undefined),
 });
 
-function decodeManifest(bytes: Uint8Array): ReturnType<typeof plainManifestCodec.decode> {
-  return (bytes[0] === marketsManifestCodec.version ? marketsManifestCodec : plainManifestCodec).decode(bytes);
+/** MK16. */
+const modulesManifestCodec: Codec<SnapshotManifest> = defineCodec({
+  name: "ModulesManifest",
+  version: 4,
+  type: ssz.container({ ...stateFields, marketsMeta: ssz.byteList(RECORD_BYTES), edge, tree: treeListingType }, "ModulesManifest"),
+  bytesMax: 2 * marketsManifestCodec.bytesMax,
+  toSsz({ marketsMeta = NO_RECORD, tree, ...manifest }: SnapshotManifest) {
+    assert(tree !== undefined, "this manifest is of a chain that has had a plan");
+    return { ...manifest, marketsMeta, tree: treeListingToSsz(tree) };
+  },
+  fromSsz(value) {
+    const tree = treeListingFromSsz(value.tree);
+    const marketsMeta = value.marketsMeta.length === 0 ? undefined : value.marketsMeta;
+    const isSound =
+      marketsMeta === undefined
+        ? areListings(value.tables, DEPTHS)
+        : marketsMeta.length === RECORD_BYTES && areListings(value.tables, ALL_DEPTHS);
+    return tree !== undefined && isSound ? { ...value, marketsMeta, tree } : undefined;
+  },
+});
+
+export const MANIFEST_CODECS: readonly Codec<SnapshotManifest>[] = [plainManifestCodec, marketsManifestCodec, modulesManifestCodec];
+
+/** Undefined unless the bytes are a manifest of this chain that reaches `root`. Throws MissingModulesError (UP7). */
+function readManifest(
+  bytes: Uint8Array,
+  root: StateRoot,
+  { chainId, modules }: Pick<StateOptions, "chainId" | "modules">,
+): SnapshotManifest | undefined {
+  const decoded = MANIFEST_CODECS.find(({ version }) => version === bytes[0])?.decode(bytes);
+  if (decoded?.ok !== true) return undefined;
+  const manifest = decoded.value;
+  // MK16: the four nodes under field 4 of a state with modules would pass as a meta record, but they do not start with the chain id.
+  if (toHex(manifest.meta.subarray(4 * META.chainId, 4 * META.height)) !== chainId) return undefined;
+  const height = heightIn(manifest.meta);
+  if (manifest.edge.length > 0 && manifest.edge.length !== HistoryList.edgeLengthOf(height + 1)) return undefined;
+  if (toHex(rootOfManifest(manifest)) !== root) return undefined;
+  return manifest.tree === undefined || matchesDeclarations(manifest.tree, modules, height) ? manifest : undefined;
 }
+
+const heightIn = (meta: Uint8Array): number => readInteger(new Uint32Array(meta.slice().buffer), META.height);
+
+/** In the order of the chunks. */
+const listingsOf = ({ tables, tree }: SnapshotManifest): readonly TableListing[] => [
+  ...tables,
+  ...(tree?.modules.flatMap((module) => module.tables) ?? []),
+];
+
+const tablesOf = (state: LedgerState): readonly RecordTable[] => [...state.tables, ...state.tree.tables];
 
 /** Call between blocks: the state's root is `root`. */
 export function takeSnapshot(state: LedgerState, root: StateRoot): StateSnapshot {
   // A simulation leaves records as they were, and their leaves to be hashed again.
   state.root();
-  const meta = state.storeIn("markets")?.meta?.bytes;
-  const listing = meta && state.history && { meta, edge: state.history.edge() };
-  const codec = listing === undefined ? plainManifestCodec : marketsManifestCodec;
-  const tables = state.tables.map(listTable);
-  const manifest = codec.encode({ meta: state.meta.bytes, tables, markets: listing });
-  const names = tables.flatMap(({ pageRoots }) => pageRoots.map((pageRoot) => toHex<ChunkName>(pageRoot)));
-  return { height: Height.of(state.meta.height), root, manifest, chunks: state.tables.flatMap((table) => table.chunks()), names };
+  const manifest: SnapshotManifest = {
+    meta: state.meta.bytes,
+    tables: state.tables.map(listTable),
+    marketsMeta: state.storeIn("markets")?.meta?.bytes,
+    edge: [...(state.history?.edge() ?? [])],
+    tree: listTree(state.tree),
+  };
+  const legacyCodec = manifest.marketsMeta === undefined ? plainManifestCodec : marketsManifestCodec;
+  return {
+    height: Height.of(state.meta.height),
+    root,
+    manifest: (manifest.tree === undefined ? legacyCodec : modulesManifestCodec).encode(manifest),
+    chunks: tablesOf(state).flatMap((table) => table.chunks()),
+    names: listingsOf(manifest).flatMap(({ pageRoots }) => pageRoots.map((pageRoot) => toHex<ChunkName>(pageRoot))),
+  };
 }
 
 /** A new state from a snapshot; undefined unless manifest and chunks are complete and reach the snapshot's root. It has the modules that
@@ -100,17 +153,18 @@ export function restoreState(
   options: StateOptions,
   modulesHeight: number = snapshot.height,
 ): LedgerState | undefined {
-  const decoded = decodeManifest(snapshot.manifest);
-  if (!decoded.ok || toHex(rootOfManifest(decoded.value)) !== snapshot.root) return undefined;
+  const manifest = readManifest(snapshot.manifest, snapshot.root, options);
+  if (manifest === undefined) return undefined;
   const state = new LedgerState(options);
-  const ownChain = state.meta.bytes.subarray(META.chainId * 4, META.height * 4);
-  state.meta.words.set(new Uint32Array(decoded.value.meta.slice().buffer));
-  if (!bytesEqual(state.meta.bytes.subarray(META.chainId * 4, META.height * 4), ownChain)) return undefined;
+  state.meta.words.set(new Uint32Array(manifest.meta.slice().buffer));
+  if (manifest.tree !== undefined) openTree(state.tree, manifest.tree, options.modules);
   state.openModules(modulesHeight);
-  if (state.meta.height !== snapshot.height || !loadListing(state, decoded.value.markets)) return undefined;
+  if (state.meta.height !== snapshot.height || !loadMarketsMeta(state, manifest.marketsMeta)) return undefined;
+  if (manifest.edge.length > 0) state.startHistory().load(snapshot.height + 1, manifest.edge);
+  const listings = listingsOf(manifest);
   let taken = 0;
-  for (const [index, table] of state.tables.entries()) {
-    const listing = decoded.value.tables[index] as TableListing;
+  for (const [index, table] of tablesOf(state).entries()) {
+    const listing = listings[index] as TableListing;
     const pages = snapshot.chunks.slice(taken, taken + listing.pageRoots.length);
     if (!pages.every((page, at) => page.length === pageBytes(listing.count, at))) return undefined;
     if (pages.length !== listing.pageRoots.length) return undefined;
@@ -120,29 +174,35 @@ export function restoreState(
   if (taken !== snapshot.chunks.length || toHex(state.root()) !== snapshot.root) return undefined;
   const { accounts, nonces, assets, pendings } = state;
   const isSound = accounts.rebuild() && nonces.rebuild() && assets.rebuild() && pendings.rebuild(accounts.table.count);
-  return isSound && state.modules.every(({ store }) => store.rebuild?.() !== false) ? state : undefined;
+  const stores = [...state.modules.map(({ store }) => store), ...state.tree.modules.flatMap((module) => module.stores)];
+  return isSound && stores.every((store) => store.rebuild?.() !== false) ? state : undefined;
 }
 
-/** Loads what manifest version 3 lists beside the tables. Returns false unless the snapshot and this chain agree on whether a module fills
- *  that field at this height, and on its parameters (X8). */
-function loadListing(state: LedgerState, listing: MarketsListing | undefined): boolean {
+/** Returns false unless the snapshot and this chain agree on whether a module fills the field of the markets at this height, and on its
+ *  parameters (X8). */
+function loadMarketsMeta(state: LedgerState, listed: Uint8Array | undefined): boolean {
   const meta = state.storeIn("markets")?.meta;
-  if (meta === undefined || listing === undefined) return meta === undefined && listing === undefined;
+  if (meta === undefined || listed === undefined) return meta === undefined && listed === undefined;
   const parametersHash = meta.bytes.subarray(0, 32);
-  meta.words.set(new Uint32Array(listing.meta.slice().buffer));
-  return bytesEqual(meta.bytes.subarray(0, 32), parametersHash) && state.history?.load(state.meta.height + 1, listing.edge) === true;
+  meta.words.set(new Uint32Array(listed.slice().buffer));
+  return bytesEqual(meta.bytes.subarray(0, 32), parametersHash);
 }
 
-/** For whoever loads a snapshot from others: each chunk is judged as it comes. Undefined: the manifest does not reach `root`. */
-export function planOfManifest(manifest: Uint8Array, root: StateRoot, hasher: PairHasher): SnapshotPlan | undefined {
-  const decoded = decodeManifest(manifest);
-  if (!decoded.ok || toHex(rootOfManifest(decoded.value)) !== root) return undefined;
-  const pages = decoded.value.tables.flatMap(({ count, pageRoots }) =>
+/** For state sync, which checks each chunk as it arrives. Undefined: the manifest does not reach `root`. */
+export function planOfManifest(
+  bytes: Uint8Array,
+  root: StateRoot,
+  options: Pick<StateOptions, "chainId" | "modules" | "hasher">,
+): SnapshotPlan | undefined {
+  const { hasher } = options;
+  const manifest = readManifest(bytes, root, options);
+  if (manifest === undefined) return undefined;
+  const pages = listingsOf(manifest).flatMap(({ count, pageRoots }) =>
     pageRoots.map((pageRoot, page) => ({ name: toHex<ChunkName>(pageRoot), bytes: pageBytes(count, page) })),
   );
   const scratch = new Uint8Array(PAGE_RECORDS * RECORD_BYTES);
   return {
-    epochs: epochsIn(decoded.value.meta),
+    epochs: epochsIn(manifest.meta),
     names: pages.map(({ name }) => name),
     isChunk(index, chunk) {
       const page = pages[index];
@@ -151,7 +211,7 @@ export function planOfManifest(manifest: Uint8Array, root: StateRoot, hasher: Pa
   };
 }
 
-/** Undefined: nothing was ever said of epochs. */
+/** Undefined: the validator set of this chain cannot change. */
 function epochsIn(meta: Uint8Array): EpochDigests | undefined {
   const digestAt = (word: number): Uint8Array => meta.slice(4 * word, 4 * word + 32);
   const state = digestAt(META.epochs);
@@ -159,32 +219,17 @@ function epochsIn(meta: Uint8Array): EpochDigests | undefined {
 }
 
 /** The state root that the chunks of a manifest reach. */
-function rootOfManifest(manifest: SnapshotManifest): Uint8Array {
-  const roots = manifest.tables.map(({ count, pageRoots }, index) => {
-    const fromDepth = PAGE_DEPTH + depthOf(pageRoots.length);
-    return listRoot(mergeLevel(pageRoots, PAGE_DEPTH), { fromDepth, depth: ALL_DEPTHS[index] as number, count }, hashPair);
-  });
-  const [accounts, senders, pendings, assets, builders, ...ofMarkets] = roots as [
-    Uint8Array,
-    Uint8Array,
-    Uint8Array,
-    Uint8Array,
-    Uint8Array,
-  ];
-  const fields = { accounts, senders, pendings, assets, builders, meta: recordRoot(manifest.meta, hashPair) };
-  return rootOfFields({ ...fields, ...marketsRootsOf(manifest, ofMarkets) }, hashPair);
-}
-
-function marketsRootsOf(
-  { meta, markets: listing }: SnapshotManifest,
-  tables: readonly Uint8Array[],
-): Pick<FieldRoots, "markets" | "history"> {
+function rootOfManifest({ meta, tables, marketsMeta, edge: nodes, tree }: SnapshotManifest): Uint8Array {
   const zero = ZERO_ROOTS[0] as Uint8Array;
-  if (listing === undefined) return { markets: zero, history: zero };
+  const roots = tables.map((table, index) => rootOfListing(table, ALL_DEPTHS[index] as number, hashPair));
+  const [accounts = zero, senders = zero, pendings = zero, assets = zero, builders = zero, ...ofMarkets] = roots;
   const history = new HistoryList(0, hashPair);
-  // A wrong number of nodes gives a wrong root.
-  history.load(readInteger(new Uint32Array(meta.slice().buffer), META.height) + 1, listing.edge);
-  return { markets: rootOfModuleField(tables, listing.meta, hashPair), history: history.root() };
+  const fields = {
+    meta: metaFieldOf(recordRoot(meta, hashPair), tree && hashTreeListing(tree, hashPair), hashPair),
+    markets: marketsMeta === undefined ? zero : rootOfModuleField(ofMarkets, marketsMeta, hashPair),
+    history: history.load(heightIn(meta) + 1, nodes) ? history.root() : zero,
+  };
+  return rootOfFields({ accounts, senders, pendings, assets, builders, ...fields }, hashPair);
 }
 
 /** Level by level, in `scratch`, which has the size of a page: a level of n bytes stands at n. Where a page has no record there is an empty leaf. */
@@ -196,26 +241,6 @@ function pageRootOf(chunk: Uint8Array, { hashPairs }: PairHasher, scratch: Uint8
   hashPairs(halves, leaves.subarray(0, chunk.length / 4));
   for (let bytes = leaves.length; bytes > 32; bytes /= 2) hashPairs(levelOf(bytes), levelOf(bytes / 2));
   return levelOf(32);
-}
-
-/** Root over nodes of one depth, padded to a power of two with empty subtrees. */
-function mergeLevel(nodes: readonly Uint8Array[], depth: number): Uint8Array {
-  let level = nodes;
-  for (let above = depth; level.length > 1; above++) {
-    const parents: Uint8Array[] = [];
-    for (let at = 0; at < level.length; at += 2) {
-      parents.push(hashPair(level[at] as Uint8Array, level[at + 1] ?? (ZERO_ROOTS[above] as Uint8Array)));
-    }
-    level = parents;
-  }
-  return level[0] as Uint8Array;
-}
-
-function listTable(table: RecordTable): TableListing {
-  return {
-    count: table.count,
-    pageRoots: Array.from({ length: Math.ceil(table.count / PAGE_RECORDS) }, (_, page) => table.pageRoot(page)),
-  };
 }
 
 function pageBytes(count: number, page: number): number {

@@ -9,6 +9,7 @@ import type { Report } from "./members/member_report.ts";
 import type { MemberRequest, SignedSeatAnswer } from "./members/member_request.ts";
 import type { SlashRecord } from "./members/member_table.ts";
 import type { Member } from "./members/members.ts";
+import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
 import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
@@ -175,8 +176,12 @@ export interface ExecutionResult {
   readonly paid?: bigint | undefined;
   /** Builders whose record this block changed, each once, with what it was before; absent where there are none. */
   readonly builders?: readonly BuilderChange[] | undefined;
-  /** What happened in the markets; absent on a chain without them. */
+  /** The block's entry in the history, with what happened in the markets; absent on a chain that keeps no history. */
   readonly events?: BlockEvents | undefined;
+  /** MK13: the events of declared modules, in order; absent where there are none. */
+  readonly moduleEvents?: readonly ModuleEvent[] | undefined;
+  /** MK8: for the node's log; absent where there are none. */
+  readonly moduleFailures?: readonly ModuleFailure[] | undefined;
 }
 
 /** The state root proves, for each height, the hash of the two roots (X59). */

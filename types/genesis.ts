@@ -1,6 +1,7 @@
 /** Genesis: everything that all validators of a chain start from. Its hash is the chain id, so a chain keeps the format that it was made
  *  with: 3 where it begins with the first rules of the protocol (R15), 4 where it begins with later ones. Where the validator set can change it is 5: one of
  *  these, and how members get seats. With markets it is 6: one of the others, and what the markets are. With the state of another chain it is 7.
+ *  With an upgrade plan for height 0 it is 8: one of the others, and that plan.
  *
  *  No format holds `members.epochRules2FromHeight` (E41): a running chain sets it and keeps its id. */
 
@@ -10,6 +11,7 @@ import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampM
 import { VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
 import type { FeeLevel, MarketParameters } from "./markets/markets.ts";
 import type { MembersParameters } from "./members/members.ts";
+import { PLAN_BYTES_MAX, type UpgradePlan, upgradePlanCodec } from "./modules/upgrade_plan.ts";
 import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
 import { type Validator, validatorType } from "./votes/validator_set.ts";
 
@@ -87,6 +89,8 @@ export interface Genesis {
   readonly markets?: MarketParameters | undefined;
   /** E13. Undefined: these validators are the chain's for good. */
   readonly members?: MembersParameters | undefined;
+  /** UP8: the declared modules that the chain begins with. Its sequence and height are 0. */
+  readonly plan?: UpgradePlan | undefined;
 }
 
 const text = ssz.byteList(64);
@@ -310,10 +314,34 @@ export const successorGenesisCodec: Codec<Genesis> = defineCodec({
   },
 });
 
-export const genesisCodec: Codec<Genesis> = {
-  name: firstGenesisCodec.name,
-  version: successorGenesisCodec.version,
-  bytesMax: GENESIS_BYTES_MAX,
+const unplannedGenesisCodec: typeof plainGenesisCodec = {
   encode: (genesis) => (genesis.origin === undefined ? freshGenesisCodec : successorGenesisCodec).encode(genesis),
   decode: (bytes) => (bytes[0] === successorGenesisCodec.version ? successorGenesisCodec : freshGenesisCodec).decode(bytes),
+};
+
+/** Format 8. */
+export const plannedGenesisCodec: Codec<Genesis> = defineCodec({
+  name: "PlannedGenesis",
+  version: 8,
+  type: ssz.container({ genesis: ssz.byteList(GENESIS_BYTES_MAX), plan: ssz.byteList(PLAN_BYTES_MAX) }, "PlannedGenesis"),
+  bytesMax: GENESIS_BYTES_MAX,
+  toSsz({ plan, ...genesis }: Genesis) {
+    assert(plan !== undefined, "this format is for chains that begin with an upgrade plan");
+    return { genesis: unplannedGenesisCodec.encode(genesis), plan: upgradePlanCodec.encode(plan) };
+  },
+  fromSsz(value) {
+    const genesis = unplannedGenesisCodec.decode(value.genesis);
+    const plan = upgradePlanCodec.decode(value.plan);
+    return genesis.ok && plan.ok && plan.value.sequence === 0 && plan.value.height === 0
+      ? { ...genesis.value, plan: plan.value }
+      : undefined;
+  },
+});
+
+export const genesisCodec: Codec<Genesis> = {
+  name: firstGenesisCodec.name,
+  version: plannedGenesisCodec.version,
+  bytesMax: GENESIS_BYTES_MAX,
+  encode: (genesis) => (genesis.plan === undefined ? unplannedGenesisCodec : plannedGenesisCodec).encode(genesis),
+  decode: (bytes) => (bytes[0] === plannedGenesisCodec.version ? plannedGenesisCodec : unplannedGenesisCodec).decode(bytes),
 };

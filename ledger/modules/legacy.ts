@@ -45,6 +45,9 @@ export interface LegacyState<Parameters = unknown> {
   readonly isResident: boolean;
   /** Undefined: the chain does not begin with the module. */
   parametersIn(genesis: Genesis): Parameters | undefined;
+  /** UP9: the genesis as if it had begun with the parameters that a plan gives. Undefined: they do not decode. Left out: no plan can
+   *  activate the module. */
+  withPlanned?(genesis: Genesis, parameters: Uint8Array): Genesis | undefined;
   accountsIn(genesis: Genesis): GenesisAccounts;
   /** Returns a key of `genesisAdvice`, or what `findReservedError` returned for one of the module's accounts. */
   findGenesisError?(genesis: Genesis, findReservedError: (account: string) => string | undefined): string | undefined;

@@ -42,6 +42,8 @@ export interface UpgradeStatus {
   readonly pending: UpgradePlan | undefined;
   /** The modules of the pending plan that this node lacks. It stops before the plan's height unless the list is empty. */
   readonly missing: readonly PlannedModule[];
+  /** The validators that may sign a plan in the next block. */
+  readonly signers: readonly { readonly publicKey: string; readonly weight: number }[];
   /** The last plan whose height was reached. `isApplied` false: it could not be activated and was dropped (UP6). */
   readonly last: { readonly plan: UpgradePlan; readonly isApplied: boolean } | undefined;
 }

@@ -6,9 +6,11 @@
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import type { FrozenModules } from "../modules/reader.ts";
 import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord } from "./account_proof.ts";
+import { freezeModules } from "./frozen_modules.ts";
 import { rootOfMetaSide } from "./state_root.ts";
 
 export interface FrozenAccounts {
@@ -18,6 +20,8 @@ export interface FrozenAccounts {
   readonly root: StateRoot;
   /** What the `freeze` hook of the module with this name captured. Undefined: the module was not active. */
   service(name: string): unknown;
+  /** Undefined: the chain had had no upgrade plan. */
+  readonly modules: FrozenModules | undefined;
   /** For `verifyAccountProof` against `root`; `record` undefined: not open, as the proof shows. */
   prove(query: { readonly account: AccountId; readonly asset: number }): {
     readonly record: AccountRecord | undefined;
@@ -54,9 +58,10 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
 
   return {
     height: Height.of(state.meta.height),
-    count: [...services.values()].reduce((sum, frozen) => sum + (frozen?.count ?? 0), table.count),
+    count: [...services.values(), ...state.tree.tables].reduce((sum, frozen) => sum + (frozen?.count ?? 0), table.count),
     root,
     service: (name) => services.get(name),
+    modules: freezeModules(state),
     prove({ account, asset }) {
       const key = accountKey(account, asset);
       const before = predecessor(key);

@@ -1,8 +1,8 @@
-/** The account keys in order, for predecessor search in O(log n) when an account is opened or its absence is proved (L10).
- *  Sorted blocks of slots; rebuilt from the next-key links on restore, never hashed. Keys compare by the bytes of the account id, then
- *  by the number of the asset. */
+/** The keys of a table in order, for predecessor search in O(log n) when a key is added or its absence is proved (L10, MK10).
+ *  It is sorted blocks of slots, which are rebuilt from the next-key links on restore and never hashed. */
 
 import { assert } from "../../types/assert.ts";
+import { copyWords } from "../bank/amounts.ts";
 import { ACCOUNT, ID_WORDS } from "./record_layout.ts";
 import { type RecordTable, recordOffset } from "./record_table.ts";
 
@@ -13,12 +13,24 @@ interface Block {
   count: number;
 }
 
+/** How long the keys of a table are, and how a stored key compares with another one. */
+export interface KeyShape {
+  readonly keyWords: number;
+  readonly compare: (table: RecordTable, slot: number, key: Uint32Array) => number;
+}
+
+const ACCOUNT_KEYS: KeyShape = { keyWords: ACCOUNT.keyWords, compare: compareKeys };
+
 export class KeyOrder {
   readonly #table: RecordTable;
+  readonly #compare: KeyShape["compare"];
+  readonly #key: Uint32Array;
   readonly #blocks: Block[] = [];
 
-  constructor(table: RecordTable) {
+  constructor(table: RecordTable, { keyWords, compare }: KeyShape = ACCOUNT_KEYS) {
     this.#table = table;
+    this.#compare = compare;
+    this.#key = new Uint32Array(keyWords);
   }
 
   /** Slot of the greatest key below `key`; 0 (the head) when there is none. */
@@ -77,7 +89,7 @@ export class KeyOrder {
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
       const first = (this.#blocks[middle] as Block).slots[0] as number;
-      if (compareKeys(this.#table, first, key) <= 0) low = middle;
+      if (this.#compare(this.#table, first, key) <= 0) low = middle;
       else high = middle;
     }
     return low;
@@ -89,19 +101,19 @@ export class KeyOrder {
     let high = block.count;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (compareKeys(this.#table, block.slots[middle] as number, key) < 0) low = middle + 1;
+      if (this.#compare(this.#table, block.slots[middle] as number, key) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
   #keyOf(slot: number): Uint32Array {
-    const at = recordOffset(slot);
-    return this.#table.words(slot).slice(at, at + ACCOUNT.keyWords);
+    copyWords(this.#key, 0, this.#table.words(slot), recordOffset(slot), this.#key.length);
+    return this.#key;
   }
 }
 
-/** Order of the key of a stored account and a key of 9 words. */
+/** Compares the key of a stored account with a key of 9 words: by the bytes of the id, then by the number of the asset. */
 export function compareKeys(table: RecordTable, slot: number, key: Uint32Array): number {
   const words = table.words(slot);
   const at = recordOffset(slot);

@@ -69,12 +69,19 @@ export class HistoryList {
   readonly #edge: Uint8Array[];
   readonly #hashPair: HashPair;
   #count: number;
+  /** Undefined after a change. */
+  #root: Uint8Array | undefined;
 
   /** A list of `count` entries that are all zero. */
   constructor(count: number, hashPair: HashPair) {
     this.#edge = ZERO_ROOTS.slice(0, HISTORY_DEPTH);
     this.#count = count;
     this.#hashPair = hashPair;
+  }
+
+  /** How many nodes `edge` has for a list of this length. */
+  static edgeLengthOf(count: number): number {
+    return count.toString(2).replaceAll("0", "").length;
   }
 
   get count(): number {
@@ -92,9 +99,15 @@ export class HistoryList {
     for (let rest = this.#count; rest % 2 === 1; rest = (rest - 1) / 2) node = this.#hashPair(this.#edge[depth++] as Uint8Array, node);
     this.#edge[depth] = node;
     this.#count++;
+    this.#root = undefined;
   }
 
   root(): Uint8Array {
+    this.#root ??= this.#hash();
+    return this.#root;
+  }
+
+  #hash(): Uint8Array {
     let node = ZERO_ROOTS[0] as Uint8Array;
     let rest = this.#count;
     for (let depth = 0; depth < HISTORY_DEPTH; depth++, rest = Math.floor(rest / 2)) {
@@ -112,6 +125,7 @@ export class HistoryList {
   /** Replaces the list by one of `count` entries; false when the edge has another number of nodes. */
   load(count: number, edge: readonly Uint8Array[]): boolean {
     this.#count = count;
+    this.#root = undefined;
     let taken = 0;
     for (let depth = 0; depth < HISTORY_DEPTH; depth++) {
       if (!hasBit(count, depth)) continue;

@@ -78,7 +78,7 @@ export class RecordIndex {
     return true;
   }
 
-  /** The sum stays below 22 · 2^47 < 2^53, so it is exact. */
+  /** A key has at most 24 words, and the sum stays below 48 · 2^47 < 2^53, so it is exact. */
   #hash(words: Uint32Array, at: number): number {
     const multipliers = this.#multipliers;
     let sum = 0;

@@ -2,13 +2,16 @@
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
 import { assert } from "../../types/assert.ts";
+import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
+import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "./result_codes.ts";
@@ -21,6 +24,10 @@ const ALL_OK = new Array<readonly number[] | undefined>(TRANSACTION_OPERATIONS_M
 /** The highest of the kernel's own kinds that blocks of these rules know. */
 const KINDS_MAX: Readonly<Record<ProtocolRules, number>> = { 1: OPERATION_KINDS.void, 2: OPERATION_KINDS.closeAsset };
 
+/** Both long kinds differ from the head in the lowest bit at most. V8 folds a constant of this file, but not an imported one. */
+const LONG_HEAD = LONG_KINDS.head;
+const LONG_MASK = 0xfe;
+
 export class OperationExecutor {
   readonly #state: LedgerState;
   readonly #reader: TransactionReader;
@@ -28,8 +35,11 @@ export class OperationExecutor {
   readonly #storage: StorageExecutor;
   readonly #dispatch: Dispatch;
   readonly #handlers: Dispatch["operations"];
+  readonly #long: LongExecutor;
+  readonly #runtime: LongExecutor["runtime"];
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
+  #transaction = ZERO_HASH as string as TransactionHash;
   #nowMs = 0;
   #rules: ProtocolRules = 1;
   /** Slot of the sender's account in `#payerAsset`, remembered across operations; −1 asks again. */
@@ -39,31 +49,36 @@ export class OperationExecutor {
   #failedAt = 0;
   #failure = 0;
 
-  constructor(state: LedgerState, dispatch: Dispatch, storage: StorageExecutor) {
+  constructor(state: LedgerState, dispatch: Dispatch, storage: StorageExecutor, long: LongExecutor) {
     this.#state = state;
     this.#reader = dispatch.reader;
     this.#words = dispatch.reader.words;
     this.#storage = storage;
     this.#dispatch = dispatch;
     this.#handlers = dispatch.operations;
+    this.#long = long;
+    this.#runtime = long.runtime;
   }
 
-  /** Runs the operations of the transaction in the reader; one code for each. */
-  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }): readonly number[] {
+  /** Runs the operations of the transaction in the reader; one code for each slot. */
+  run({ timeMs, rules }: { readonly timeMs: number; readonly rules: ProtocolRules }, transaction: TransactionHash): readonly number[] {
+    this.#transaction = transaction;
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;
     this.#dispatch.forget();
     const count = this.#reader.operationCount;
+    if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(transaction)) return allOk(count);
     let codes: number[] | undefined;
     for (let index = 0; index < count; ) {
-      const isLinked = this.#isLinked(index);
-      const end = isLinked ? this.#chainEnd(index) : index + 1;
-      const failure = isLinked ? this.#runChain(index, end) : this.#execute(index);
+      const next = this.#endOf(index);
+      const isLinked = this.#isLinked(next - 1);
+      const end = isLinked ? this.#chainEnd(next) : next;
+      const failure = isLinked ? this.#runChain(index, end) : this.#execute(index, end);
       if (failure !== CODES.ok) {
         codes ??= new Array<number>(count).fill(CODES.ok);
         if (isLinked) this.#reportChain(codes, index, end);
-        else codes[index] = failure;
+        else codes.fill(failure, index, end);
       }
       index = end;
     }
@@ -74,8 +89,9 @@ export class OperationExecutor {
   #runChain(start: number, end: number): number {
     const { undo } = this.#state;
     undo.open();
-    for (let index = start; index < end; index++) {
-      const code = this.#isLinked(index) && index === end - 1 ? CODES.linkedChainOpen : this.#execute(index);
+    for (let index = start, next = start; index < end; index = next) {
+      next = this.#endOf(index);
+      const code = next === end && this.#isLinked(end - 1) ? CODES.linkedChainOpen : this.#execute(index, next);
       if (code === CODES.ok) continue;
       undo.rollBack();
       this.#payerAsset = -1;
@@ -90,13 +106,23 @@ export class OperationExecutor {
 
   #reportChain(codes: number[], start: number, end: number): void {
     codes.fill(CODES.linkedOperationFailed, start, end);
-    codes[this.#failedAt] = this.#failure;
+    codes.fill(this.#failure, this.#failedAt, this.#endOf(this.#failedAt));
   }
 
-  #chainEnd(start: number): number {
-    let index = start;
-    while (index < this.#reader.operationCount - 1 && this.#isLinked(index)) index++;
-    return index + 1;
+  /** The slot behind the chain whose first operation ends at `firstEnd`. */
+  #chainEnd(firstEnd: number): number {
+    let end = firstEnd;
+    while (end < this.#reader.operationCount && this.#isLinked(end - 1)) end = this.#endOf(end);
+    return end;
+  }
+
+  /** The slot behind the operation that starts at `index` (MK2, MK3). */
+  #endOf(index: number): number {
+    return this.#isLong(index) && this.#long.hasPlan ? this.#long.endOf(index) : index + 1;
+  }
+
+  #isLong(index: number): boolean {
+    return ((this.#words[this.#at(index)] as number) & LONG_MASK) === LONG_HEAD;
   }
 
   #at(index: number): number {
@@ -107,15 +133,19 @@ export class OperationExecutor {
     return (((this.#words[this.#at(index)] as number) >>> 8) & OPERATION_FLAG_LINKED) !== 0;
   }
 
-  #execute(operation: number): number {
+  /** Runs the operation in the slots from `operation` up to `end`. */
+  #execute(operation: number, end: number): number {
     const at = this.#at(operation);
     const head = this.#words[at] as number;
     const kind = head & 0xff;
     const hasReservedFlag = ((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0;
-    if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#transfer(at);
+    if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#admit(at) || this.#transfer(at);
+    if (this.#isLong(operation) && this.#long.hasPlan) return this.#long.execute(operation, end, this.#transaction);
     const handler = this.#handlers[kind];
     if (handler === undefined && !isKernelKind(kind, this.#rules)) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
+    const refusal = this.#admit(at);
+    if (refusal !== CODES.ok) return refusal;
     if (handler !== undefined) return handler.execute(kind, at);
     if (kind === OPERATION_KINDS.pend) return this.#pend(at, operation);
     if (kind === OPERATION_KINDS.post) return this.#post(at);
@@ -126,6 +156,11 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
     if (kind === OPERATION_KINDS.closeAsset) return this.#storage.closeAsset(at);
     return this.#storage.closeAccount(at, operation === this.#reader.operationCount - 1);
+  }
+
+  /** MK14. */
+  #admit(at: number): number {
+    return this.#runtime.hasAdmit ? this.#long.admitSlot(at, this.#transaction) : 0;
   }
 
   #transfer(at: number): number {

@@ -1,5 +1,5 @@
 /** The kernel's result codes of transactions and operations. They are part of receipts and never change their meaning. The numbers that are
- *  missing here belong to modules with a legacy placement (L28).
+ *  missing here belong to modules with a legacy placement (L28), and to long operations (MK4).
  *
  *  L5: when several conditions fail, the code with the lowest number is returned. Operation codes stay below 100, transaction codes are
  *  above, and 0 is success for both. */
@@ -7,6 +7,7 @@
 import type { Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { type CodeDescription, describe, refusalFrom } from "../../types/transactions/code_description.ts";
 
 export type { CodeDescription };
@@ -161,7 +162,7 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
 /** Returns a function that names the kernel's codes and those of the modules. It reports an unknown number as such. */
 export function createCodeNames(modules: readonly Pick<ModuleApi, "legacy">[]): (code: number) => string {
   const names = new Map<number, string>();
-  for (const codes of [OPERATION_CODES, TRANSACTION_CODES, ...modules.map(({ legacy }) => legacy?.codes ?? {})]) {
+  for (const codes of [OPERATION_CODES, MODULE_CODES, TRANSACTION_CODES, ...modules.map(({ legacy }) => legacy?.codes ?? {})]) {
     for (const [name, code] of Object.entries(codes)) {
       assert((names.get(code) ?? name) === name, "L5: a result code has one meaning");
       names.set(code, name);

@@ -5,6 +5,7 @@ import { NO_FEES, type ParsedTransaction, type TransactionFees } from "../../typ
 import type { Genesis } from "../../types/genesis.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
+import type { ModuleRuntime } from "../modules/runtime.ts";
 import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
 const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
@@ -14,21 +15,23 @@ const AMOUNT_IN_OPERATION = 4 * OPERATION.amount;
 export interface CostTerms {
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
+  readonly runtime: Pick<ModuleRuntime, "price">;
 }
 
 /** L2 for an open transaction, L14 for a sealed one. */
-export function feesOf(transaction: ParsedTransaction, { parameters, dispatch }: CostTerms): TransactionFees {
+export function feesOf(transaction: ParsedTransaction, { parameters, dispatch, runtime }: CostTerms): TransactionFees {
   const { bytes, operationCount, sealed, keygen } = transaction;
   if (keygen !== undefined) return NO_FEES;
   if (sealed !== undefined) return { fee: BigInt(sealed.fee), offered: BigInt(sealed.fee) };
-  const fee = BigInt(parameters.feePerTransaction + parameters.feePerOperation * operationCount);
+  const fee = BigInt(runtime.price(parameters.feePerTransaction + parameters.feePerOperation * operationCount, operationCount));
   const handler = dispatch.transactions[bytes[0] as number];
   if (handler !== undefined) return handler.envelopeOf === undefined ? NO_FEES : { fee, offered: handler.envelopeOf(transaction).feeMax };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return { fee, offered: view.getBigUint64(FEE_MAX_AT, true) };
 }
 
-/** The most that the operations take from the sender beside the fee. It is 0 for a sealed transaction, whose content is unknown. */
+/** The most that the operations take from the sender beside the fee. It is 0 for a sealed transaction, whose content is unknown, and
+ *  a long operation counts as 0, because only its handler knows. */
 export function spendingOf(transaction: ParsedTransaction, terms: CostTerms): bigint {
   const { bytes, sealed, keygen } = transaction;
   if (sealed !== undefined || keygen !== undefined) return 0n;

@@ -14,6 +14,8 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import type { BlockContext, FeeEnvelope, TransactionHandler } from "../modules/hooks.ts";
+import type { LongExecutor } from "../modules/long_executor.ts";
+import { isModuleAccount } from "../modules/module_bank.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { isAllOk, OperationExecutor } from "./operation_executor.ts";
@@ -35,6 +37,7 @@ export class TransactionExecutor {
   readonly #state: LedgerState;
   readonly #parameters: Genesis["parameters"];
   readonly #dispatch: Dispatch;
+  readonly #long: LongExecutor;
   readonly #reader: TransactionReader;
   readonly #operations: OperationExecutor;
   readonly #storage: StorageExecutor;
@@ -52,13 +55,14 @@ export class TransactionExecutor {
   /** `closings` of the accounts when the block began: while it is the same, every slot is whose it was. */
   #closingsBefore = 0;
 
-  constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch) {
+  constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch, long: LongExecutor) {
     this.#state = state;
     this.#parameters = parameters;
     this.#dispatch = dispatch;
+    this.#long = long;
     this.#reader = dispatch.reader;
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
-    this.#operations = new OperationExecutor(state, dispatch, this.#storage);
+    this.#operations = new OperationExecutor(state, dispatch, this.#storage, long);
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
@@ -80,6 +84,7 @@ export class TransactionExecutor {
   /** Call before the first transaction of each block and of each dry run. */
   begin(context: BlockContext): void {
     this.#context = context;
+    this.#long.runtime.setBlock(context);
     this.#closingsBefore = this.#state.accounts.closings;
     this.#hasRecipient = false;
     for (const hooks of this.#dispatch.hooks) hooks.setContext?.(context);
@@ -136,7 +141,7 @@ export class TransactionExecutor {
   }
 
   #run(hash: TransactionHash): TransactionReceipt {
-    const operationCodes = this.#operations.run(this.#context);
+    const operationCodes = this.#operations.run(this.#context, hash);
     return { hash, code: isAllOk(operationCodes) ? CODES.ok : CODES.operationsFailed, operationCodes };
   }
 
@@ -147,7 +152,8 @@ export class TransactionExecutor {
       if (reader.words[PAYLOAD.chainId + word] !== this.#state.meta.get(META.chainId + word)) return "wrongChain";
     }
     if (reader.expiryHeight < height) return "expired";
-    const fee = this.#parameters.feePerTransaction + this.#parameters.feePerOperation * reader.operationCount;
+    const baseFee = this.#parameters.feePerTransaction + this.#parameters.feePerOperation * reader.operationCount;
+    const fee = this.#long.runtime.price(baseFee, reader.operationCount);
     if (reader.feeMax < fee) return "feeTooLow";
     this.#fee.fill(0);
     writeInteger(this.#fee, 0, reader.isSealed ? reader.feeMax : fee);
@@ -164,7 +170,7 @@ export class TransactionExecutor {
     for (let index = 0; index < reservedAccounts.length; index++) {
       if (this.#reader.isSender(reservedAccounts[index] as Uint32Array, 0)) return true;
     }
-    return false;
+    return isModuleAccount(this.#reader.words, PAYLOAD.sender) && this.#long.hasPlan;
   }
 
   #useNonce(): void {

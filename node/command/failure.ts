@@ -2,6 +2,7 @@
  *  what to do next. */
 
 import process from "node:process";
+import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 
 /** usage: arguments, configuration or files that were given. environment: disk, ports, missing native parts. crash: a fault of the program.
  *  liveness: the chain makes no progress. safety: going on could make a validator contradict itself or the chain; a supervisor must not restart
@@ -30,6 +31,7 @@ export const usageFailure = (message: string): CommandFailure => new CommandFail
 /** Any thrown value as a failure. What is no CommandFailure is a fault of the program, told with its stack. */
 export function failureOf(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
+  if (error instanceof MissingModulesError) return new CommandFailure("usage", error.message, { cause: error });
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return new CommandFailure("crash", `the program itself failed: ${text}`, { cause: error });
 }

@@ -19,6 +19,8 @@ import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
 import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/markets.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX } from "../../types/modules/limits.ts";
+import { PLAN_MODULES_MAX, type UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
@@ -47,7 +49,7 @@ const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
       const allowed = Object.keys(shape).join(", ");
       if (issue.code !== "unrecognized_keys") return `must be an object with: ${allowed}`;
       const unknown = issue.keys.map((key) => JSON.stringify(key)).join(", ");
-      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 7`;
+      return `unknown ${unknown}; allowed here: ${allowed}. If a later release made this file, start that release: this one reads genesis 3 to 8`;
     },
   });
 
@@ -158,6 +160,39 @@ const membersFields = {
 
 export const membersSchema = strict(membersFields);
 
+const parametersError = `must be at most ${PARAMETERS_BYTES_MAX} bytes in lower-case hex`;
+const plannedModule = strict({
+  id: integer(1, MODULE_ID_MAX),
+  version: integer(1, MODULE_VERSION_MAX),
+  declaration: hex(32),
+  parameters: z
+    .string({ error: parametersError })
+    .refine((text) => (tryFromHex(text)?.length ?? Infinity) <= PARAMETERS_BYTES_MAX, { error: parametersError }),
+});
+const zero = z.literal(0, { error: "must be 0 in a genesis" });
+/** UP8. */
+const planSchema = strict({
+  name: chainName,
+  sequence: zero,
+  height: zero,
+  modules: z
+    .array(plannedModule)
+    .max(PLAN_MODULES_MAX)
+    .refine((modules) => modules.every(({ id }, index) => id > (modules[index - 1]?.id ?? 0)), { error: "must ascend by id" }),
+});
+
+const planFromJson = (json: z.output<typeof planSchema>): UpgradePlan => ({
+  ...json,
+  modules: json.modules.map((module) => ({ ...module, parameters: fromHex(module.parameters) })),
+});
+
+const planToJson = ({ name, modules }: UpgradePlan): z.input<typeof planSchema> => ({
+  name,
+  sequence: 0,
+  height: 0,
+  modules: modules.map((module) => ({ ...module, parameters: toHex(module.parameters) })),
+});
+
 export const genesisSchema = strict({
   name: chainName,
   application,
@@ -170,6 +205,7 @@ export const genesisSchema = strict({
   origin: strict({ chainId: hex(32), height: integer(1, Number.MAX_SAFE_INTEGER), stateRoot: hex(32) }).optional(),
   markets: marketsSchema.optional(),
   members: membersSchema.optional(),
+  plan: planSchema.optional(),
 });
 
 /** What an operator may fix before the validators are known; everything has a default. */
@@ -192,14 +228,16 @@ export const genesisTemplateSchema = strict({
     .partial()
     .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
     .optional(),
+  plan: planSchema.transform(planFromJson).optional(),
 });
 
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
 export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
-  const { markets, ...json } = await readJsonFile(path, "genesis", genesisSchema, warn);
+  const { markets, plan, ...json } = await readJsonFile(path, "genesis", genesisSchema, warn);
   const genesis: Genesis = {
     ...json,
     ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),
+    ...(plan === undefined ? {} : { plan: planFromJson(plan) }),
     timeMs: TimestampMs.of(json.timeMs),
     epoch: Epoch.of(json.epoch),
     origin: json.origin as GenesisOrigin | undefined,
@@ -228,11 +266,12 @@ function membersToJson({ bondMin, ...figures }: MembersParameters) {
 }
 
 /** The JSON value that `readGenesis` reads back to an equal genesis. */
-export function genesisToJson({ markets, members, ...genesis }: Genesis): z.input<typeof genesisSchema> {
+export function genesisToJson({ markets, members, plan, ...genesis }: Genesis): z.input<typeof genesisSchema> {
   return {
     ...genesis,
     ...(markets === undefined ? {} : { markets: marketsToJson(markets) }),
     ...(members === undefined ? {} : { members: membersToJson(members) }),
+    ...(plan === undefined ? {} : { plan: planToJson(plan) }),
     application: genesis.application === "null" ? "null" : "ledger",
     parameters: parametersToJson(genesis.parameters),
     validators: genesis.validators.map((validator) => ({

@@ -13,6 +13,7 @@ import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
+import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
 import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -96,6 +97,8 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
     throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
   }
   if (genesis.application !== "ledger") {
+    if (genesis.plan !== undefined)
+      throw new CommandFailure("usage", 'genesis: modules run in the application "ledger"; set "application" to it, or remove "plan"');
     if (genesis.parameters.builderBondMin === 0n) return;
     throw new CommandFailure(
       "usage",
@@ -141,6 +144,7 @@ function startLedger(stateFile: string, options: LedgerOptions): Ledger {
   try {
     return createLedger({ ...options, readInheritance: () => readStateFile(stateFile) });
   } catch (error) {
+    if (error instanceof GenesisPlanError) throw new CommandFailure("usage", `genesis: its "plan" cannot be applied:\n${error.message}`);
     throw error instanceof WrongInheritance ? stateFailure(stateFile, error) : error;
   }
 }

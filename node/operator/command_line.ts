@@ -216,7 +216,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
     throw new CommandFailure("usage", '--application runs in the ledger; remove "application": "null" from the template');
   // A successor inherits the modules of the old chain, and needs the file only to read that chain's store.
   const isNew = values.application !== undefined && configFile === undefined;
-  const plan = isNew ? { plan: genesisPlanOf(await loadApplication(values.application as string)) } : {};
+  const plan = isNew ? { plan: genesisPlanOf(await loadApplication(values.application as string), template.plan) } : {};
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = {
     ...template,

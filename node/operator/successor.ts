@@ -53,6 +53,8 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       ...{ timeMs: last.timeMs, epoch: Epoch.ZERO, balances: [], origin: { chainId, height, stateRoot } },
       parameters: { ...old.parameters, rules: last.rules },
       markets: old.markets ?? switched,
+      // UP8: the state carries its modules, which may be later versions than the old genesis names.
+      plan: undefined,
     };
     return { genesis, state };
   } finally {

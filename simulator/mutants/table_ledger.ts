@@ -27,7 +27,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     replace: "return this.#add(payer, ACCOUNT.debitsPosted, amount.slice(from, from + 4).map((word) => word >>> 1), 0) && ",
     what: "What is credited was debited by half only, and the ledger's own check of it is missing.",
     also: [
-      { file: "ledger/ledger.ts", find: "options.readInheritance);\n  state.assertConserved();\n", replace: "options.readInheritance);\n" },
+      { file: "ledger/ledger.ts", find: "  state.assertConserved();\n", replace: "" },
       { file: LEDGER, find: "    state.assertConserved();\n    state.meta.advance(", replace: "    state.meta.advance(" },
     ],
   },

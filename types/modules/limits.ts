@@ -2,6 +2,8 @@
 
 /** Id 0 is the kernel's, and the module tree has 256 leaves. */
 export const MODULE_ID_MAX = 255;
+/** Markets, members and builders have the ids up to this one. */
+export const LEGACY_ID_MAX = 3;
 export const MODULE_VERSION_MAX = 65_535;
 /** A module has 16 roots, and two of them are for its parameters and its events. */
 export const TABLES_MAX = 14;

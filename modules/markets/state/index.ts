@@ -1,4 +1,4 @@
-/** Connects the markets to the kernel's hooks. They are active from genesis, or from the height that the configuration names (X8). */
+/** Connects the markets to the kernel's hooks. They are active from genesis, or from the height that a plan (UP9) or the configuration (X8) names. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleHooks, ModuleStore } from "../../../ledger/modules/hooks.ts";
@@ -7,6 +7,7 @@ import type { Activation, LegacyContext, LegacyState } from "../../../ledger/mod
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../types/assert.ts";
+import { marketParametersCodec } from "../../../types/genesis.ts";
 import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
@@ -27,6 +28,10 @@ export function marketsWithLimits(limits: MarketLimits): ModuleState {
   const legacy: LegacyState<MarketParameters> = {
     isResident: false,
     parametersIn: (genesis) => genesis.markets,
+    withPlanned(genesis, parameters) {
+      const decoded = marketParametersCodec.decode(parameters);
+      return decoded.ok ? { ...genesis, markets: decoded.value } : undefined;
+    },
     accountsIn: (genesis) => ({ reserved: genesis.markets && MARKETS_ACCOUNT }),
     findGenesisError: ({ markets }, findReservedError) => markets && (findReservedError(markets.venue) ?? findMarketsError(markets)),
     genesisAdvice: MARKETS_GENESIS_ADVICE,

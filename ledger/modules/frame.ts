@@ -1,0 +1,97 @@
+/** The call of a handler or hook that is under way: it counts work (MK7), ends the call on an abort (MK6), and tells a module's
+ *  failure from one of the host or the kernel (MK8). Calls do not nest, so one frame serves a whole ledger. */
+
+import { AssertionError } from "../../types/assert.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import type { ModuleFailure } from "../../types/modules/event.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { BLOCK_FAILURES_MAX, FAILURE_LENGTH_MAX } from "./limits.ts";
+
+/** An operation may write and has a sender. A hook that may write has none. */
+export type Access = "read" | "write" | "operation";
+
+/** A handler or hook, with what the kernel needs to call it. */
+export interface Callable<A = never, B = never, R = unknown> {
+  readonly module: string;
+  readonly name: string;
+  readonly access: Access;
+  readonly workMax: number;
+  readonly run: (first: A, second: B) => R;
+}
+
+/** Unwinds a handler. It is made once, because a stack trace costs more than most operations. */
+const ABORT = new Error("The kernel has ended this handler. Do not catch this error.");
+
+/** How V8 reports that it has run out of stack or memory. */
+const HOST_FAILURE = /call stack size|allocation failed|out of memory/i;
+
+export class Frame {
+  /** Undefined between calls. */
+  access: Access | undefined;
+  workLeft = 0;
+  /** After a call: 0 if it returned, otherwise the code of its abort, or `handlerFailed`. */
+  code = 0;
+  /** After a call that threw: the stack. */
+  stack = "";
+  /** The transaction of the running operation. */
+  transaction: TransactionHash | undefined;
+  #failures: ModuleFailure[] = [];
+
+  /** Returns what the callable returned, which counts only if `code` is 0 afterwards. */
+  call<A, B, R>(callable: Callable<A, B, R>, first: A, second: B): R | undefined {
+    this.access = callable.access;
+    this.workLeft = callable.workMax;
+    this.code = 0;
+    try {
+      return callable.run(first, second);
+    } catch (error) {
+      if (error instanceof AssertionError || (error instanceof RangeError && HOST_FAILURE.test(error.message))) throw error;
+      if (this.code === 0) this.fail(callable, textOf(error));
+      return undefined;
+    } finally {
+      this.access = undefined;
+    }
+  }
+
+  /** Marks the last call as failed, and reports it. */
+  fail(callable: Pick<Callable, "module" | "name">, message: string): void {
+    this.code = MODULE_CODES.handlerFailed;
+    this.stack = message;
+    this.report(callable, message);
+  }
+
+  report({ module, name }: Pick<Callable, "module" | "name">, message: string): void {
+    if (this.#failures.length >= BLOCK_FAILURES_MAX) return;
+    this.#failures.push({ module, handler: name, transaction: this.transaction, message: message.slice(0, FAILURE_LENGTH_MAX) });
+  }
+
+  /** What was reported since the last time. */
+  takeFailures(): readonly ModuleFailure[] {
+    const failures = this.#failures;
+    this.#failures = [];
+    return failures;
+  }
+
+  /** Call before each read. */
+  spend(work: number): void {
+    if (this.access === undefined) throw new TypeError("tables, bank and events can be used only while a handler or hook runs");
+    if (this.code !== 0 || work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
+    this.workLeft -= work;
+  }
+
+  /** Call before each write. */
+  spendToWrite(work: number): void {
+    if (this.access === "read") throw new TypeError("a query and the hooks admit, price and rebuild cannot change the state");
+    this.spend(work);
+  }
+
+  abort(code: number): never {
+    this.code ||= code;
+    throw ABORT;
+  }
+}
+
+function textOf(thrown: unknown): string {
+  if (thrown instanceof Error) return String(thrown.stack ?? thrown.message);
+  return typeof thrown === "string" ? thrown : `a value of type ${typeof thrown} was thrown`;
+}

@@ -1,0 +1,96 @@
+/** Turns the slots of kinds 128 and 129 in the transaction reader into calls of a handler or of the kernel's plan operation (MK2 to MK4). */
+
+import type { TransactionHash } from "../../types/ids.ts";
+import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";
+import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
+import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
+import { OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
+import type { Writable } from "../../types/writable.ts";
+import { OPERATION_CODES } from "../transactions/result_codes.ts";
+import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { Upgrades } from "../upgrades/upgrades.ts";
+import type { PendingOperation } from "./interface.ts";
+import type { ModuleRuntime } from "./runtime.ts";
+
+const wordOf = (slot: number): number => PAYLOAD.operations + slot * OPERATION.words;
+
+export class LongExecutor {
+  readonly runtime: ModuleRuntime;
+  readonly #upgrades: Upgrades;
+  readonly #reader: TransactionReader;
+  readonly #slots: Uint8Array;
+  readonly #payloadWords = new Uint32Array(Math.ceil(LONG_PAYLOAD_BYTES_MAX / 4));
+  readonly #payload = new Uint8Array(this.#payloadWords.buffer);
+  readonly #pending: Writable<PendingOperation> = { kind: 0, module: 0, operation: 0, words: this.#payloadWords, at: 0 };
+
+  constructor(reader: TransactionReader, runtime: ModuleRuntime, upgrades: Upgrades) {
+    this.runtime = runtime;
+    this.#upgrades = upgrades;
+    this.#reader = reader;
+    this.#slots = new Uint8Array(reader.words.buffer);
+  }
+
+  /** MK3: until then, slots of the long kinds are operations of an unknown kind. */
+  get hasPlan(): boolean {
+    return this.#upgrades.hasPlan;
+  }
+
+  /** MK2: the slot behind the run that starts at `first`. */
+  endOf(first: number): number {
+    let end = first + 1;
+    while (end < this.#reader.operationCount && this.#slots[4 * wordOf(end)] === LONG_KINDS.continuation) end++;
+    return end;
+  }
+
+  /** MK3: accepts the transaction in the reader as the chain's first plan. Changes nothing if it returns false. */
+  acceptFirstPlan(transaction: TransactionHash): boolean {
+    const count = this.#reader.operationCount;
+    const isLinked = ((this.#slots[4 * wordOf(count - 1) + SLOT.flags] as number) & OPERATION_FLAG_LINKED) !== 0;
+    return !isLinked && this.execute(0, count, transaction) === OPERATION_CODES.ok;
+  }
+
+  /** MK4: runs the slots from `first` up to `end`, and returns the result code of them all. */
+  execute(first: number, end: number, transaction: TransactionHash): number {
+    const slots = this.#slots;
+    const at = 4 * wordOf(first);
+    if (hasReservedFlag(slots, at, end - first)) return OPERATION_CODES.reservedFlag;
+    const length = gatherPayload(slots, at, end - first, this.#payload);
+    if (length < 0) return MODULE_CODES.malformedRun;
+    const id = slots[at + SLOT.module] as number;
+    const number = slots[at + SLOT.operation] as number;
+    if (id === KERNEL_ID) return number === SUBMIT_PLAN ? this.#submitPlan(length, end - first) : MODULE_CODES.unknownOperation;
+    const instance = this.runtime.instanceOf(id);
+    if (instance === undefined) return MODULE_CODES.moduleInactive;
+    const operation = instance.operations[number];
+    if (operation === undefined) return MODULE_CODES.unknownOperation;
+    if (length !== operation.input.layout.bytes || !operation.input.isCanonical(this.#payload)) return MODULE_CODES.malformedArguments;
+    // A handler reads whole words, and must not see the rest of an earlier payload.
+    for (let byte = length; byte % 4 !== 0; byte++) this.#payload[byte] = 0;
+    const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
+    return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
+  }
+
+  /** MK14: asks the modules about the one-slot operation at word `at`. They see a copy, so they cannot change what is executed. */
+  admitSlot(at: number, transaction: TransactionHash): number {
+    const { words } = this.#reader;
+    for (let word = 0; word < OPERATION.words; word++) this.#payloadWords[word] = words[at + word] as number;
+    return this.#admit((words[at] as number) & 0xff, 0, 0, transaction);
+  }
+
+  #admit(kind: number, module: number, operation: number, transaction: TransactionHash): number {
+    const pending = this.#pending;
+    pending.kind = kind;
+    pending.module = module;
+    pending.operation = operation;
+    return this.runtime.admit(pending, transaction);
+  }
+
+  #submitPlan(length: number, slotCount: number): number {
+    const decoded = signedPlanCodec.decode(this.#payload.slice(0, length));
+    if (!decoded.ok) return MODULE_CODES.malformedArguments;
+    if (slotCount !== this.#reader.operationCount) return PLAN_CODES.planNotAlone;
+    const verdict = this.#upgrades.submit(decoded.value);
+    return verdict === "ok" ? OPERATION_CODES.ok : PLAN_CODES[verdict];
+  }
+}

@@ -1,0 +1,138 @@
+/** A stored module with its handlers: builds the module's context, calls its factory, and checks that no handler is missing. */
+
+import { assert } from "../../types/assert.ts";
+import type { AccountId } from "../../types/ids.ts";
+import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { idText } from "../tables/record_layout.ts";
+import type { BlockInfo, ModuleContext } from "./context.ts";
+import type { EventLog } from "./event_log.ts";
+import type { Access, Callable } from "./frame.ts";
+import type { Handlers, Migration, ModuleState, PendingOperation, WorkBounds } from "./interface.ts";
+import { LayoutWords } from "./layout_words.ts";
+import { WORK_DEFAULTS } from "./limits.ts";
+import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
+import { ModuleTable } from "./module_table.ts";
+import type { StoredModule } from "./module_tree.ts";
+
+/** What all modules of one ledger share. */
+export interface Environment extends BankOptions {
+  readonly events: EventLog;
+  readonly block: BlockInfo;
+}
+
+export interface ModuleInstance {
+  readonly stored: StoredModule;
+  readonly parameters: Values;
+  readonly service: unknown;
+  /** What an operation may return. */
+  readonly codes: ReadonlySet<unknown>;
+  /** By operation number. */
+  readonly operations: readonly (Callable<Uint32Array, number> & { readonly input: LayoutWords })[];
+  readonly queries: ReadonlyMap<string, Callable<Values, undefined>>;
+  readonly activate: Callable<Migration, undefined> | undefined;
+  readonly rebuild: Callable<undefined, undefined> | undefined;
+  readonly beginBlock: Callable<BlockInfo, undefined> | undefined;
+  readonly endBlock: Callable<BlockInfo, undefined> | undefined;
+  readonly admit: Callable<PendingOperation, undefined> | undefined;
+  readonly price: Callable<number, number> | undefined;
+}
+
+/** The planned parameters as an object. Undefined if they are not the canonical encoding of the declared ones. */
+export function parametersOf({ api, planned }: Pick<StoredModule, "api" | "planned">): Values | undefined {
+  return planned.parameters.length === api.parameters.bytes ? api.parameters.decode(planned.parameters, 0) : undefined;
+}
+
+/** `services` holds those of the modules in `needs`, by name. Throws what the factory throws, and a TypeError for a missing handler. */
+export function instantiate(
+  { api, create }: ModuleState,
+  stored: StoredModule,
+  environment: Environment,
+  services: Readonly<Record<string, unknown>>,
+): ModuleInstance {
+  assert(create !== undefined, "a module without a legacy placement was made by `implement`");
+  const context = contextOf(stored, environment);
+  const handlers: Handlers = create({ ...services, ...context });
+  const work: WorkBounds = { ...WORK_DEFAULTS, ...handlers.work };
+  for (const [name, bound] of Object.entries(work)) {
+    if (!Number.isSafeInteger(bound) || bound < 0) throw new TypeError(`${api.name}: the bound work.${name} must be a whole number`);
+  }
+
+  function callableOf(owner: object | undefined, name: string, access: Access, workMax: number): Callable<unknown, unknown> {
+    const run = (owner as Readonly<Record<string, unknown>> | undefined)?.[name];
+    if (typeof run !== "function") throw new TypeError(`${api.name} has no handler for ${name}`);
+    return { module: api.name, name, access, workMax, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
+  }
+  const hookOf = (name: Exclude<keyof WorkBounds, "operation" | "query">, access: Access): Callable<unknown, unknown> | undefined =>
+    handlers[name] && callableOf(handlers, name, access, work[name]);
+
+  return {
+    stored,
+    parameters: context.parameters,
+    service: handlers.service,
+    codes: new Set(Object.values(context.codes)),
+    operations: Object.values(api.operations).map((layout) => ({
+      ...callableOf(handlers.operations, layout.name, "operation", work.operation),
+      input: new LayoutWords(layout, layout.name),
+    })),
+    queries: new Map(Object.keys(api.queries).map((name) => [name, callableOf(handlers.queries, name, "read", work.query)])),
+    activate: hookOf("activate", "write"),
+    rebuild: hookOf("rebuild", "read"),
+    beginBlock: hookOf("beginBlock", "write"),
+    endBlock: hookOf("endBlock", "write"),
+    admit: hookOf("admit", "read"),
+    price: hookOf("price", "read"),
+  };
+}
+
+function contextOf(stored: StoredModule, environment: Environment): ModuleContext {
+  const { api, stores } = stored;
+  const { state, frame, block, sender } = environment;
+  const parameters = parametersOf(stored);
+  if (parameters === undefined) throw new TypeError(`the plan's parameters are not those that ${api.name} declares`);
+  const errors = Object.fromEntries(Object.values(api.errors).map(({ name, code }) => [name, code]));
+  const senderWords = (): Uint32Array => {
+    if (frame.transaction === undefined) throw new TypeError("only an operation has a sender");
+    return sender;
+  };
+  return {
+    api,
+    tables: Object.fromEntries(stores.map((store) => [store.api.name, new ModuleTable(store, frame)])),
+    bank: createBank(api.id, environment),
+    ...emittersOf(api, environment),
+    parameters: Object.freeze(parameters),
+    // Without a prototype, a handler cannot return "toString" as an error.
+    codes: Object.setPrototypeOf({ ...BANK_CODES, ...errors, ok: 0 }, null) as ModuleContext["codes"],
+    block,
+    sender: {
+      get id() {
+        return idText<AccountId>(senderWords(), 0);
+      },
+      get words() {
+        return senderWords();
+      },
+    },
+    work: {
+      get left() {
+        return frame.workLeft;
+      },
+    },
+    undo: { saveAction: (target, action, value) => state.undo.saveAction(target, action, value) },
+  };
+}
+
+function emittersOf(api: ModuleApi, { events }: Environment): Pick<ModuleContext, "emit" | "emitWords"> {
+  const emit: Record<string, (event: Values) => void> = {};
+  const emitWords: Record<string, (words: Uint32Array, at: number) => void> = {};
+  for (const layout of Object.values(api.events)) {
+    const buffer = new LayoutWords(layout, `the event ${layout.name}`);
+    emit[layout.name] = (event) => {
+      buffer.encode(event);
+      events.emit(api, buffer);
+    };
+    emitWords[layout.name] = (words, at) => {
+      buffer.load(words, at);
+      events.emit(api, buffer);
+    };
+  }
+  return { emit, emitWords };
+}

@@ -1,0 +1,194 @@
+/** A declared table as a handler sees it, in word form and in object form. Every call checks its arguments and spends work (MK7). */
+
+import { toHex, tryFromHex } from "../../types/bytes.ts";
+import type { Values } from "../../types/modules/declaration.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import type { ObjectTable, Page, PageRequest, TableReader, WordTable } from "./context.ts";
+import type { EntryStore } from "./entry_store.ts";
+import type { Frame } from "./frame.ts";
+import { LayoutWords } from "./layout_words.ts";
+import { PAGE_ENTRIES_MAX, PAGE_SKIPS_MAX } from "./limits.ts";
+
+type Meter = Pick<Frame, "spend" | "spendToWrite" | "abort">;
+
+export class ModuleTable implements ObjectTable, WordTable {
+  readonly #store: EntryStore;
+  readonly #meter: Meter;
+  readonly #records: number;
+  readonly #key: LayoutWords;
+  readonly #value: LayoutWords;
+
+  constructor(store: EntryStore, meter: Meter) {
+    const { name, key, value } = store.api;
+    this.#store = store;
+    this.#meter = meter;
+    this.#records = store.layout.recordsPerEntry;
+    this.#key = new LayoutWords(key, `the key of ${name}`);
+    this.#value = new LayoutWords(value, `the value of ${name}`);
+  }
+
+  get count(): number {
+    return this.#store.count;
+  }
+
+  get(key: Values): Values | undefined {
+    const slot = this.find(this.#key.encode(key), 0);
+    return slot === 0 ? undefined : this.#valueAt(slot);
+  }
+
+  has(key: Values): boolean {
+    return this.find(this.#key.encode(key), 0) !== 0;
+  }
+
+  put(key: Values, value: Values): void {
+    const keyWords = this.#key.encode(key);
+    const valueWords = this.#value.encode(value);
+    this.writeValue(this.insert(keyWords, 0), valueWords, 0);
+  }
+
+  delete(key: Values): boolean {
+    const keyWords = this.#key.encode(key);
+    this.#meter.spendToWrite(1);
+    const slot = this.#store.find(keyWords);
+    if (slot !== 0) this.remove(slot);
+    return slot !== 0;
+  }
+
+  /** MK11. */
+  list(request: PageRequest): Page {
+    const store = this.#store;
+    const { limit } = request;
+    if (!Number.isInteger(limit) || limit < 1 || limit > PAGE_ENTRIES_MAX)
+      throw new TypeError(`limit: expected a whole number from 1 to ${PAGE_ENTRIES_MAX}`);
+    const entries: Page["entries"][number][] = [];
+    let slot = store.api.ordered ? this.#firstInOrder(request) : this.#firstInSlots(request);
+    for (let skips = 0; slot !== 0 && entries.length < limit && skips < PAGE_SKIPS_MAX; slot = this.#after(slot)) {
+      this.#meter.spend(1);
+      if (!store.isUsed(slot)) {
+        skips++;
+        continue;
+      }
+      store.readKey(slot, this.#key.words, 0);
+      entries.push({ key: this.#key.decode(), value: this.#valueAt(slot) });
+    }
+    if (slot === 0) return { entries, cursor: undefined };
+    store.readKey(slot, this.#key.words, 0);
+    return { entries, cursor: store.api.ordered ? toHex(this.#key.bytes) : String(slot) };
+  }
+
+  find(key: Uint32Array, at: number): number {
+    this.#meter.spend(1);
+    return this.#store.find(this.#key.load(key, at));
+  }
+
+  insert(key: Uint32Array, at: number): number {
+    const store = this.#store;
+    this.#meter.spendToWrite(1);
+    const slot = store.find(this.#key.load(key, at));
+    if (slot !== 0) return slot;
+    this.#meter.spend(this.#records);
+    if (store.count >= store.layout.entriesMax) this.#meter.abort(MODULE_CODES.tableFull);
+    return store.add(this.#key.words);
+  }
+
+  remove(slot: number): void {
+    this.#meter.spendToWrite(this.#records);
+    this.#store.remove(this.#used(slot));
+  }
+
+  word(slot: number, word: number): number {
+    this.#meter.spend(1);
+    return this.#store.word(this.#used(slot), this.#wordOfValue(word));
+  }
+
+  setWord(slot: number, word: number, value: number): void {
+    this.#meter.spendToWrite(1);
+    this.#store.setWord(this.#used(slot), this.#wordOfValue(word), value);
+  }
+
+  readKey(slot: number, target: Uint32Array, at: number): void {
+    this.#meter.spend(1);
+    this.#store.readKey(this.#used(slot), target, at);
+  }
+
+  readValue(slot: number, target: Uint32Array, at: number): void {
+    this.#meter.spend(this.#records);
+    this.#store.readValue(this.#used(slot), target, at);
+  }
+
+  writeValue(slot: number, source: Uint32Array, at: number): void {
+    this.#meter.spendToWrite(this.#records);
+    this.#store.writeValue(this.#used(slot), this.#value.load(source, at), 0);
+  }
+
+  seek(key: Uint32Array, at: number): number {
+    return this.next(this.#store.predecessor(this.#key.load(key, at)));
+  }
+
+  next(slot: number): number {
+    if (!this.#store.api.ordered) throw new TypeError(`${this.#store.api.name} has no order of keys: declare it with ordered: true`);
+    this.#meter.spend(1);
+    return this.#store.next(slot === 0 ? 0 : this.#used(slot));
+  }
+
+  #valueAt(slot: number): Values {
+    this.readValue(slot, this.#value.words, 0);
+    return this.#value.decode();
+  }
+
+  #firstInOrder({ from, cursor }: PageRequest): number {
+    if (cursor === undefined) return from === undefined ? this.next(0) : this.seek(this.#key.encode(from), 0);
+    const bytes = typeof cursor === "string" ? tryFromHex(cursor) : undefined;
+    if (bytes?.length !== this.#key.bytes.length) throw new TypeError(BAD_CURSOR);
+    this.#key.bytes.set(bytes);
+    return this.seek(this.#key.words, 0);
+  }
+
+  #firstInSlots({ from, cursor }: PageRequest): number {
+    if (from !== undefined) throw new TypeError(`from: ${this.#store.api.name} is not ordered`);
+    this.#meter.spend(1);
+    if (cursor === undefined) return this.#store.isEntryStart(1) ? 1 : 0;
+    if (!/^[1-9]\d{0,8}$/.test(cursor) || !this.#store.isEntryStart(Number(cursor))) throw new TypeError(BAD_CURSOR);
+    return Number(cursor);
+  }
+
+  #after(slot: number): number {
+    if (this.#store.api.ordered) return this.#store.next(slot);
+    return this.#store.isEntryStart(slot + this.#records) ? slot + this.#records : 0;
+  }
+
+  #used(slot: number): number {
+    if (!this.#store.isUsed(slot)) throw new TypeError(`${this.#store.api.name} has no entry in slot ${slot}`);
+    return slot;
+  }
+
+  #wordOfValue(word: number): number {
+    if (word >>> 0 !== word || word >= this.#value.words.length)
+      throw new TypeError(`the value of ${this.#store.api.name} has no word ${word}`);
+    return this.#store.layout.value + word;
+  }
+}
+
+const BAD_CURSOR = "cursor: expected the cursor of an earlier page of this table";
+
+/** For a node's reads, which their page size bounds. */
+const UNMETERED: Meter = {
+  spend: () => undefined,
+  spendToWrite: () => UNMETERED.abort(0),
+  abort() {
+    throw new TypeError("this view of the table is read-only");
+  },
+};
+
+/** The reading methods alone. */
+export function tableReaderOf(store: EntryStore, meter: Meter = UNMETERED): TableReader {
+  const table = new ModuleTable(store, meter);
+  return {
+    get count() {
+      return table.count;
+    },
+    get: (key) => table.get(key),
+    has: (key) => table.has(key),
+    list: (request) => table.list(request),
+  };
+}

@@ -1,0 +1,113 @@
+/** The part of the state that upgrade plans create (MK15): the upgrade record, and the settings, event history and tables of each module.
+ *  It holds data only. `ModuleRuntime` runs the handlers on it. */
+
+import { sha256 } from "../../crypto/hashes.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { HashPair } from "../proofs/state_root.ts";
+import { HistoryList } from "../tables/merkle_list.ts";
+import type { RecordTable } from "../tables/record_table.ts";
+import type { TableSize } from "../tables/table_sizes.ts";
+import type { Undoable, UndoLog } from "../tables/undo_log.ts";
+import { NO_UPGRADES, type UpgradeRecord, upgradeRecordCodec } from "../upgrades/upgrade_record.ts";
+import { EntryStore, type EntryStoreOptions } from "./entry_store.ts";
+import { type ModuleSettings, modulesTreeOf, type SparseTree, settingsLeafOf } from "./module_root.ts";
+
+export interface StoredModule extends ModuleSettings {
+  readonly api: ModuleApi;
+  readonly settingsLeaf: Uint8Array;
+  readonly events: HistoryList;
+  /** In the order of declaration. */
+  readonly stores: readonly EntryStore[];
+}
+
+export interface TreeOptions extends EntryStoreOptions {
+  readonly hashPair: HashPair;
+}
+
+export class ModuleTree implements Undoable {
+  /** Ascending by id. */
+  modules: readonly StoredModule[] = [];
+  readonly #options: TreeOptions;
+  readonly #undo: UndoLog;
+  #record: UpgradeRecord | undefined;
+  #recordHash: Uint8Array | undefined;
+  /** The records that open undo scopes may bring back, oldest first. */
+  readonly #earlier: (UpgradeRecord | undefined)[] = [];
+
+  constructor(options: TreeOptions) {
+    this.#options = options;
+    this.#undo = options.undo;
+  }
+
+  /** Undefined until the first plan (MK3). */
+  get record(): UpgradeRecord | undefined {
+    return this.#record;
+  }
+
+  setRecord(record: UpgradeRecord): void {
+    if (!this.#undo.isOpen) this.#earlier.length = 0;
+    else this.#undo.saveAction(this, 0, this.#earlier.push(this.#record) - 1);
+    this.#record = record;
+    this.#recordHash = undefined;
+  }
+
+  undo(_: number, index: number): void {
+    this.#record = this.#earlier[index];
+    this.#earlier.length = index;
+    this.#recordHash = undefined;
+  }
+
+  /** In the order of snapshots. */
+  get tables(): readonly RecordTable[] {
+    return this.modules.flatMap(({ stores }) => stores.map(({ table }) => table));
+  }
+
+  moduleOf(id: number): StoredModule | undefined {
+    return this.modules.find(({ api }) => api.id === id);
+  }
+
+  /** A version of a module that is not in the tree yet. It takes over the event history and the unchanged tables of the active one (UP6). */
+  create(api: ModuleApi, settings: ModuleSettings): StoredModule {
+    const previous = this.moduleOf(api.id);
+    const stores = Object.values(api.tables).map(
+      (table) => previous?.stores.find((store) => shapeOf(store.api) === shapeOf(table)) ?? new EntryStore(table, this.#options),
+    );
+    const events = previous?.events ?? new HistoryList(0, this.#options.hashPair);
+    return { api, planned: settings.planned, fromHeight: settings.fromHeight, settingsLeaf: settingsLeafOf(settings), events, stores };
+  }
+
+  /** UP8: keeps modules and tables for a chain that counts its heights from 0. */
+  inherit(): void {
+    if (this.#record === undefined) return;
+    this.setRecord(NO_UPGRADES);
+    this.modules = this.modules.map(({ api, planned }) => ({
+      ...this.create(api, { planned, fromHeight: 0 }),
+      events: new HistoryList(0, this.#options.hashPair),
+    }));
+  }
+
+  /** Hashes what changed. Undefined until the first plan. */
+  hash(): SparseTree | undefined {
+    if (this.#record === undefined) return undefined;
+    this.#recordHash ??= sha256(upgradeRecordCodec.encode(this.#record));
+    const modules = this.modules.map((module) => ({ id: module.api.id, roots: rootsOf(module) }));
+    return modulesTreeOf(this.#recordHash, modules, this.#options.hashPair);
+  }
+
+  tableSizes(): readonly TableSize[] {
+    return this.modules.flatMap(({ api, stores }) =>
+      stores.map((store) => ({ table: `${api.name}.${store.api.name}`, count: store.count, countMax: store.layout.entriesMax })),
+    );
+  }
+}
+
+/** The leaves of a module that are not zero. */
+export function rootsOf({ settingsLeaf, events, stores }: StoredModule): readonly Uint8Array[] {
+  return [settingsLeaf, events.root(), ...stores.map(({ table }) => table.root())];
+}
+
+/** Equal for two tables exactly if they are declared alike. */
+function shapeOf({ name, key, value, depth, ordered }: ModuleApi["tables"][string]): string {
+  const kindsOf = ({ fields }: typeof key): unknown => Object.entries(fields).map(([field, { kind }]) => [field, kind]);
+  return JSON.stringify([name, kindsOf(key), kindsOf(value), depth, ordered]);
+}

@@ -1,0 +1,173 @@
+/** Runs the declared modules of one state: their operations (MK4, MK5), their hooks (MK14) and their events (MK13). */
+
+import type { ExecutionResult } from "../../types/application.ts";
+import { concatBytes } from "../../types/bytes.ts";
+import { ssz } from "../../types/codec.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { copyWords } from "../bank/amounts.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import { ID_WORDS } from "../tables/record_layout.ts";
+import { describeCode } from "../transactions/result_codes.ts";
+import { PAYLOAD } from "../transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { BlockInfo } from "./context.ts";
+import { EventLog, rootOfEvents } from "./event_log.ts";
+import { type Callable, Frame } from "./frame.ts";
+import type { PendingOperation } from "./interface.ts";
+import { FEE_LIMIT } from "./limits.ts";
+import type { Environment, ModuleInstance } from "./module_instance.ts";
+
+export class ModuleRuntime {
+  readonly frame = new Frame();
+  readonly environment: Environment;
+  /** Does any module have the hook `admit`? Without one, a transfer costs this one check. */
+  hasAdmit = false;
+  readonly #state: LedgerState;
+  readonly #reader: TransactionReader;
+  #block: BlockInfo;
+  #instances: readonly ModuleInstance[] = [];
+  readonly #byId = new Array<ModuleInstance | undefined>(MODULE_ID_MAX + 1).fill(undefined);
+  #admits: readonly NonNullable<ModuleInstance["admit"]>[] = [];
+  #prices: readonly NonNullable<ModuleInstance["price"]>[] = [];
+
+  constructor(state: LedgerState, reader: TransactionReader, feeAsset: number) {
+    const { frame } = this;
+    const current = (): BlockInfo => this.#block;
+    const block: BlockInfo = {
+      get height() {
+        return current().height;
+      },
+      get timeMs() {
+        return current().timeMs;
+      },
+    };
+    this.#state = state;
+    this.#reader = reader;
+    this.#block = state.meta;
+    this.environment = { state, frame, feeAsset, block, sender: new Uint32Array(ID_WORDS), events: new EventLog(state.undo, frame) };
+  }
+
+  /** In the order of the module list. */
+  get instances(): readonly ModuleInstance[] {
+    return this.#instances;
+  }
+
+  install(instances: readonly ModuleInstance[]): void {
+    this.#instances = instances;
+    for (const instance of instances) this.#byId[instance.stored.api.id] = instance;
+    this.#admits = instances.flatMap(({ admit }) => admit ?? []);
+    this.#prices = instances.flatMap(({ price }) => price ?? []);
+    this.hasAdmit = this.#admits.length > 0;
+  }
+
+  instanceOf(id: number): ModuleInstance | undefined {
+    return this.#byId[id];
+  }
+
+  /** What handlers see as the block: the one that is executed or tried, and between blocks the state's meta record. */
+  setBlock(block: BlockInfo): void {
+    this.#block = block;
+  }
+
+  /** Forgets the failures of dry runs and queries since the last block. */
+  beginBlock(block: BlockInfo): void {
+    this.#block = block;
+    this.frame.takeFailures();
+  }
+
+  /** MK5: runs an operation whose canonical arguments stand at the start of `payload`. */
+  runOperation(
+    instance: ModuleInstance,
+    operation: Callable<Uint32Array, number>,
+    payload: Uint32Array,
+    transaction: TransactionHash,
+  ): number {
+    const { frame } = this;
+    const { undo } = this.#state;
+    this.#enter(transaction);
+    undo.open();
+    const result = frame.call(operation, payload, 0);
+    if (frame.code === 0 && !instance.codes.has(result))
+      frame.fail(operation, "the handler returned a code that its module does not declare");
+    const code = frame.code || (result as number);
+    if (code === 0) undo.close();
+    else undo.rollBack();
+    frame.transaction = undefined;
+    return code;
+  }
+
+  /** Returns 0, or the code with which the operation fails. */
+  admit(operation: PendingOperation, transaction: TransactionHash): number {
+    const { frame } = this;
+    let code = 0;
+    this.#enter(transaction);
+    for (let index = 0; code === 0 && index < this.#admits.length; index++) {
+      const hook = this.#admits[index] as Callable<PendingOperation, undefined>;
+      const isAdmitted = frame.call(hook, operation, undefined);
+      if (frame.code === 0 && typeof isAdmitted !== "boolean") frame.fail(hook, "admit must return true or false");
+      code = frame.code || (isAdmitted === true ? 0 : MODULE_CODES.vetoed);
+    }
+    frame.transaction = undefined;
+    return code;
+  }
+
+  /** L2: the fee of a transaction of so many slots, given the one that the chain's parameters ask. */
+  price(baseFee: number, slots: number): number {
+    let fee = baseFee;
+    for (let index = 0; index < this.#prices.length; index++) {
+      const hook = this.#prices[index] as Callable<number, number>;
+      const priced = this.frame.call(hook, fee, slots);
+      if (!this.#hasReturned(hook)) continue;
+      if (typeof priced === "number" && Number.isInteger(priced) && priced >= 0 && priced < FEE_LIMIT) fee = priced;
+      else this.frame.fail(hook, "price must return a whole number from 0 and below 2^44");
+    }
+    return fee;
+  }
+
+  runHooks(name: "beginBlock" | "endBlock"): void {
+    for (const instance of this.#instances) this.runHook(instance[name], this.environment.block);
+  }
+
+  /** Runs a hook in its own undo scope. Returns false if it was rolled back. */
+  runHook<A>(hook: Callable<A, undefined> | undefined, argument: A): boolean {
+    if (hook === undefined) return true;
+    const { undo } = this.#state;
+    undo.open();
+    this.frame.call(hook, argument, undefined);
+    const hasReturned = this.#hasReturned(hook);
+    if (hasReturned) undo.close();
+    else undo.rollBack();
+    return hasReturned;
+  }
+
+  /** MK13: appends the block's events to their modules' histories. Returns what the result of the block says about declared modules. */
+  finishBlock(): Pick<ExecutionResult, "moduleEvents" | "moduleFailures"> {
+    if (this.#state.tree.record === undefined) return NOTHING;
+    const moduleEvents = this.environment.events.take();
+    const moduleFailures = this.frame.takeFailures();
+    for (const { stored } of this.#instances) {
+      const own = moduleEvents.filter(({ module }) => module === stored.api.id);
+      if (own.length === 0) continue;
+      const height = concatBytes([ssz.uint64.serialize(this.#block.height), new Uint8Array(24)]);
+      stored.events.appendPair(height, rootOfEvents(own, this.#state.hasher));
+    }
+    return { ...(moduleEvents.length === 0 ? {} : { moduleEvents }), ...(moduleFailures.length === 0 ? {} : { moduleFailures }) };
+  }
+
+  #enter(transaction: TransactionHash): void {
+    this.frame.transaction = transaction;
+    copyWords(this.environment.sender, 0, this.#reader.words, PAYLOAD.sender, ID_WORDS);
+  }
+
+  /** A hook has no receipt that could name its abort, so it is reported. A throw has been reported already. */
+  #hasReturned(hook: Pick<Callable, "module" | "name">): boolean {
+    const { frame } = this;
+    if (frame.code !== 0 && frame.code !== MODULE_CODES.handlerFailed)
+      frame.report(hook, `the hook was aborted with ${describeCode(frame.code)}`);
+    return frame.code === 0;
+  }
+}
+
+const NOTHING = {};

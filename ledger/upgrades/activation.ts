@@ -1,0 +1,110 @@
+/** UP6, UP9: applies a plan whole or not at all, and builds the handlers of the active modules. */
+
+import { assert } from "../../types/assert.ts";
+import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { findGenesisError } from "../genesis_state.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import type { Dispatch } from "../modules/dispatch.ts";
+import type { Migration, ModuleState } from "../modules/interface.ts";
+import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
+import { tableReaderOf } from "../modules/module_table.ts";
+import type { StoredModule } from "../modules/module_tree.ts";
+import type { ModuleRuntime } from "../modules/runtime.ts";
+import { findKnown } from "./known_modules.ts";
+import { canFollow } from "./plan_acceptance.ts";
+
+export interface ActivationParts {
+  readonly state: LedgerState;
+  readonly runtime: ModuleRuntime;
+  readonly dispatch: Dispatch;
+}
+
+/** For a state that was restored or inherited. These modules have run on it before, so a failure here is a bug of theirs, and halts. */
+export function startModules(parts: ActivationParts): void {
+  const instances = instancesOf(parts.state.tree.modules, parts);
+  const failures = parts.runtime.frame.takeFailures().map(({ module, handler, message }) => `${module}, ${handler}: ${message}`);
+  assert(instances !== undefined, `the modules of a state start on it: ${failures.join("; ")}`);
+  parts.runtime.install(instances);
+}
+
+/** Returns false if the plan is dropped. The reason is then among the failures of the block. The node has all of the plan's modules. */
+export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
+  const { state, runtime, dispatch } = parts;
+  const { tree, undo } = state;
+  const error = plan.modules.map((planned) => findPlacementError(planned, state)).find((each) => each !== undefined);
+  const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: plan.height }));
+  const kept = tree.modules.filter(({ api }) => !plan.modules.some(({ id }) => id === api.id));
+  const modules = [...kept, ...created].sort((left, right) => left.api.id - right.api.id);
+  undo.open();
+  const instances = error === undefined ? instancesOf(modules, parts) : undefined;
+  if (instances === undefined) {
+    undo.rollBack();
+    runtime.frame.report(
+      { module: "kernel", name: "activate" },
+      `the upgrade plan "${plan.name}" was dropped: ${error ?? "a module failed to start"}`,
+    );
+    return false;
+  }
+  undo.close();
+  tree.modules = modules;
+  runtime.install(instances);
+  if (modules.length > 0) state.startHistory();
+  for (const { store } of state.openModules(plan.height)) store.activate?.();
+  dispatch.start(state.modules);
+  return true;
+}
+
+function knownOf(planned: PlannedModule, state: LedgerState): ModuleState {
+  const known = findKnown(state.options.modules, planned);
+  assert(known !== undefined, "UP7: a node stops before it needs a module that it lacks");
+  return known;
+}
+
+/** Why the module cannot take its place in the state, whatever its handlers do. */
+function findPlacementError(planned: PlannedModule, state: LedgerState): string | undefined {
+  const { api, legacy } = knownOf(planned, state);
+  if (!canFollow(state.tree.moduleOf(api.id)?.planned, planned))
+    return `${api.name} cannot go from its active version to version ${api.version}`;
+  if (legacy === undefined) return undefined;
+  if (legacy.withPlanned === undefined) return `no plan can activate ${api.name}`;
+  if (state.modules.some((open) => open.api === api)) return `${api.name} is active already`;
+  const genesis = legacy.withPlanned(state.options.genesis, planned.parameters);
+  const error = genesis === undefined ? "malformed" : findGenesisError(genesis, state.options.modules);
+  return error && `the parameters of ${api.name} are refused (${error})`;
+}
+
+/** Starts the declared ones among `modules` in list order, and activates those that are not in the tree yet. Undefined: one has failed. */
+function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): ModuleInstance[] | undefined {
+  const { state, runtime } = parts;
+  const { frame } = runtime;
+  const listed = state.options.modules;
+  const positionOf = ({ api }: StoredModule): number => listed.findIndex((each) => each.api.id === api.id);
+  const instances: ModuleInstance[] = [];
+  for (const stored of modules.toSorted((left, right) => positionOf(left) - positionOf(right))) {
+    const known = knownOf(stored.planned, state);
+    if (known.legacy !== undefined) continue;
+    const run = (): ModuleInstance => instantiate(known, stored, runtime.environment, servicesOf(stored, instances, parts));
+    const instance = frame.call({ module: stored.api.name, name: "create", access: "read", workMax: 0, run }, undefined, undefined);
+    if (frame.code !== 0 || instance === undefined) return undefined;
+    const previous = state.tree.moduleOf(stored.api.id);
+    if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, runtime))) return undefined;
+    if (!runtime.runHook(instance.rebuild, undefined)) return undefined;
+    instances.push(instance);
+  }
+  return instances;
+}
+
+function servicesOf({ api }: StoredModule, earlier: readonly ModuleInstance[], { dispatch }: ActivationParts): Record<string, unknown> {
+  const entries = api.needs.map(({ id, name, legacy }) => {
+    const instance = earlier.find(({ stored }) => stored.api.id === id);
+    const service = legacy === undefined ? instance?.service : dispatch.service(name);
+    if (instance === undefined && service === undefined) throw new TypeError(`${api.name} needs ${name}, which is not active before it`);
+    return [name, service];
+  });
+  return Object.fromEntries(entries) as Record<string, unknown>;
+}
+
+function migrationFrom(previous: StoredModule | undefined, { frame }: ModuleRuntime): Migration {
+  const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, frame)] as const) ?? [];
+  return { fromVersion: previous?.api.version ?? 0, previous: Object.fromEntries(tables) };
+}

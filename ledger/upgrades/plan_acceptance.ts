@@ -1,0 +1,42 @@
+/** UP3, UP4: whether a signed plan is accepted. It depends on the state and the validator set, and never on the modules that a node has. */
+
+import { fromHex } from "../../types/bytes.ts";
+import type { ChainId } from "../../types/ids.ts";
+import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
+import type { PlanCodeName } from "../../types/modules/result_codes.ts";
+import { type PlannedModule, planSigningBytes, type SignedPlan } from "../../types/modules/upgrade_plan.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
+import { isQuorum, type Validator } from "../../types/votes/validator_set.ts";
+import type { ModuleTree } from "../modules/module_tree.ts";
+
+export interface PlanTerms {
+  readonly chainId: ChainId;
+  /** Of the block that would accept the plan. */
+  readonly height: number;
+  readonly validators: readonly Pick<Validator, "ed25519PublicKey" | "weight">[];
+  readonly tree: Pick<ModuleTree, "record" | "moduleOf">;
+  readonly verifyEd25519: VerifyEd25519;
+}
+
+export function validatePlan({ plan, signatures }: SignedPlan, terms: PlanTerms): "ok" | PlanCodeName {
+  const { tree, validators } = terms;
+  if (plan.sequence !== (tree.record?.sequence ?? 0) + 1) return "planSequence";
+  if (plan.height <= terms.height) return "planTooLate";
+  if (!plan.modules.every((planned) => canFollow(tree.moduleOf(planned.id)?.planned, planned))) return "planVersion";
+  const byKey = new Map(signatures.map(({ publicKey, signature }) => [publicKey, signature]));
+  const signers = validators.filter(({ ed25519PublicKey }) => byKey.has(ed25519PublicKey));
+  if (!isQuorum(weightOf(signers), weightOf(validators))) return "planQuorum";
+  const message = planSigningBytes(terms.chainId, plan);
+  const holds = ({ ed25519PublicKey: key }: (typeof signers)[number]): boolean =>
+    terms.verifyEd25519(fromHex(key), message, byKey.get(key) as Uint8Array);
+  return signers.every(holds) ? "ok" : "planSignature";
+}
+
+/** May `planned` replace the version that is active? */
+export function canFollow(active: PlannedModule | undefined, planned: PlannedModule): boolean {
+  if (active === undefined) return true;
+  if (planned.id <= LEGACY_ID_MAX) return false;
+  return planned.version === active.version + 1 || (planned.version === active.version && planned.declaration === active.declaration);
+}
+
+const weightOf = (validators: PlanTerms["validators"]): number => validators.reduce((sum, { weight }) => sum + weight, 0);

@@ -1,0 +1,102 @@
+/** The life of an upgrade plan on one state: accepted (UP3), pending (UP5), and applied or dropped at its height (UP6). */
+
+import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
+import type { ExecutableBlock } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import type { ChainId } from "../../types/ids.ts";
+import { type MissingModules, MissingModulesError } from "../../types/modules/missing_modules.ts";
+import type { PlanCodeName } from "../../types/modules/result_codes.ts";
+import type { SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import type { ModuleRuntime } from "../modules/runtime.ts";
+import { idText, META } from "../tables/record_layout.ts";
+import { type ActivationParts, applyPlan, startModules } from "./activation.ts";
+import { missingModulesOf } from "./known_modules.ts";
+import { type PlanTerms, validatePlan } from "./plan_acceptance.ts";
+import { NO_UPGRADES } from "./upgrade_record.ts";
+
+export class Upgrades {
+  /** Who may sign a plan: the validators of the block under way, and between blocks those of the next one. */
+  validators: PlanTerms["validators"];
+  readonly #state: LedgerState;
+  readonly #runtime: ModuleRuntime;
+  readonly #parts: ActivationParts;
+  #missing: { readonly plan: UpgradePlan; readonly missing: MissingModules | undefined } | undefined;
+
+  /** Starts the modules that the state holds. */
+  constructor(parts: ActivationParts) {
+    this.#parts = parts;
+    this.#state = parts.state;
+    this.#runtime = parts.runtime;
+    this.validators = parts.state.options.genesis.validators;
+    startModules(parts);
+  }
+
+  get hasPlan(): boolean {
+    return this.#state.tree.record !== undefined;
+  }
+
+  /** UP7: what this node lacks for the pending plan. */
+  get missing(): MissingModules | undefined {
+    const plan = this.#state.tree.record?.pending;
+    if (plan === undefined) return undefined;
+    if (this.#missing?.plan !== plan) this.#missing = { plan, missing: missingModulesOf(this.#state.options.modules, plan) };
+    return this.#missing.missing;
+  }
+
+  /** Would the block at this height accept the plan? */
+  validate(signed: SignedPlan, height: number): "ok" | PlanCodeName {
+    const { tree, meta, options } = this.#state;
+    const chainId = idText<ChainId>(meta.words, META.chainId);
+    return validatePlan(signed, {
+      chainId,
+      height,
+      validators: this.validators,
+      tree,
+      verifyEd25519: options.suites?.verifyEd25519 ?? verifyEd25519,
+    });
+  }
+
+  submit(signed: SignedPlan): "ok" | PlanCodeName {
+    const { tree } = this.#state;
+    const verdict = this.validate(signed, this.#runtime.environment.block.height);
+    if (verdict === "ok") tree.setRecord({ sequence: signed.plan.sequence, pending: signed.plan, last: tree.record?.last });
+    return verdict;
+  }
+
+  /** Call before the block changes anything. Throws MissingModulesError. */
+  requireModules(height: number): void {
+    const { missing } = this;
+    if (missing !== undefined && missing.height <= height) throw new MissingModulesError(missing);
+  }
+
+  beginBlock({ height, epoch }: ExecutableBlock): void {
+    if (epoch !== undefined) this.validators = epoch.seats.before.set.validators;
+    const { tree } = this.#state;
+    const { record } = tree;
+    if (record?.pending?.height !== height) return;
+    const plan = record.pending;
+    tree.setRecord({ sequence: record.sequence, pending: undefined, last: { plan, isApplied: applyPlan(plan, this.#parts) } });
+  }
+
+  endBlock({ epoch }: ExecutableBlock): void {
+    if (epoch !== undefined) this.validators = epoch.seats.after.set.validators;
+  }
+
+  /** UP8. Throws MissingModulesError, and GenesisPlanError for a plan that cannot be applied. */
+  applyGenesisPlan(plan: UpgradePlan): void {
+    assert(plan.height === 0 && plan.sequence === 0, "UP8: the plan of a genesis has height and sequence 0");
+    const missing = missingModulesOf(this.#state.options.modules, plan);
+    if (missing !== undefined) throw new MissingModulesError(missing);
+    this.#state.tree.setRecord({ ...NO_UPGRADES, last: { plan, isApplied: true } });
+    const isApplied = applyPlan(plan, this.#parts);
+    const { moduleFailures = [] } = this.#runtime.finishBlock();
+    if (!isApplied)
+      throw new GenesisPlanError(moduleFailures.map(({ module, handler, message }) => `${module}, ${handler}: ${message}`).join("\n"));
+  }
+}
+
+/** The plan in a genesis cannot be applied. No chain exists yet, so its author can still correct it. */
+export class GenesisPlanError extends Error {
+  override readonly name = "GenesisPlanError";
+}
