@@ -1,9 +1,9 @@
-/** What clients mean to do and when: a heap by simulated time, first in first out within one microsecond. Reads no clock. */
+/** A queue of the clients' planned actions, ordered by simulated time and first in, first out within a microsecond. Reads no clock. */
 
 export interface Agenda<Item> {
   readonly nextUs: number | undefined;
   add(atUs: number, item: Item): void;
-  /** The earliest item that is due, removed; undefined when none is. */
+  /** Removes and returns the earliest item that is due, if any. */
   take(nowUs: number): Item | undefined;
 }
 

@@ -1,5 +1,5 @@
-/** What clients were told and what came of it: the last invariant of `auditor.ts`, from `submitted`, `answered`, `dropped` and the
- *  audited chain alone. Reads every submission itself: what is malformed or badly signed is a lie, whoever calls it otherwise. */
+/** Checks the invariant everyTransactionAnswered of `auditor.ts` from the facts `submitted`, `answered` and `dropped` and the audited
+ *  chain. It parses and verifies every submission itself, so it knows which are malformed or badly signed. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { fromHex } from "../../types/bytes.ts";
@@ -14,15 +14,15 @@ import type { ModuleTransaction } from "./module_model.ts";
 import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
 import { messageOf, readTransaction } from "./transaction_bytes.ts";
 
-/** One transaction that clients submitted. */
+/** A transaction that clients submitted. */
 export interface Submitted {
   readonly hash: TransactionHash;
   readonly bytes: Uint8Array;
   readonly payload: TransactionPayload | undefined;
-  /** The clear part of a sealed transaction. */
+  /** The unencrypted part of a sealed transaction. */
   readonly envelope: ReadEnvelope | undefined;
   readonly truth: SealedTruth | undefined;
-  /** Undefined where the application's transactions name none. */
+  /** Undefined if the application's transactions have no expiry. */
   readonly expiryHeight: number | undefined;
   readonly isSigned: boolean;
   readonly client: number;
@@ -30,41 +30,41 @@ export interface Submitted {
   readonly firstValidator: number;
   submissions: number;
   answers: number;
-  /** Codes of all refusals that settle something, by honest validators. */
+  /** Conclusive refusals by honest validators, by code. */
   readonly refusals: Map<string, { readonly canRetry: boolean; readonly validator: number }>;
-  /** A validator refused it for its key while another key was live there, as at one that has not yet heard of a fresh key. */
+  /** A validator refused it because another sealing key was live there, for example before it learned of a new key. */
   metOtherKey?: boolean;
   isFinal: boolean;
 }
 
 export interface Answers {
-  /** Everything well-formed that was submitted, in order. */
+  /** All well-formed submissions, in order. */
   readonly submitted: ReadonlyMap<TransactionHash, Submitted>;
   /** Submissions that running validators have not answered. */
   unanswered(atUs: number): { readonly validator: number; readonly client: number; readonly atUs: number } | undefined;
   noteSubmitted(fact: FactOf<"submitted">): void;
-  /** What an honest validator must not have answered is returned. */
+  /** Returns a message if an honest validator must not have given this answer. */
   noteAnswered(fact: FactOf<"answered">): string | undefined;
   noteDropped(fact: FactOf<"dropped">): void;
   noteKey(fact: FactOf<"keyLive">): void;
-  /** It took effect within a bundle. */
+  /** Records that the transaction took effect within a bundle. */
   noteFinal(hash: TransactionHash): void;
   noteUp(validator: number): void;
   noteDown(validator: number): void;
-  /** A paused validator is up and says nothing. */
+  /** A paused validator is up but does not answer. */
   notePaused(validator: number): void;
   noteHealed(): void;
 }
 
-/** Codes that say that the validator has the transaction: no refusal. */
+/** These codes mean that the validator already has the transaction, so they are not refusals. */
 export const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
-/** An answer to what came so shortly before the end may be under way. */
+/** A submission this close to the end of the run may still be waiting for its answer. */
 export const ANSWER_WITHIN_US = 5_000_000;
 
 export function createAnswers(options: {
   readonly isLedger: boolean;
   readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
-  /** The key may have changed between an answer and its report. */
+  /** The sealing key may have changed between an answer and its report. */
   readonly answersAreLate?: boolean;
   readonly isHonest: (validator: number) => boolean;
   readonly verify: VerifyEd25519;
@@ -72,13 +72,13 @@ export function createAnswers(options: {
 }): Answers {
   const { isLedger, isHonest, verify, truths } = options;
   const submitted = new Map<TransactionHash, Submitted>();
-  /** By validator: what it owes an answer to, and since when. */
+  /** By validator: the submissions that it has not answered, with their times. */
   const owed = new Map<number, Map<string, number>>();
   const paused = new Set<number>();
-  /** By validator: the id of its live sealing key, and where answers are late that of the key before. */
+  /** By validator: the id of its live sealing key, and also of the previous key if answers are late. */
   const keyIds = new Map<number, readonly string[]>();
 
-  /** Around a fresh key this refusal is right whatever else is true of the envelope. */
+  /** During a key change, wrongSealingKey is a correct answer whatever else the envelope holds. */
   const isOfOtherKey = ({ envelope }: Submitted, { validator, code }: { readonly validator: number; readonly code: string }): boolean =>
     code === "wrongSealingKey" && (keyIds.get(validator) ?? []).some((keyId) => keyId !== envelope?.keyId);
 
@@ -180,8 +180,8 @@ export function createAnswers(options: {
   };
 }
 
-/** Why a transaction that is not final when the run ends should be; undefined when clients know where they stand.
- *  `verdict` is what the model says of it now: the name of a code, "ok", or undefined where there is no model. */
+/** Says why a transaction that is not final at the end of the run counts as lost, or undefined if its client has a valid outcome.
+ *  `verdict` is the model's current result for it: the name of a code, "ok", or undefined without a model. */
 export function lossOf(
   entry: Submitted,
   now: { readonly headHeight: number; readonly verdict: string; readonly keyId?: string | undefined },
@@ -209,9 +209,9 @@ export function describeLoss(
   return `Transaction ${hash} of client ${client} was lost: ${loss}. ${given}; at the end, at height ${now.headHeight}, it is not final and ${chance}.`;
 }
 
-/** Refusals for good that were right when they were given, although the transaction could be ordered now: another one of the same
- *  nonce was waiting and came to nothing, the sender has an account or money by now, or the chain has members. */
+/** Final refusals that were correct when given, although the transaction could be ordered now: a conflicting transaction was never
+ *  ordered, the sender has since got an account or money, or the chain has since activated members. */
 const TEMPORARY_REASONS: ReadonlySet<string> = new Set(["nonceConflict", "insufficientForFee", "unknownSender", "membersNotYet"]);
 
-/** Right once another sealing key is in use. */
+/** Refusals that are correct once another sealing key is in use. */
 const KEY_REASONS: ReadonlySet<string> = new Set(["wrongSealingKey", "sealingKeyReplaced"]);

@@ -1,5 +1,5 @@
-/** What built blocks owe and what their bundles hold, from the bids that builders made: the auditor takes nothing of it from validators, who find out only
- *  when a bundle is open. */
+/** Derives a built block's payment and bundle from the bid that its builder made. The auditor takes neither from validators, which learn
+ *  a bundle's content only when it is opened. */
 
 import { bidHashOf, hashTransaction } from "../../crypto/hashes.ts";
 import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
@@ -14,7 +14,7 @@ import type { BundleInside, FactOf } from "../trace/facts.ts";
 import type { AuditedGroup } from "./predictors.ts";
 import { messageInGroup, messageOf, type ReadTransaction, readTransaction } from "./transaction_bytes.ts";
 
-/** How a block was built: by its proposer alone, from a bid, or from one that nobody made. */
+/** A block is built by its proposer, from a known bid, or from a bid that nobody made. */
 export type Origin =
   | { readonly type: "self" }
   | { readonly type: "built"; readonly built: BuiltBlock; readonly bundle: readonly AuditedGroup[] }

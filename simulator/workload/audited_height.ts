@@ -1,4 +1,4 @@
-/** One height as the auditor sees it: what the model expects of its block, and how a report differs from that. */
+/** Compares a validator's report of one height with the model's prediction for that block. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
@@ -12,20 +12,20 @@ export interface AuditedHeight {
   readonly block: AuditedBlock;
   readonly expected: Prediction;
   root: string | undefined;
-  /** What the first honest validator reported. */
+  /** The first report by an honest validator. */
   reported: OperationEntry | undefined;
 }
 
-/** What one validator says of one height. */
+/** One validator's report of one height. */
 export interface Report {
   readonly validator: number;
   readonly atUs: number;
   readonly entry: OperationEntry;
-  /** Who built the block, as far as the report says. */
-  readonly built?: { readonly told: BuiltBlock | undefined };
+  /** The block's builder according to the report. Absent if this kind of report does not name it. */
+  readonly built?: { readonly reported: BuiltBlock | undefined };
 }
 
-/** Of a message of key generation: it counted, or it did not. */
+/** The two results of a DKG message: counted and not counted. */
 const FREE_CODES: readonly number[] = [0, 1];
 
 /** The receipts that the model expects. */
@@ -33,14 +33,14 @@ export function predictedReceipts({ block, expected }: AuditedHeight): readonly 
   return block.transactions.map(({ hash }, index) => ({ hash, ...(expected.receipts[index] as ModelReceipt) }));
 }
 
-/** The receipts of a bundle that the model expects: of groups that ran. */
+/** The receipts that the model expects for the bundle. Only groups that were included have any. */
 export function predictedBundle({ block, expected }: Pick<AuditedHeight, "block" | "expected">): readonly TransactionReceipt[] {
   return (block.bundle ?? []).flatMap(({ hashes }, at) =>
     (expected.groups[at] ?? []).map((receipt, index) => ({ hash: hashes[index] as TransactionHash, ...receipt })),
   );
 }
 
-/** What a validator says of a built block and its bundle that is not as predicted. */
+/** Describes how the reported receipts of a bundle differ from the prediction. */
 export function bundleDifference(
   height: Pick<AuditedHeight, "block" | "expected">,
   receipts: readonly TransactionReceipt[],
@@ -52,10 +52,10 @@ export function bundleDifference(
   return got === predicted ? undefined : `receipts of the bundle are ${got}; predicted ${predicted}`;
 }
 
-/** What a validator says of who built a block, and what it paid, that is not as bid and model have it. */
+/** Describes how the reported builder and payment differ from the bid and the model. */
 export function builtDifference(
   { block, expected }: Pick<AuditedHeight, "block" | "expected">,
-  told: BuiltBlock | undefined,
+  reported: BuiltBlock | undefined,
 ): string | undefined {
   const isShared = block.built?.share !== undefined;
   const wanted = isShared ? { ...block.built, value: expected.paid } : block.built;
@@ -63,10 +63,10 @@ export function builtDifference(
     built === undefined
       ? "nobody"
       : `${built.builder} for ${built.value} to ${built.proposer}${built.failed ? ", with a bundle that failed" : ""}`;
-  return text(told) === text(wanted) ? undefined : `the block was built by ${text(told)}; it was by ${text(wanted)}`;
+  return text(reported) === text(wanted) ? undefined : `the block was built by ${text(reported)}; it was by ${text(wanted)}`;
 }
 
-/** The first receipt that is not as predicted. */
+/** Describes the first receipt that differs from the prediction. */
 export function difference(
   { block, expected: { receipts: expected } }: AuditedHeight,
   receipts: readonly TransactionReceipt[],

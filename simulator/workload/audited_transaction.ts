@@ -1,4 +1,4 @@
-/** What the auditor makes of one transaction: what the model judges, and what it executes. */
+/** Converts a submitted transaction into what the model validates and executes, and classifies transactions that no client submitted. */
 
 import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import { type Refusal, TRANSACTION_KINDS } from "../../types/application.ts";
@@ -10,7 +10,7 @@ import type { Submitted } from "./answers.ts";
 import type { ReadEnvelope } from "./envelope_bytes.ts";
 import type { ModelSealed } from "./ledger_model_records.ts";
 
-/** What the model judges of it. */
+/** The part of a submission that the model validates. */
 export const checkedOf = ({ payload, envelope }: Submitted): TransactionPayload | { readonly envelope: ReadEnvelope } | undefined =>
   payload ?? (envelope === undefined ? undefined : { envelope });
 
@@ -21,14 +21,14 @@ export function sealedOf({ envelope, truth }: Submitted): ModelSealed | undefine
 
 const TRANSACTION_CODE_NAMES: ReadonlySet<string> = new Set(Object.keys(TRANSACTION_CODES));
 
-/** Does it name a result code that is not the model's verdict? That the sender has promised its money to others of its that wait is a refusal that
- *  passes. */
+/** True if the refusal names a result code other than the model's. A temporary refusal because the sender's other pooled transactions
+ *  reserve its money is not wrong. */
 export function isWrongRefusal({ code, canRetry }: Refusal, verdict: string): boolean {
   const isPromised = code === "insufficientForFee" && canRetry;
   return TRANSACTION_CODE_NAMES.has(code) && code !== verdict && !isPromised;
 }
 
-/** Key generation is judged by the checkers; here a message needs a validator's signature, so that nobody else fills blocks with them. */
+/** The checkers validate the DKG. Here a DKG message only needs a validator's signature, so that nobody else can fill blocks with them. */
 export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: CheckedCluster, bytes: Uint8Array): boolean {
   if (bytes[0] !== TRANSACTION_KINDS.keygen) return false;
   const decoded = signedKeygenMessageCodec.decode(bytes);
@@ -38,13 +38,13 @@ export function isKeygenMessage({ domain, ed25519PublicKeys, verifyEd25519 }: Ch
   return publicKey !== undefined && verifyEd25519(publicKey, keygenSigningBytes(domain, message), signature);
 }
 
-/** What validators send for free where the set changes: answers (E2), reports (E21), and the messages by which a key changes hands (E17). */
+/** True for the fee-less messages of a chain with changing validator sets: readiness proofs (E2), reports (E21) and key handovers (E17). */
 export function isOfChangingSets([kind]: Uint8Array): boolean {
   const { seatAnswer, report, keygen, handover } = TRANSACTION_KINDS;
   return [seatAnswer, report, keygen, handover].some((free) => free === kind);
 }
 
-/** Why a transaction must not be final, whatever it does. */
+/** Says why a transaction must not be in a final block, whatever its effect. */
 export function findFinalError(
   known: Submitted | undefined,
   bytes: Uint8Array,

@@ -1,18 +1,18 @@
-/** The auditor: executes every final block with an independent model and holds what validators report against it. Four checkers over one audit, which hears each
- *  fact once. It uses facts alone, never the workload's own notes, and none of the validators' code that parses, judges or executes transactions,
- *  but for key generation where the state root covers it (members_side.ts).
- *
- *  outcomes: receipts, operation codes and state roots of every honest validator, in `saved` and in `finalized`, equal the model's (roots where the model's is
- *  computed: after ROOT_TRANSACTIONS transactions, at the end of an epoch, and at the head in the end), and what a validator answers at admission equals the model's verdict when both stand at the same height.
- *  conservation: debits equal credits in the model; from receipts alone nobody overdraws and nothing is posted twice; balances and supplies of the two
- *  computations agree; MC1, MC2 and MC3 hold in the markets (markets/checks.ts). bonds: see bond_rules.ts. executedOnce: see executed_once.ts; and nobody honest proposes what it reported as final.
- *  everyTransactionAnswered: what is malformed, badly signed or never submitted is never accepted and never final. At the end each submission to a
- *  validator that ran on has its answer, and each well-formed, well-signed transaction, if submitted at all, is final, or past its expiry height at
- *  the head, or refused by an honest validator (answer or drop) while the model's verdict at the head is a code too, or refused for a reason that has
- *  passed since: nonceConflict, insufficientForFee or unknownSender.
- *  What one validator reported as final it does not refuse; what it accepted, it drops with a reason when its chain passes the expiry height (promises.ts).
- *  So a transaction that was accepted and forgotten, that nobody answered, or that was refused although nothing is wrong with it, is a violation,
- *  whoever crashed meanwhile: clients ask again. Blocks off the first final chain are left to the agreement checker. */
+/** The auditor executes every final block in an independent model and compares the validators' reports with it. It uses only the facts
+ *  of a run, and none of the validators' code for parsing, validating or executing transactions. The exception is the DKG, where the
+ *  state root covers it. Blocks off the first final chain are left to the agreement checker. Five invariants share one audit:
+ *  - outcomes: every honest validator's receipts, operation codes and state roots equal the model's. Roots are compared every
+ *  ROOT_TRANSACTIONS transactions, at the end of an epoch and at the head. An admission response equals the model's result at the same
+ *  height.
+ *  - conservation: debits equal credits in the model. Going by receipts alone, nobody is overdrawn and nothing is posted twice. Both
+ *  computations agree on balances and supplies. The modules' own invariants hold.
+ *  - bonds: see bond_rules.ts.
+ *  - executedOnce: see executed_once.ts. Also, no honest validator proposes a transaction that it reported as final.
+ *  - everyTransactionAnswered: a transaction that is malformed, badly signed or never submitted is never accepted or final. At the end,
+ *  a validator that kept running has answered every submission. Every valid transaction is final, or expired at the head, or was refused
+ *  or dropped by an honest validator for a reason that the model confirms or that was temporary. A validator does not refuse what it
+ *  reported as final, and drops with a reason what it accepted and has expired (promises.ts). Crashes excuse nothing, since clients
+ *  retry. */
 
 import { createCodeNames } from "../../ledger/transactions/result_codes.ts";
 import type { CheckedCluster, Checker, Invariant, Violation } from "../checks/checker.ts";
@@ -41,14 +41,14 @@ import { type AuditedBlock, createPredictor, type Predictor } from "./predictors
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
 
-/** The model's root is computed once so many transactions were executed since the last time. */
+/** The model's root is computed after this many transactions. */
 const ROOT_TRANSACTIONS = 256;
-/** Heights within which the first report of a height comes. */
+/** The first report of a height is expected within this many heights. */
 const REPORTS_WITHIN = 64;
 /** Heights kept for validators that catch up. */
 const HEIGHTS_KEPT = 4_096;
 
-/** The invariants of the header, over one shared audit. */
+/** Returns a checker for each invariant in the header. They share one audit. */
 export function createAuditor(options: AuditorOptions): readonly Checker[] {
   const audit = new Audit(options);
   return AUDITED.map((invariant) => ({
@@ -86,10 +86,10 @@ class Audit {
   readonly #turns: LaneTurns;
   readonly #promises = createPromises((hash) => this.#answers.submitted.get(hash)?.isFinal === true);
   readonly #heights = new Map<number, AuditedHeight>();
-  /** Executed height of each validator, as its effects tell. */
+  /** Each validator's executed height, according to its effects. */
   readonly #executed = new Map<number, number>();
   readonly #found = new Map<Audited, Violation>();
-  readonly #told = new Set<Audited>();
+  readonly #reported = new Set<Audited>();
   /** Reports of heights whose block is not known yet. */
   #early: Report[] = [];
   #followed = 0;
@@ -122,17 +122,17 @@ class Audit {
     this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
   }
 
-  /** A machine without a strategy. One on a store that was rolled back contradicts what it signed, not what it executes. */
+  /** A validator is honest if it has no Byzantine strategy. A rolled-back store can make it sign twice, but not execute wrongly. */
   #isHonest(validator: number): boolean {
     const { honest, suspects } = this.#cluster;
     return honest.has(validator) || suspects?.has(validator) === true;
   }
 
-  /** Each invariant speaks once. */
+  /** Each invariant reports at most one violation. */
   found(invariant: Audited): Violation | undefined {
     const violation = this.#found.get(invariant);
-    if (violation === undefined || this.#told.has(invariant)) return undefined;
-    this.#told.add(invariant);
+    if (violation === undefined || this.#reported.has(invariant)) return undefined;
+    this.#reported.add(invariant);
     return violation;
   }
 
@@ -161,7 +161,7 @@ class Audit {
         return this.#isHonest(fact.validator) ? this.#onFinalized(fact) : undefined;
       case "started":
         this.#executed.set(fact.validator, fact.finalHeight);
-        this.#promises.noteLife(fact.validator);
+        this.#promises.noteRestart(fact.validator);
         return this.#answers.noteUp(fact.validator);
       case "stopped":
       case "halted":
@@ -221,7 +221,7 @@ class Audit {
     for (const { header, blockHash, stateRoot, receipts, built, bundle = [] } of blocks) {
       const bundleReceipts = bundle.flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
       const entry = { height: header.height, blockHash, stateRoot, receipts, bundleReceipts, openings: [] };
-      this.#compare({ validator, atUs, entry, built: { told: built } });
+      this.#compare({ validator, atUs, entry, built: { reported: built } });
       this.#executed.set(validator, header.height);
     }
   }
@@ -249,9 +249,9 @@ class Audit {
         transactions.push({ hash, bytes, payload: undefined, isKeygen: true });
         continue;
       }
-      const flaw = findFinalError(known, bytes, { isLedger: this.#isLedger });
-      if (flaw !== undefined) {
-        const detail = `The final block ${blockHash} at height ${header.height} holds transaction ${hash}, ${flaw}.`;
+      const error = findFinalError(known, bytes, { isLedger: this.#isLedger });
+      if (error !== undefined) {
+        const detail = `The final block ${blockHash} at height ${header.height} holds transaction ${hash}, ${error}.`;
         this.#report("everyTransactionAnswered", { kind: "safety", atUs: by.atUs, validators: [by.validator], detail });
         if (known === undefined && this.#isLedger) this.#isStuck = true;
       }
@@ -268,7 +268,7 @@ class Audit {
     const audited: AuditedBlock = { header, blockHash, transactions, ...(origin.type === "self" ? {} : origin) };
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
-    if (expected.flaw !== undefined) this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.flaw });
+    if (expected.error !== undefined) this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
     this.#sinceRoot += transactions.length;
     const isRootDue = !this.#isLedger || header.end !== undefined || this.#sinceRoot >= ROOT_TRANSACTIONS;
     if (isRootDue) this.#sinceRoot = 0;
@@ -282,7 +282,7 @@ class Audit {
     this.#heights.delete(header.height - HEIGHTS_KEPT);
   }
 
-  /** outcomes: one validator's report of one height. */
+  /** Checks outcomes for one validator's report of one height. */
   #compare(report: Report): void {
     const { validator, atUs, entry } = report;
     if (this.#isStuck) return;
@@ -292,11 +292,11 @@ class Audit {
     }
     const height = this.#heights.get(entry.height);
     if (height === undefined || height.block.blockHash !== entry.blockHash) return;
-    const flaw = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts, this.#describeCode);
+    const error = height.reported?.receipts === entry.receipts ? undefined : difference(height, entry.receipts, this.#describeCode);
     const wrongRoot =
       height.root !== undefined && height.root !== entry.stateRoot ? `state root ${entry.stateRoot}, predicted ${height.root}` : undefined;
-    const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.told);
-    const what = flaw ?? bundleDifference(height, entry.bundleReceipts) ?? wrongBuilt ?? wrongRoot;
+    const wrongBuilt = report.built === undefined ? undefined : builtDifference(height, report.built.reported);
+    const what = error ?? bundleDifference(height, entry.bundleReceipts) ?? wrongBuilt ?? wrongRoot;
     if (what !== undefined) {
       const detail = `Validator ${validator} at height ${entry.height}: ${what}.`;
       this.#report("outcomes", { kind: "safety", atUs, validators: [validator], detail });
@@ -305,10 +305,10 @@ class Audit {
     this.#follow([validator], atUs);
   }
 
-  /** conservation and executedOnce: the reported receipts, height by height. */
+  /** Checks conservation and executedOnce on the reported receipts, height by height. */
   #follow(validators: readonly number[], atUs: number): void {
     for (let next = this.#heights.get(this.#followed + 1); next !== undefined; next = this.#heights.get(this.#followed + 1)) {
-      // A report that a crash swallowed is made up for by the prediction, once nobody can bring it any more.
+      // If a crash lost the report and no other can come, the prediction takes its place.
       const isOver = this.#isFinished || this.#followed + REPORTS_WITHIN < this.#predictor.height;
       const { block } = next;
       const receipts = next.reported?.receipts ?? (isOver ? predictedReceipts(next) : undefined);
@@ -324,7 +324,7 @@ class Audit {
     }
   }
 
-  /** conservation: the model in itself, and against the balances that receipts lead to. */
+  /** Checks conservation within the model, and between the model and the receipt ledger. */
   #balance(validators: readonly number[], atUs: number): void {
     const { model } = this.#predictor;
     if (model === undefined || this.#followed !== model.height) return;
@@ -340,11 +340,11 @@ class Audit {
     if (!this.#isHonest(validator) || this.#answersAreLate) return;
     const refused = this.#promises.noteAnswered(fact, entry?.expiryHeight);
     if (refused !== undefined) this.#report("everyTransactionAnswered", { kind: "safety", atUs, validators: [validator], detail: refused });
-    const judged = entry === undefined ? undefined : checkedOf(entry);
-    if (judged === undefined || entry?.isSigned !== true || this.#isStuck) return;
+    const checked = entry === undefined ? undefined : checkedOf(entry);
+    if (checked === undefined || entry?.isSigned !== true || this.#isStuck) return;
     if (this.#executed.get(validator) !== this.#predictor.height || this.#chain.missing !== undefined) return;
-    const verdict = this.#describeCode(this.#predictor.validate(judged));
-    // Acceptance is a verdict only when the validator cannot have had the transaction already.
+    const verdict = this.#describeCode(this.#predictor.validate(checked));
+    // An acceptance shows that the validator found the transaction valid only if it cannot have had it already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
     if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;
     const detail = `Validator ${validator} answered ${refusal?.code ?? "accepted"} to transaction ${hash}; after height ${this.#predictor.height} the verdict is ${verdict}.`;

@@ -1,4 +1,4 @@
-/** What the auditor is given, and what it hears. */
+/** The auditor's options, and the types of facts that it observes. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
@@ -15,11 +15,11 @@ export interface AuditorOptions {
   readonly genesis: Genesis;
   readonly chainId: ChainId;
   readonly modules: readonly (ModelHooks & { readonly state: ModuleState })[];
-  /** What clients sealed; left out where nothing is sealed. */
+  /** The plaintext of sealed transactions. Needed if the scenario seals. */
   readonly truths?: SealedTruths;
-  /** An observer's, at genesis. Needed on a chain that has members and seals. */
+  /** An observer's DKG state at genesis. Needed on a chain that seals and changes its validator set. */
   readonly keygen?: Keygen | undefined;
-  /** `answered` is told when the client has the answer, a while after the validator gave it: it is not compared with where the validator stands. */
+  /** True if `answered` is recorded when the client receives the response. Responses are then not compared with the validator's height. */
   readonly answersAreLate?: boolean;
 }
 

@@ -1,6 +1,6 @@
-/** What builders may promise, held against every block that honest validators take as valid: the builder was active at the block's height in the state
- *  after the header's executed height, and its bond there covers the bid together with its bids in ancestors above that height. B2 of
- *  `engine/builder/SPEC.md`, L18, L20: by the ledger's model, never by what validators say. */
+/** Checks B2, L18 and L20 on every block that honest validators accept. In the state after the header's executed height, the builder
+ *  must be active at the block's height, and its bond must cover this bid plus its bids in unexecuted ancestors. The state comes from
+ *  the ledger model, never from validators. */
 
 import type { FactOf } from "../trace/facts.ts";
 import type { LedgerModel } from "./ledger_model.ts";
@@ -20,12 +20,12 @@ interface BuiltPromise {
 }
 
 export interface BondRules {
-  /** The model stands after its next height. What must not be is returned. */
+  /** Call after the model has executed a block. Returns a message if a rule is violated. */
   noteExecuted(model: LedgerModel): string | undefined;
   noteSaved(fact: FactOf<"saved">): string | undefined;
 }
 
-/** Heights of states that are kept, and blocks that wait for theirs. */
+/** How many heights of state are kept, and how many blocks may wait for their state. */
 const HEIGHTS_KEPT = 512;
 const WAITING_MAX = 1_024;
 
@@ -36,7 +36,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
   let height = 0;
   states.set(0, new Map());
 
-  function judge(blockHash: string): string | undefined {
+  function validate(blockHash: string): string | undefined {
     const block = blocks.get(blockHash);
     const state = block === undefined ? undefined : states.get(block.executedHeight);
     if (block?.builder === undefined || state === undefined) return undefined;
@@ -51,7 +51,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
     return `${what}, whose bond is ${bond} and which promised ${promised} in blocks that are not executed.`;
   }
 
-  /** Undefined: a block below is not known here. */
+  /** The sum of the builder's bids in unexecuted ancestors. Undefined if an ancestor is unknown. */
   function promisedBelow({ parentHash, executedHeight, builder, height: own }: BuiltPromise): bigint | undefined {
     let sum = 0n;
     let above = own;
@@ -77,7 +77,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
       const due = waiting;
       waiting = due.filter((hash) => (blocks.get(hash)?.executedHeight ?? 0) > height);
       for (const hash of due) {
-        const found = waiting.includes(hash) ? undefined : judge(hash);
+        const found = waiting.includes(hash) ? undefined : validate(hash);
         if (found !== undefined) return found;
       }
       return undefined;
@@ -99,7 +99,7 @@ export function createBondRules({ bondMin }: { readonly bondMin: bigint }): Bond
           if (waiting.length < WAITING_MAX) waiting.push(blockHash);
           continue;
         }
-        const found = judge(blockHash);
+        const found = validate(blockHash);
         if (found !== undefined) return found;
       }
       return undefined;

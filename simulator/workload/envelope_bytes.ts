@@ -1,5 +1,5 @@
-/** Sealed envelopes read from their bytes by the documented layout (types/sealing/envelope.ts), sharing no code with the parser that validators use.
- *  Reads the clear part only and never judges what it means. */
+/** Parses sealed envelopes by the layout in types/sealing/envelope.ts, sharing no code with the validators' parser. It reads only the
+ *  unencrypted part and validates no meaning. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
@@ -16,10 +16,10 @@ export interface ReadEnvelope {
   readonly fee: number;
   readonly expiryHeight: Height;
   readonly sizeClass: number;
-  /** What the sender signed, and the signature. */
+  /** The signed bytes. */
   readonly message: Uint8Array;
   readonly signature: Uint8Array;
-  /** L. */
+  /** The label L, to which the ciphertext is bound. */
   readonly label: Uint8Array;
   readonly sealed: Uint8Array;
 }

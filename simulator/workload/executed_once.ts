@@ -1,26 +1,26 @@
-/** No transaction takes effect twice: by hash and by (sender, nonce), from the receipts that validators report. A block of an honest
- *  leader holds no transaction twice and none whose nonce an earlier final block used; a Byzantine validator's may, and then it has no effect.
- *  The null application keeps no record of what was ordered (a known gap), so there only repetition within one block counts. */
+/** Checks from reported receipts that no transaction takes effect twice, by hash and by sender and nonce. An honest leader's block
+ *  repeats no transaction and no nonce of an earlier final block. A Byzantine leader's block may, but without effect. The null
+ *  application does not remember what was ordered, so for it only repetition within a block counts. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
 import type { AuditedBlock } from "./predictors.ts";
 
-/** Codes of a transaction as a whole below this left its nonce unused; 0 aside. */
+/** A transaction with a non-zero code below this has not used its nonce. */
 const NONCE_USED_FROM = 108;
 
 export interface ExecutedOnce {
-  /** The next block, with the receipts that a validator reported. What must not be is returned. */
+  /** Takes the next block with its reported receipts. Returns a message if the invariant is violated. */
   take(ordered: {
     readonly block: AuditedBlock;
     readonly receipts: readonly TransactionReceipt[];
-    /** Of the bundle's transactions that took effect. */
+    /** Receipts of the bundle's transactions that took effect. */
     readonly bundleReceipts?: readonly TransactionReceipt[];
     readonly isHonestProposer: boolean;
   }): string | undefined;
 }
 
 export function createExecutedOnce(): ExecutedOnce {
-  /** Height at which each took effect. */
+  /** The height at which each transaction took effect. */
   const byHash = new Map<string, number>();
   const byNonce = new Map<string, number>();
 
@@ -55,7 +55,7 @@ export function createExecutedOnce(): ExecutedOnce {
         const used = byHash.get(hash) ?? byNonce.get(name);
         if (used !== undefined)
           return `Transaction ${hash} of the bundle ${where} took effect with code ${code}, and at height ${used} as well.`;
-        // Whoever orders it again could not know: it was not open yet.
+        // A leader that orders this nonce again could not know, because the bundle was still sealed.
         byNonce.set(name, header.height);
       }
       return undefined;

@@ -1,6 +1,6 @@
-/** The final blocks of a run in order, each once, put together from what honest validators saved: finality names a block, and its
- *  body was saved before. Where a body was on disk without ever being reported as saved, the receipts name its transactions under
- *  the header's body root, and clients' submissions hold their bytes. Judges nothing: forks are the agreement checker's business. */
+/** Reconstructs the final chain, in order, from what honest validators saved: a finality record names a block whose body was saved
+ *  earlier. If a body reached the disk without being reported, its receipts name the transactions and the clients' submissions supply
+ *  the bytes. Forks are left to the agreement checker. */
 
 import { bodyRootOf, hashTransaction } from "../../crypto/hashes.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
@@ -16,7 +16,7 @@ export interface ChainBlock {
 
 export interface FinalChain {
   readonly height: number;
-  /** The next height, when honest validators call it or a later one final and nobody could show its block yet. */
+  /** The next height, if it is known to be final but its block is not known yet. */
   readonly missing: number | undefined;
   noteSaved(fact: FactOf<"saved">): void;
   noteFinalized(block: FinalizedBlock): void;
@@ -26,7 +26,7 @@ export interface FinalChain {
 
 export function createFinalChain(bytesOf: (hash: TransactionHash) => Uint8Array | undefined): FinalChain {
   const bodies = new Map<BlockHash, ChainBlock>();
-  /** First honest word for each height above ours. */
+  /** For each height still to come, the block hash that an honest validator reported first. */
   const named = new Map<number, BlockHash>();
   let height = 0;
 

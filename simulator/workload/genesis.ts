@@ -1,5 +1,5 @@
-/** Who takes part in a simulated ledger and what they own at genesis: all keys from the scenario's seed, before the chain id exists.
- *  Fixture accounts are rich or poor in just the way that brings the rarer result codes within reach (CW4). Never used for real value. */
+/** The accounts of a simulated ledger and their balances at genesis. All keys derive from the scenario's seed. Some accounts are very
+ *  rich or very poor, so that the workload reaches the rare result codes (CW4). */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
@@ -10,7 +10,7 @@ import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 
-/** Signs for whoever holds the secret key. */
+/** Ed25519 key derivation and signing. */
 export interface Ed25519Keys {
   publicKeyOf(secretKey: Uint8Array): Uint8Array;
   sign(secretKey: Uint8Array, message: Uint8Array): Uint8Array;
@@ -19,15 +19,15 @@ export interface Ed25519Keys {
 export interface Actor {
   readonly account: AccountId;
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** The next nonce that it has not signed for. */
+  /** The account's next unused nonce. */
   nonce: number;
 }
 
 export interface Client {
   readonly index: number;
-  /** Sends what should succeed. */
+  /** Sends transactions that should succeed. */
   readonly main: Actor;
-  /** Sends what should fail or be refused, in whatever order: its nonces may jump. */
+  /** Sends transactions that should fail or be refused. Its nonces may have gaps. */
   readonly wild: Actor;
   /** Can pay for one transaction and no more. */
   readonly poor: Actor;
@@ -35,22 +35,22 @@ export interface Client {
   readonly stranger: Actor;
 }
 
-/** The accounts with which a client sends sealed transactions: none of them sends what the client's others do. */
+/** A client's accounts for sealed transactions, separate from those for open ones. */
 export interface Sealer {
-  /** Sends what should succeed. */
+  /** Sends transactions that should succeed. */
   readonly main: Actor;
-  /** Sends what should fail, in whatever order. */
+  /** Sends transactions that should fail, in any order. */
   readonly wild: Actor;
-  /** Can pay for one dear transaction and not for two. */
+  /** Can pay for one high-fee transaction but not for two. */
   readonly thin: Actor;
   readonly stranger: Actor;
 }
 
-/** Somebody who has a builder order transactions that nobody else sees before. */
+/** A searcher sends private transactions to builders. */
 export interface Searcher {
-  /** Sends what should succeed. */
+  /** Sends transactions that should succeed. */
   readonly main: Actor;
-  /** Sends what should fail, in whatever order. */
+  /** Sends transactions that should fail, in any order. */
   readonly wild: Actor;
 }
 
@@ -71,17 +71,17 @@ export interface ModuleGenesis {
 
 export interface Cast {
   readonly clients: readonly Client[];
-  /** One per client; none where the scenario seals nothing. */
+  /** One per client, or none if the scenario does not seal. */
   readonly sealers: readonly Sealer[];
-  /** As the scenario has them. */
+  /** One for each builder of the scenario. */
   readonly builders: readonly Actor[];
   /** One for each builder. */
   readonly searchers: readonly Searcher[];
-  /** Issuer of the fee asset, whose own debits almost fill their range. */
+  /** Issuer of the fee asset. Its debits are close to overflowing. */
   readonly mint: Actor;
   /** Issuer of the other assets. */
   readonly issuer: Actor;
-  /** Two holders of RARE_ASSET between whom half of all numbers goes to and fro. */
+  /** Two holders of RARE_ASSET that pass 2^127 back and forth, to provoke overflows. */
   readonly whales: readonly [Actor, Actor];
   /** Owns nearly all of the fee asset and never signs. */
   readonly vault: AccountId;
@@ -95,16 +95,16 @@ export const RARE_ASSET = 3;
 export const WORKLOAD_FEES = { feeAsset: FEE_ASSET, feePerTransaction: 2, feePerOperation: 1 } as const;
 export const feeOf = (operationCount: number): number => WORKLOAD_FEES.feePerTransaction + WORKLOAD_FEES.feePerOperation * operationCount;
 
-/** What a chain that begins with the latest rules asks for accounts and assets, and keeps of fees. */
+/** The deposits and fee burn of a chain that starts under the latest rules. */
 export const WORKLOAD_DEPOSITS = { rules: LATEST_RULES, accountDeposit: 5n, assetDeposit: 40n, feeBurnPercent: 30 } as const;
 
-/** What a builder gets of the fee of one operation on such a chain. */
+/** The builder's part of the fee for one operation on such a chain. */
 export const FEE_FOR_BUILDER = feeOf(1) - Math.ceil((feeOf(1) * WORKLOAD_DEPOSITS.feeBurnPercent) / 100);
 
-/** The least bond of a chain that takes builders. */
+/** The minimum bond on a chain that takes builders. */
 export const BUILDER_BOND_MIN = 1_000n;
 
-/** The parameters of the scenario's chain, which its workload counts on. */
+/** The chain parameters that the scenario's workload relies on. */
 export function chainParametersOf({ protocol, sealing, builders }: Pick<Scenario, "protocol" | "sealing" | "builders">): ChainParameters {
   const { deltaMsMin, deltaMsMax, heartbeatMs, newRulesFromHeight } = protocol;
   return {
@@ -122,11 +122,11 @@ export const FUNDS = 10n ** 12n;
 /** What a thin account owns of FEE_ASSET. */
 const THIN_FUNDS = 1_000n;
 const RANGE = 2n ** 128n;
-/** What the mint can still spend: the fee of one small transaction. */
+/** The mint can debit this much before it overflows: enough for one small fee, but not for two. */
 const MINT_ROOM = BigInt(2 * feeOf(1) - 1);
 export const WHALE_AMOUNT = RANGE / 2n;
 
-/** What genesis must hold for the workload of this scenario; the same whenever it is asked. Its fees must be WORKLOAD_FEES. */
+/** The assets, balances and module sections of the scenario's genesis. Deterministic. The chain's fees must be WORKLOAD_FEES. */
 export function workloadGenesis(options: {
   readonly scenario: Scenario;
   readonly ed25519: Ed25519Keys;
@@ -170,7 +170,7 @@ export function builderKeysOf({ seed, builders = [] }: Scenario): readonly Uint8
   return builders.map(() => stream.bytes(32));
 }
 
-/** All actors, their keys drawn from the scenario's seed alone. */
+/** Creates all accounts of the workload from the scenario's seed. */
 export function createCast(options: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }): Cast {
   const { scenario, ed25519 } = options;
   const openStream = createStream(scenario.seed, "workload keys");

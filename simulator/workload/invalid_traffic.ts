@@ -1,7 +1,5 @@
-/** Traffic that is well signed and fails: one recipe for each result code that a transaction can reach, and replays of every kind.
- *  Sent by accounts that no ordinary traffic comes from, so that nobody's nonces suffer. Tables are never full here: the codes
- *  assetTableFull, accountTableFull and pendingTableFull need millions of records, and no transaction of this size reaches them. No
- *  simulated chain takes builders, so of their codes only buildersOff is reached. */
+/** Correctly signed transactions that fail: one recipe for each reachable result code, and replays of every kind. They come from
+ *  accounts of their own, so they do not disturb the nonces of ordinary traffic. */
 
 import type { OperationCodeName, TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
@@ -43,7 +41,7 @@ const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName |
     ]),
   ),
   linkedChainOpen: failing((_traffic, client) => [pay(client), pay(client, { flags: OPERATION_FLAG_LINKED })]),
-  // Kind 7 is known to ledgers, and refused by a chain without builders (buildersOff).
+  // Ledgers know kind 7. A chain without builders refuses it with buildersOff.
   unknownKind: one(({ stream }, client) => pay(client, { kind: stream.pick([0, 7, 255]) })),
   reservedFlag: one(({ stream }, client) => pay(client, { flags: stream.pick([2, 4, 128]) })),
   reservedField: one(({ stream }, client) =>
@@ -82,7 +80,7 @@ const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName |
     send(traffic, client, compose(traffic, issuer, operations), { atUs });
   },
   creditsOverflow(traffic, client, atUs) {
-    // One whale sends half of all numbers to the other once; sent back, they would be more than an account has room for.
+    // One whale sends 2^127 to the other. Sending it back would overflow the first one's credits.
     const [first, second] = traffic.cast.whales;
     const payer = first.nonce === 0 ? first : second;
     const payee = payer === first ? second : first;
@@ -118,14 +116,14 @@ const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName |
     send(traffic, client, compose(traffic, client.stranger, [pay(client)]), { atUs, refusalsMax: REFUSALS_MAX });
   },
   insufficientForFee(traffic, client, atUs) {
-    // Two at one validator while there is money for one: it takes one, and the other may come again.
+    // The account can pay for one of two transactions. The validator accepts one, and the other may be retried.
     const validator = traffic.simulatedClient.pickValidator(atUs);
     for (let count = 0; count < 2; count++) send(traffic, client, compose(traffic, client.poor, [accountOf(client)]), { atUs, validator });
     const refill = operation("transfer", { asset: FEE_ASSET, account: client.poor.account, amount: BigInt(feeOf(1)) });
     if (traffic.stream.chance(0.5)) send(traffic, client, compose(traffic, client.wild, [refill]), { atUs: atUs + 1_000_000 });
   },
   feeOverflow(traffic, client, atUs) {
-    // The mint's debits have room for one fee: of two at one validator the second would overflow.
+    // The mint's debits have room for one fee, so the second of two transactions would overflow.
     const validator = traffic.simulatedClient.pickValidator(atUs);
     const { mint } = traffic.cast;
     for (let count = 0; count < 2; count++) send(traffic, client, compose(traffic, mint, [accountOf(client)]), { atUs, validator });
@@ -133,7 +131,7 @@ const RECIPES: Readonly<Partial<Record<OperationCodeName | TransactionCodeName |
 };
 const RECIPE_NAMES = Object.keys(RECIPES) as (keyof typeof RECIPES)[];
 
-/** Opening an account that is open: fails, and moves nothing but the fee. */
+/** Opens an account that exists. This fails and moves nothing but the fee. */
 const accountOf = (client: Client): Operation => operation("openAccount", { account: client.main.account, asset: FEE_ASSET });
 
 const closing = (heir: AccountId, asset: number): Operation => operation("closeAccount", { asset, account: heir });
@@ -142,26 +140,26 @@ function pay(client: Client, fields: Partial<Operation> = {}): Operation {
   return operation("transfer", { asset: FEE_ASSET, account: client.main.account, amount: 1n, ...fields });
 }
 
-/** Whose jump of nonces is not settled. */
+/** Accounts whose nonce jump has no outcome yet. */
 const jumping = new WeakSet<object>();
 
 const REPLAYS: Readonly<Record<string, Recipe>> = {
-  /** A used nonce with other content. */
+  /** Sends different content under a used nonce. */
   usedNonce(traffic, client, atUs) {
     const nonce = traffic.stream.below(Math.max(1, client.wild.nonce));
     send(traffic, client, compose(traffic, client.wild, [transferTo(traffic, client.main)], { nonce }), { atUs });
   },
-  /** One nonce for two transactions at two validators: at most one of them ever pays. */
+  /** Sends two transactions with one nonce to two validators. At most one of them pays. */
   oneNonceTwice(traffic, client, atUs) {
     const nonce = client.wild.nonce++;
     const validator = traffic.simulatedClient.pickValidator(atUs);
     send(traffic, client, compose(traffic, client.wild, [pay(client, { amount: 2n })], { nonce }), { atUs, validator });
     send(traffic, client, compose(traffic, client.wild, [pay(client, { amount: 3n })], { nonce }), { atUs });
   },
-  /** The window jumps ahead, and what was signed before is too old by then: with luck, only when it is executed. */
+  /** Moves the nonce window ahead, so that an earlier transaction becomes too old, sometimes only at execution. */
   nonceTooOld(traffic, client, atUs) {
     const { wild } = client;
-    // Two jumps at once lead out of the window for good, should the first one not be taken.
+    // With two jumps at once, losing the first would leave the account outside its window for ever.
     if (jumping.has(wild)) return;
     jumping.add(wild);
     const jump = wild.nonce + 200;
@@ -180,17 +178,17 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
     const chainId = traffic.chainId.replace(/./g, (digit) => (digit === "f" ? "0" : "f")) as ChainId;
     send(traffic, client, compose(traffic, client.wild, [pay(client)], { nonce: client.wild.nonce, chainId }), { atUs });
   },
-  /** At, just above and just below the height at which it could still be ordered. */
+  /** Expires at, just above or just below the last height at which it could be ordered. */
   expired(traffic, client, atUs) {
     const expiryHeight = Height.of(Math.max(0, traffic.simulatedClient.finalHeight + 1 - traffic.stream.below(4)));
     send(traffic, client, compose(traffic, client.wild, [pay(client)], { nonce: client.wild.nonce, expiryHeight }), { atUs });
   },
-  /** Somebody's transaction again, long after it is final. */
+  /** Resubmits any client's transaction long after it is final. */
   again(traffic, client, atUs) {
     const [oldest] = traffic.recent;
     if (oldest !== undefined) copy(traffic, client, oldest.bytes, { atUs });
   },
-  /** An account is opened, pays, is closed and opened again: what it paid before must not be paid again. */
+  /** An account is opened, pays, is closed and is opened again. Its earlier payment must not be replayable. */
   closedAccount(traffic, client, atUs) {
     const { main, stranger } = client;
     const { stream } = traffic;
@@ -214,12 +212,12 @@ const REPLAYS: Readonly<Record<string, Recipe>> = {
         const nextUs = outcome.atUs + stream.between(0, 100_000);
         traffic.simulatedClient.later(nextUs, () => take(at + 1, nextUs, at === 1 ? composed.bytes : payment));
       };
-      // Another life of the same account may have ended meanwhile.
+      // Another run of this recipe may have closed the account meanwhile.
       send(traffic, client, composed, { atUs: fromUs, onDone, refusalsMax: REFUSALS_MAX });
     };
     take(0, atUs, undefined);
   },
-  /** A used nonce of the client's main account, long after. */
+  /** Reuses an old nonce of the client's main account. */
   mainNonce(traffic, client, atUs) {
     const nonce = client.main.nonce - 100;
     const operations = [transferTo(traffic, payeeOf(traffic, client))];

@@ -1,10 +1,10 @@
-/** What an owner shows to give a seat to one of the simulated nodes (E13). */
+/** Builds the key change with which an owner makes a simulated node its validator (E13). */
 
 import type { AccountId, StoreId } from "../../types/ids.ts";
 import { keyProofBytes, type MemberOperation } from "../../types/members/member_request.ts";
 import type { World } from "../cluster/world.ts";
 
-/** Keys of a node with its store or another one, and the proof that they belong to the owner. */
+/** Returns the node's keys, its store id or `otherStore`, and the proof that they belong to the owner. */
 export function changeOf(
   world: World,
   node: number,

@@ -1,4 +1,4 @@
-/** In which order the sealed lane of a final block runs, by the seeds that clients sealed with (LN8). */
+/** Computes the execution order of a final block's sealed lane from the seeds that clients sealed with (LN8). */
 
 import type { Proposal } from "../../types/blocks/block.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -13,12 +13,12 @@ const LISTS_MAX = 4_096;
 
 export interface LaneTurns {
   noteProposal(proposal: Proposal): void;
-  /** Ids in the order in which they run; undefined: as they stand in the block. */
+  /** Returns the ids in execution order, or undefined if they run in block order. */
   of(block: ChainBlock): readonly string[] | undefined;
 }
 
 export function createLaneTurns(sets: Sets, { submitted }: Pick<Answers, "submitted">): LaneTurns {
-  /** What was proposed, by root. */
+  /** Proposed inclusion lists, by their root. */
   const listsByRoot = createBoundedMap<string, readonly InclusionList[]>(LISTS_MAX);
   return {
     noteProposal: ({ header, lists }) => listsByRoot.set(header.listsRoot, lists),

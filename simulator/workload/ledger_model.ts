@@ -1,6 +1,6 @@
-/** The ledger again, for tests and for the simulator's auditor: plain Maps, arrays and BigInt, written from the rules and sharing no
- *  code with `ledger/` but the numbers of the result codes. Where the ledger checks conditions in a fixed order, the model collects
- *  all that fail and takes the lowest number. Its root is computed by @chainsafe/ssz (`ledger_model_root.ts`). */
+/** An independent model of the ledger, for tests and the auditor. It is written from the rules with Maps, arrays and BigInt, and shares
+ *  only result codes with `ledger/`. Where the ledger checks conditions in a fixed order, the model collects all that fail and takes the
+ *  lowest code. Modules extend it through the hooks of `module_model.ts`. */
 
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -182,7 +182,7 @@ export class LedgerModel {
     const { feeAsset } = this.#genesis.parameters;
     if (reservedAccounts(this.#genesis.parameters).includes(terms.sender) || this.account(terms.sender, feeAsset) === undefined)
       failing.push(TX.unknownSender);
-    return [...failing, ...this.#senders.flawsOf(terms)];
+    return [...failing, ...this.#senders.errorsOf(terms)];
   }
 
   /** All reasons why the fee cannot be paid. The sender must have an account. */

@@ -1,4 +1,4 @@
-/** What the ledger's model keeps, record by record. Shares nothing with `ledger/`. */
+/** The records of the ledger model, and pure helpers on them. Shares no code with `ledger/`. */
 
 import type { LedgerLimits } from "../../ledger/limits.ts";
 import type { ChainParameters, Genesis } from "../../types/genesis.ts";
@@ -18,7 +18,7 @@ export interface ModelReceipt {
   readonly operationCodes: readonly number[];
 }
 
-/** What a record's root was computed from besides the record itself, and the root. Undefined: the record changed. */
+/** A record's cached root, and the one input besides the record that it depends on. A change of the record clears it. */
 export interface Leaf {
   readonly context: number;
   readonly root: Uint8Array;
@@ -30,7 +30,7 @@ export interface ModelAccount {
   readonly isIssuer: boolean;
   readonly slot: number;
   sender: number;
-  /** Slot of the nonces of who laid down its deposit; 0: nobody did. */
+  /** The sender slot of whoever paid the account's deposit, or 0. */
   readonly depositor: number;
   debitsPending: bigint;
   debitsPosted: bigint;
@@ -41,7 +41,7 @@ export interface ModelAccount {
 
 export interface ModelSender {
   readonly id: string;
-  /** Every nonce ever used; nothing is ever forgotten here. */
+  /** Every nonce ever used. The model forgets none. */
   readonly used: Set<number>;
   highest: number;
   leaf: Leaf | undefined;
@@ -71,7 +71,7 @@ export interface ModelAsset {
 }
 
 export interface ModelState {
-  /** By slot, counted from 0, here and below; undefined: closed. */
+  /** Accounts by slot, counted from 0, as are the other tables. A closed record is undefined. */
   readonly accounts: (ModelAccount | undefined)[];
   readonly assets: (ModelAsset | undefined)[];
   readonly pendings: ModelPending[];
@@ -79,7 +79,7 @@ export interface ModelState {
   readonly resolved: number[];
 }
 
-/** A sealed transaction of the lane: what its clear part says, and what it turned out to hold. */
+/** A transaction of the sealed lane: its unencrypted part, and its content after opening. */
 export interface ModelSealed {
   readonly envelope: Pick<TransactionPayload, "chainId" | "sender" | "nonce" | "expiryHeight"> & {
     readonly gasLimit: number;
@@ -88,14 +88,14 @@ export interface ModelSealed {
   readonly content: readonly Operation[] | "badSeed" | "badBody" | "returned" | "contentMalformed";
 }
 
-/** What is judged before any operation: an open transaction pays what it must, a sealed one all that it offers. */
+/** What is validated before any operation runs. An open transaction pays the required fee, and a sealed one all that it offers. */
 export interface Terms extends Pick<TransactionPayload, "chainId" | "sender" | "nonce" | "expiryHeight"> {
   readonly offered: bigint;
   readonly required: bigint;
   readonly fee: bigint;
 }
 
-/** What runs once the fee is paid. */
+/** The part of a transaction that runs once the fee is paid. */
 export type Actions = Pick<TransactionPayload, "sender" | "nonce" | "operations"> & { readonly isSealed?: true };
 
 export interface Parties {
@@ -105,7 +105,7 @@ export interface Parties {
 
 const ZERO = "0".repeat(64);
 
-/** A field that its kind (but one of builders) does not use says something. */
+/** True if a field that the operation's kind does not use is non-zero. Covers the kernel's kinds only. */
 export function usesReserved({ kind, index, account, asset, amount, reference }: Operation): boolean {
   const isSet = {
     1: index !== 0 || amount !== 0n || reference !== 0,
@@ -143,13 +143,13 @@ export function termsOf(given: TransactionPayload | Pick<ModelSealed, "envelope"
   return { ...given, offered: given.feeMax, required, fee: required };
 }
 
-/** Accounts in the fee asset that are no senders. */
+/** Reserved accounts in the fee asset, which cannot send. */
 export function reservedAccounts({ builderBondMin, accountDeposit, assetDeposit }: Genesis["parameters"]): readonly string[] {
   const deposits = accountDeposit + assetDeposit > 0n ? [STORAGE_DEPOSIT_ACCOUNT] : [];
   return builderBondMin > 0n ? [BUILDER_BOND_ACCOUNT, ...deposits] : deposits;
 }
 
-/** Accounts that are open in the fee asset from the beginning, in the order in which they are opened. */
+/** The accounts that genesis opens in the fee asset, in order. */
 export function standingAccounts({ parameters, validators, members }: Genesis): readonly string[] {
   const [bond, ...deposits] = parameters.builderBondMin > 0n ? reservedAccounts(parameters) : [];
   const proposers = validators.map(({ ed25519PublicKey }) => ed25519PublicKey);

@@ -1,12 +1,11 @@
-/** The state root of the ledger's model: records laid out from the documented layouts, hashed by @chainsafe/ssz. The root of a
- *  record is remembered with it until it changes, and a list of records hashes like the list of their roots, so that a root costs
- *  little more than what changed. Shares no code with `ledger/`. */
+/** The state root of the ledger model. Records are laid out as documented and hashed by @chainsafe/ssz. Each record caches its root, and
+ *  a list of records hashes like the list of their roots, so only changed records are hashed again. Shares no code with `ledger/`. */
 
 import { ByteVectorType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import type { ModelAccount, ModelAsset, ModelPending, ModelSender } from "./ledger_model_records.ts";
 
-/** What the root is of. Lists are in order of slots; slot 0 of each table is reserved. */
+/** The input of the root. Lists are in slot order, without the reserved slot 0. */
 export interface RootedState {
   readonly chainId: string;
   readonly height: number;
@@ -71,7 +70,7 @@ export function rootOfModel(state: RootedState, parts: readonly RootParts[]): st
   );
 }
 
-/** Slot of the lowest key, and of the next higher key for each account; 0 after the last. What is closed names itself. */
+/** Returns the slot of the lowest key, and for each account the slot of the next key, or 0. A closed account points to itself. */
 function keyOrder(accounts: readonly (ModelAccount | undefined)[]): { readonly first: number; readonly next: readonly number[] } {
   const open = [...accounts.keys()].filter((at) => accounts[at] !== undefined);
   const order = open.sort((left, right) => compareKeys(accounts[left] as ModelAccount, accounts[right] as ModelAccount));

@@ -1,21 +1,20 @@
-/** Nonces in the ledger's model: which each sender has used, and what is wrong with another one. Shares nothing with `ledger/` but the numbers of
- *  the result codes. */
+/** Nonces in the ledger model: which ones each sender has used, and why another is invalid. Shares only result codes with `ledger/`. */
 
 import { TRANSACTION_CODES as TX } from "../../ledger/transactions/result_codes.ts";
 import type { ModelAccount, ModelSender, Terms } from "./ledger_model_records.ts";
 
 export class ModelSenders {
-  /** In the order of their first use. */
+  /** Senders in the order of their first transaction. */
   readonly list: ModelSender[] = [];
   readonly #byId = new Map<string, ModelSender>();
 
-  /** Of the nonces that an id has used, whether its account is open or not; 0: none. */
+  /** The slot of an id's nonces, or 0. It outlives the account. */
   slotOf(id: string): number {
     const sender = this.#byId.get(id);
     return sender === undefined ? 0 : this.list.indexOf(sender) + 1;
   }
 
-  flawsOf({ sender: id, nonce }: Pick<Terms, "sender" | "nonce">): number[] {
+  errorsOf({ sender: id, nonce }: Pick<Terms, "sender" | "nonce">): number[] {
     const failing: number[] = [];
     const sender = this.#byId.get(id);
     const lowest = Math.max(0, (sender?.highest ?? 0) - 255);
@@ -25,7 +24,7 @@ export class ModelSenders {
     return failing;
   }
 
-  use(payer: ModelAccount, { nonce, onUndo }: { readonly nonce: number; readonly onUndo: (takeBack: () => void) => void }): void {
+  use(payer: ModelAccount, { nonce, onUndo }: { readonly nonce: number; readonly onUndo: (undo: () => void) => void }): void {
     const known = this.#byId.get(payer.id);
     const sender = known ?? { id: payer.id, used: new Set<number>(), highest: 0, leaf: undefined };
     if (known === undefined) {

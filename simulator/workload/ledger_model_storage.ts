@@ -1,5 +1,5 @@
-/** Accounts and assets in the ledger's model: how they come and go, and the deposits that lie for them, from rules L23 and L24 alone. Collects all
- *  conditions that fail. Shares nothing with `ledger/` but the numbers of the result codes. */
+/** Opening and closing accounts and assets in the ledger model, with their deposits, written from rules L23 and L24. Collects all
+ *  conditions that fail. Shares only result codes with `ledger/`. */
 
 import { OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
@@ -18,14 +18,14 @@ import type { ModelSenders } from "./ledger_model_senders.ts";
 const RANGE = 2n ** 128n;
 const ZERO = "0".repeat(64);
 
-/** What of the model accounts and assets touch. */
-export interface StorageSurroundings {
+/** What accounts and assets use of the ledger model. */
+export interface StorageContext {
   readonly state: ModelState;
   readonly senders: ModelSenders;
   readonly parameters: ChainParameters;
   readonly limits: ModelLimits;
   move(parties: Parties, amount: bigint): void;
-  onUndo(takeBack: () => void): void;
+  onUndo(undo: () => void): void;
 }
 
 interface NewAccount {
@@ -36,11 +36,11 @@ interface NewAccount {
 }
 
 export class ModelStorage {
-  readonly #model: StorageSurroundings;
+  readonly #model: StorageContext;
   readonly #accounts = new Map<string, ModelAccount>();
   readonly #assets = new Set<number>();
 
-  constructor(model: StorageSurroundings) {
+  constructor(model: StorageContext) {
     this.#model = model;
   }
 
@@ -73,7 +73,7 @@ export class ModelStorage {
     this.#model.onUndo(() => this.#assets.delete(number));
   }
 
-  /** Kinds 1, 2, 10 and 11. All conditions that fail; when none does, the operation has been carried out. */
+  /** Executes kinds 1, 2, 10 and 11. Returns all conditions that fail. If there are none, the operation has been executed. */
   operation(sender: string, operation: Operation, { isLast, failing }: { readonly isLast: boolean; readonly failing: number[] }): number[] {
     if (usesReserved(operation)) failing.push(OP.reservedField);
     if (operation.kind === 1) return this.#openAccount(sender, operation, failing);
@@ -89,13 +89,13 @@ export class ModelStorage {
     if (id === ZERO) failing.push(OP.accountZero);
     if (!this.#assets.has(asset)) failing.push(OP.assetNotFound);
     if (this.account(id, asset) !== undefined) failing.push(OP.accountExists);
-    // Whoever can send leaves nonces behind, for which a second deposit lies.
+    // An account that can send leaves a nonce record behind, which costs a second deposit.
     const isNewSender = asset === parameters.feeAsset && senders.slotOf(id) === 0;
     const deposit = parameters.accountDeposit * (isNewSender ? 2n : 1n);
     failing.push(...this.#unpaid(sender, deposit));
     if (this.#accounts.size >= limits.accountsMax) failing.push(OP.accountTableFull);
     if (isNewSender && senders.list.length >= limits.sendersMax) failing.push(OP.accountTableFull);
-    if (failing.length === 0) this.open({ id, asset, depositor: this.#layDown(sender, deposit) });
+    if (failing.length === 0) this.open({ id, asset, depositor: this.#chargeDeposit(sender, deposit) });
     return failing;
   }
 
@@ -108,7 +108,7 @@ export class ModelStorage {
     if (this.#assets.size >= limits.assetsMax) failing.push(OP.assetTableFull);
     if (this.#accounts.size >= limits.accountsMax) failing.push(OP.accountTableFull);
     if (failing.length > 0) return failing;
-    const depositor = this.#layDown(sender, deposit);
+    const depositor = this.#chargeDeposit(sender, deposit);
     this.register({ asset, decimals: Number(amount), issuer: sender, leaf: undefined }, depositor);
     return failing;
   }
@@ -171,8 +171,8 @@ export class ModelStorage {
     ];
   }
 
-  /** Who laid it down, as a slot of senders; 0: nothing had to be. */
-  #layDown(sender: string, deposit: bigint): number {
+  /** Charges a deposit. Returns the depositor's sender slot, or 0 if no deposit is due. */
+  #chargeDeposit(sender: string, deposit: bigint): number {
     if (deposit === 0n) return 0;
     const payer = this.#feeAccountOf(sender) as ModelAccount;
     this.#model.move({ payer, payee: this.#feeAccountOf(STORAGE_DEPOSIT_ACCOUNT) as ModelAccount }, deposit);
@@ -204,7 +204,7 @@ export class ModelStorage {
   }
 }
 
-/** The lowest slot that is free, from 1. */
+/** The lowest free slot, counted from 1. */
 function slotFor(list: readonly unknown[]): number {
   const free = list.indexOf(undefined);
   return free < 0 ? list.length + 1 : free + 1;

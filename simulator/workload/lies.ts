@@ -1,5 +1,5 @@
-/** Bytes that no validator may take: malformed in every way that parsing names, or signed by somebody else. Nobody follows them;
- *  the auditor sees to it that each is refused and none is ever ordered. */
+/** Transactions that every validator must refuse: malformed in each way that the parser names, or signed by the wrong key. No client
+ *  tracks them. The auditor checks that each is refused and none is ordered. */
 
 import { concatBytes } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
@@ -15,12 +15,12 @@ const NONCE_END = 69 + 71;
 const OVERSIZE = new Uint8Array(TRANSACTION_BYTES_MAX + 1).fill(1);
 const EMPTY = new Uint8Array(0);
 
-/** Turns an honest transaction of one operation into a lie. */
+/** Corrupts a valid transaction of one operation. */
 type Lie = (honest: Uint8Array, stream: Stream) => Uint8Array;
 
 const LIES: readonly Lie[] = [
   (honest, stream) => flipped(honest, SIGNATURE_AT + stream.below(64)),
-  // Anything else that is signed: chain, sender, nonce, expiry height, fee, operations.
+  // Changes another signed field: chain, sender, nonce, expiry height, fee or operations.
   (honest, stream) => flipped(honest, 69 + stream.below(88)),
   (honest, stream) => flipped(honest, OPERATIONS_AT + stream.below(honest.length - OPERATIONS_AT)),
   (honest) => {
@@ -45,7 +45,7 @@ export function sendLie(traffic: Traffic, client: Client, atUs: number): void {
   const { stream } = traffic;
   const operations = [transferTo(traffic, payeeOf(traffic, client))];
   if (stream.chance(0.1)) {
-    // Signed with the wrong key: in the client's name by somebody else.
+    // Signs in the client's name with another account's key.
     const forger = { account: client.main.account, sign: client.wild.sign, nonce: client.main.nonce };
     return copy(traffic, client, compose(traffic, forger, operations).bytes, { atUs });
   }
@@ -53,7 +53,7 @@ export function sendLie(traffic: Traffic, client: Client, atUs: number): void {
   copy(traffic, client, stream.pick(LIES)(honest.bytes, stream), { atUs });
 }
 
-/** The two lies that opaque bytes allow. */
+/** Sends one of the two invalid inputs that the null application has. */
 export function sendOpaqueLie(traffic: Pick<Traffic, "simulatedClient" | "stream">, client: number, atUs: number): void {
   traffic.simulatedClient.sendOnce({ client, bytes: traffic.stream.pick([EMPTY, OVERSIZE]) }, atUs);
 }

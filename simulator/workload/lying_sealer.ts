@@ -1,13 +1,13 @@
-/** Seals wrongly on purpose, with a proof that is right: what only the opening shows. Written over the arithmetic of the group, from the
- *  formulas of the suite. Nobody's secret is used. */
+/** Produces bad ciphertexts with valid proofs, which only opening exposes. Written directly from the suite's formulas. Uses no secret
+ *  key. */
 
 import type { Group } from "../../crypto/sealing/group.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "../../crypto/sealing/transcript.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 
-/** hidden: U is that of the seed, c hides another one. exponent: c hides the seed, U is not that of the seed. Nobody finds a seed for
- *  either. body: the seed fits, the body is rubbish. */
+/** hidden: U matches the seed, but c hides another seed. exponent: c hides the seed, but U does not match it. Neither yields a seed.
+ *  body: the seed is right, but the body is garbage. */
 export type SealingLie = "hidden" | "exponent" | "body";
 export const SEALING_LIES: readonly SealingLie[] = ["hidden", "exponent", "body"];
 
@@ -20,7 +20,7 @@ export interface LieRequest {
   readonly lie: SealingLie;
 }
 
-/** The sealed part, as long as an honest one. */
+/** Returns the sealed part, which has the length of an honest one. */
 export type LyingSealer = (request: LieRequest) => Uint8Array;
 
 export function createLyingSealer<Point, Scalar>(group: Group<Point, Scalar>): LyingSealer {

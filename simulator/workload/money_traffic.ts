@@ -1,17 +1,17 @@
-/** Traffic about who pays for a place: money that is promised many times, and offers far above the fee. Predicts nothing. */
+/** Traffic that tests fee handling in the pool: one balance that backs many transactions, and offers far above the required fee. */
 
 import { type Client, FEE_ASSET, feeOf } from "./genesis.ts";
 import { type SealedTraffic, sealOperations } from "./sealed_traffic.ts";
 import { compose, operation, send, type Traffic, transferTo } from "./traffic.ts";
 import { freshAccount } from "./valid_traffic.ts";
 
-/** Transactions that one sum of money is promised to. */
+/** The number of transactions that one balance backs. */
 const PROMISES = 12;
-/** What a dear transaction offers, in fees. */
+/** A high-fee transaction offers this multiple of the fee. */
 const OFFER = 1_000;
 
-/** A poor account gets the fees of many transactions, sends that many, and in front of them one that pays the money away again: sealed half of the
- *  time where that is possible, so that nobody can read it while the others are ordered. */
+/** Funds a poor account for many transactions and sends them, preceded by one that spends the money. That one is sealed half of the
+ *  time, where possible, so that nobody can read it while the others are ordered. */
 export function sendPromised(
   traffic: Traffic,
   client: Client,

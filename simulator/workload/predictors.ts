@@ -1,5 +1,5 @@
-/** What a final block must do, predicted without the applications that validators run: the ledger's model, and the null application
- *  from its rules NA1 and NA2. */
+/** Predicts the results of final blocks without the validators' applications: by the ledger model, or by rules NA1 and NA2 for the null
+ *  application. */
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
@@ -19,12 +19,12 @@ export interface AuditedTransaction {
   readonly hash: TransactionHash;
   readonly bytes: Uint8Array;
   readonly payload: TransactionPayload | undefined;
-  /** Of a sealed transaction. */
+  /** Set for a sealed transaction. */
   readonly sealed?: ModelSealed | undefined;
   readonly isKeygen?: boolean;
 }
 
-/** What the model says of a key generation message on a chain without members: its code is none of the ledger's. */
+/** The model's code for a DKG message on a chain with a fixed validator set. It is not a ledger code. */
 export const KEYGEN_CODE = -1;
 const KEYGEN_RECEIPT: ModelReceipt = { code: KEYGEN_CODE, operationCodes: [] };
 
@@ -32,37 +32,37 @@ export interface AuditedBlock {
   readonly header: BlockHeader;
   readonly blockHash: string;
   readonly transactions: readonly AuditedTransaction[];
-  /** Undefined: its proposer built the block. */
+  /** Undefined if the proposer built the block. */
   readonly built?: BuiltBlock | undefined;
   /** The groups of its bundle. */
   readonly bundle?: readonly AuditedGroup[] | undefined;
 }
 
-/** A group of a bundle. `payloads` undefined: one of them is no well-signed open transaction in time, so that none can run. */
+/** A group of a bundle. `payloads` is undefined if one transaction is not a valid, unexpired open one, so that the group cannot run. */
 export interface AuditedGroup {
   readonly hashes: readonly TransactionHash[];
   readonly payloads: readonly TransactionPayload[] | undefined;
 }
 
-/** What a block must do: receipts of its transactions in order, and of its bundle's groups; undefined: the group leaves no trace. */
+/** The predicted receipts of a block's transactions and of its bundle's groups. A group that is rolled back is undefined. */
 export interface Prediction {
   readonly receipts: readonly ModelReceipt[];
   readonly groups: readonly (readonly ModelReceipt[] | undefined)[];
-  /** What a built block pays its proposer; 0 of another. */
+  /** What a built block pays its proposer, or 0. */
   readonly paid: bigint;
-  /** What must hold after every block, and does not. */
-  readonly flaw: string | undefined;
+  /** Describes a module's invariant that is violated after this block. */
+  readonly error: string | undefined;
 }
 
 export interface Predictor {
   readonly height: number;
-  /** What the next block does. `turns`: ids of its sealed lane in the order in which it runs; undefined: as it stands. */
+  /** Executes the next block. `turns` gives the execution order of its sealed lane, if that differs from block order. */
   execute(block: AuditedBlock, turns: readonly string[] | undefined): Prediction;
-  /** Root after the last block. Costs the more the longer it was not asked. */
+  /** The root after the last block. Its cost grows with the changes since the last call. */
   root(): string;
-  /** Code with which the next block would refuse the transaction as a whole; 0: none. */
+  /** The code with which the next block would refuse the whole transaction, or 0. */
   validate(given: TransactionPayload | Pick<ModelSealed, "envelope"> | undefined): number;
-  /** The model behind it, where there is one. */
+  /** Undefined for the null application. */
   readonly model: LedgerModel | undefined;
 }
 
@@ -102,12 +102,12 @@ function ledgerPredictor(model: LedgerModel): Predictor {
       const hashes = { lane: hashesOf(inLane), groups: bundle.map((group) => group.hashes), open: hashesOf(inLedger) };
       const ran = model.execute({ ...header, payloads, sealed, built, bundle: groups, hashes, complete });
       for (const [at, { hash }] of inLane.entries()) receipts.set(hash, ran[at] as ModelReceipt);
-      const flaw = firstDefined(model.modules, (each) => each.findError?.());
+      const error = firstDefined(model.modules, (each) => each.findError?.());
       return {
         receipts: receiptsOf(inBlock),
         groups: model.groups,
         paid: model.paid,
-        flaw: flaw && `At height ${header.height}, ${flaw}.`,
+        error: error && `At height ${header.height}, ${error}.`,
       };
     },
     root: () => model.root(),
@@ -133,7 +133,7 @@ function nullPredictor(chainId: ChainId): Predictor {
       const bodyRoot = fromHex(bodyRootOf(transactions.map(({ hash }) => hash)));
       root = sha256(concatBytes([NULL_TAG, root, new Uint8Array(numbers.buffer), bodyRoot]));
       height = header.height;
-      return { receipts: transactions.map(() => NULL_RECEIPT), groups: [], paid: 0n, flaw: undefined };
+      return { receipts: transactions.map(() => NULL_RECEIPT), groups: [], paid: 0n, error: undefined };
     },
     root: () => toHex(root),
     validate: () => 0,

@@ -1,30 +1,30 @@
-/** What a validator's word binds it to, within one of its lives and by its own facts alone: what it reported as final it never proposes
- *  again (M2) and never refuses as if it were not, and what it accepted it reports as final or drops with a reason once its own chain has passed the expiry height (M3).
- *  A crash ends the life and with it what was promised: clients ask again. */
+/** Checks each validator against its own earlier reports, between one start and the next. It never proposes (M2) or refuses a
+ *  transaction that it reported as final. A transaction that it accepted becomes final, or is dropped with a reason once the validator's
+ *  chain passes the expiry height (M3). A crash cancels these obligations, since clients retry. */
 
 import type { TransactionHash } from "../../types/ids.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { HELD_CODES } from "./answers.ts";
 
 export interface Promises {
-  /** `expiryHeight` is undefined where the transaction names none. What must not be is returned. */
+  /** `expiryHeight` is undefined if the transaction has none. Returns a message if a rule is violated. */
   noteAnswered(fact: FactOf<"answered">, expiryHeight: number | undefined): string | undefined;
   noteProposal(fact: FactOf<"signedProposal">): string | undefined;
   noteDropped(fact: FactOf<"dropped">): void;
   noteFinalized(fact: FactOf<"finalized">): string | undefined;
-  /** A life begins or ends. */
-  noteLife(validator: number): void;
+  /** Forgets a validator's obligations, because it has restarted. */
+  noteRestart(validator: number): void;
 }
 
 interface Word {
   readonly final: Set<TransactionHash>;
-  /** Expiry height of what was accepted and is neither final nor dropped. */
+  /** The expiry heights of accepted transactions that are neither final nor dropped. */
   readonly accepted: Map<TransactionHash, number>;
   finalHeight: number;
 }
 
-/** `isFinal`: is it in the final chain, as far as anybody's disk tells? A validator that has it there from an earlier life, whether it came to
- *  report it or not, says that it has it, which promises nothing more. */
+/** `isFinal` says whether any validator has saved the transaction as final. A validator that finalized it before a restart answers that
+ *  it has it, which creates no obligation. */
 export function createPromises(isFinal: (hash: TransactionHash) => boolean): Promises {
   const words = new Map<number, Word>();
 
@@ -59,7 +59,7 @@ export function createPromises(isFinal: (hash: TransactionHash) => boolean): Pro
     },
     noteFinalized({ validator, blocks }) {
       const word = wordOf(validator);
-      // Drops follow the finality that causes them, so they are all here when finality moves on once more.
+      // Drops follow the finality that causes them, so all have arrived by the next finality.
       const broken = brokenPromise(validator, word, isFinal);
       for (const { header, receipts } of blocks) {
         word.finalHeight = header.height;
@@ -70,7 +70,7 @@ export function createPromises(isFinal: (hash: TransactionHash) => boolean): Pro
       }
       return broken;
     },
-    noteLife(validator) {
+    noteRestart(validator) {
       words.delete(validator);
     },
   };

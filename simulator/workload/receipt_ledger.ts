@@ -1,6 +1,5 @@
-/** Balances computed a second time, from what validators reported alone: each receipt that claims success moves its money here.
- *  If receipts are true, nobody but an issuer is ever overdrawn, nothing is posted that is not pending, and the supply of an asset
- *  changes by its issuer alone. Knows nothing of result codes but success, and nothing of the model. */
+/** Recomputes balances from reported receipts alone: each successful operation moves its money here. If the receipts are true, only
+ *  issuers are overdrawn, only pending transfers are posted, and only an issuer changes its asset's supply. Independent of the model. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -27,7 +26,7 @@ const CODES_WITHOUT_NONCE: readonly number[] = [101, 102, 103, 104, 105, 106, 10
 
 interface Balance {
   posted: bigint;
-  /** Promised to others. */
+  /** The amount in pending transfers to others. */
   reserved: bigint;
 }
 
@@ -41,7 +40,7 @@ interface Open {
 
 export interface ReceiptLedger {
   readonly height: number;
-  /** Takes the next block with the receipts that a validator reported for it. What it says that cannot be is returned. */
+  /** Takes the next block with its reported receipts. Returns a message if they cannot be true. */
   take(block: AuditedBlock, receipts: readonly TransactionReceipt[], bundleReceipts?: readonly TransactionReceipt[]): string | undefined;
   balance(account: string, asset: number): Readonly<Balance>;
   /** What an issuer has issued and not taken back. */
@@ -52,7 +51,7 @@ export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHoo
   return new Receipts(genesis, modules);
 }
 
-/** Where the model is out of balance, in itself or against the balances that receipts lead to. Both stand at the same height. */
+/** Describes an imbalance within the model, or between it and the receipt ledger. Both must be at the same height. */
 export function imbalance(model: LedgerModel, receipts: ReceiptLedger): string | undefined {
   const at = `At height ${model.height}`;
   if (model.imbalances().some((difference) => difference !== 0n)) return `${at} debits and credits differ.`;
@@ -79,12 +78,12 @@ class Receipts implements ReceiptLedger {
   readonly #issuers = new Map<number, string>();
   readonly #supplies = new Map<number, bigint>();
   readonly #open = new Map<string, Open>();
-  /** Who laid down the deposit of an account, by asset and account; and who has used a nonce, open or not. */
+  /** The depositor of each account, by asset and account. `#senders` has every id that has used a nonce. */
   readonly #depositors = new Map<string, string>();
   readonly #senders = new Set<string>();
-  /** All that each account in the fee asset was ever credited, since it was opened. */
+  /** Each account's total credits in the fee asset since it was opened. */
   readonly #credits = new Map<string, bigint>();
-  /** Who has an account in the fee asset, as far as that decides who takes a fee. */
+  /** Ids with an account in the fee asset, which decides who can receive a fee or a deposit. */
   readonly #holders = new Set<string>([FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT]);
   readonly #rules: readonly ReceiptRules[];
   /** Takes the fees of the current block's open lane. */
@@ -159,7 +158,7 @@ class Receipts implements ReceiptLedger {
     return firstDefined(this.#rules, (rules) => rules.endBlock?.(block.built));
   }
 
-  /** Receipts of bundles claim success of what stands in a group; that a group is there as a whole is outcomes' business. */
+  /** Applies a bundle's receipts. The invariant outcomes checks that groups are included whole. */
   #bundle({ header, bundle = [] }: AuditedBlock, receipts: readonly TransactionReceipt[]): string | undefined {
     const named = new Map(
       bundle.flatMap(({ hashes, payloads = [] }) => payloads.map((payload, index) => [hashes[index], payload] as const)),
@@ -179,7 +178,7 @@ class Receipts implements ReceiptLedger {
     if (asset === this.#parameters.feeAsset) this.#holders.add(account);
   }
 
-  /** All fees of a sealed lane come before anything of it runs. */
+  /** Charges the fee of a sealed transaction. All of a lane's fees are charged before any of it runs. */
   #charge({ envelope }: ModelSealed, receipt: TransactionReceipt | undefined): string | undefined {
     if (receipt === undefined || !(CODES_WITH_FEE.includes(receipt.code) || FAILED_CODES.includes(receipt.code))) return undefined;
     const { feeAsset } = this.#parameters;
@@ -219,12 +218,12 @@ class Receipts implements ReceiptLedger {
       case OPERATION_KINDS.openAccount: {
         this.#hold(account, asset);
         const isNewSender = asset === this.#parameters.feeAsset && !this.#senders.has(account);
-        return this.#layDown({ by: sender, account, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) });
+        return this.#chargeDeposit({ by: sender, account, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) });
       }
       case OPERATION_KINDS.registerAsset:
         if (this.#issuers.has(asset)) return `asset ${asset} was issued by somebody else before`;
         this.#issuers.set(asset, sender);
-        return this.#layDown({ by: sender, account: sender, asset, amount: this.#assetDeposit });
+        return this.#chargeDeposit({ by: sender, account: sender, asset, amount: this.#assetDeposit });
       case OPERATION_KINDS.transfer:
         return this.#move({ payer: sender, payee: account, asset, amount });
       case OPERATION_KINDS.pend: {
@@ -245,12 +244,12 @@ class Receipts implements ReceiptLedger {
         if (reserved !== 0n || sender === this.#issuers.get(asset)) return `the account of ${sender} in asset ${asset} cannot be closed`;
         const isNewSender = asset === this.#parameters.feeAsset && !this.#senders.has(sender);
         const unmoved = this.#move({ payer: sender, payee: account, asset, amount: posted });
-        return unmoved ?? this.#giveBack({ account: sender, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) });
+        return unmoved ?? this.#refundDeposit({ account: sender, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) });
       }
       case OPERATION_KINDS.closeAsset:
         if (this.#issuers.get(asset) !== sender || this.supply(asset) !== 0n) return `asset ${asset} cannot be closed by ${sender}`;
         this.#issuers.delete(asset);
-        return this.#giveBack({ account: sender, asset, amount: this.#assetDeposit });
+        return this.#refundDeposit({ account: sender, asset, amount: this.#assetDeposit });
       default: {
         const rules = this.#rules.find((each) => each.owns(operation));
         return rules === undefined ? `kind ${kind} has no meaning` : rules.apply(operation, sender);
@@ -262,12 +261,12 @@ class Receipts implements ReceiptLedger {
     return this.#parameters.assetDeposit + this.#parameters.accountDeposit;
   }
 
-  /** Whoever was not refused before has used a nonce, which the chain remembers for ever. */
+  /** A transaction that passed the envelope checks has used a nonce, which the chain remembers for ever. */
   #noteSender(sender: string, receipt: TransactionReceipt | undefined): void {
     if (receipt !== undefined && !CODES_WITHOUT_NONCE.includes(receipt.code)) this.#senders.add(sender);
   }
 
-  #layDown(deposit: {
+  #chargeDeposit(deposit: {
     readonly by: string;
     readonly account: string;
     readonly asset: number;
@@ -279,8 +278,8 @@ class Receipts implements ReceiptLedger {
     return this.#move({ payer: by, payee: STORAGE_DEPOSIT_ACCOUNT, asset: this.#parameters.feeAsset, amount });
   }
 
-  /** An account is gone. */
-  #giveBack({ account, asset, amount }: { readonly account: string; readonly asset: number; readonly amount: bigint }): string | undefined {
+  /** Refunds the deposit of a closed account. */
+  #refundDeposit({ account, asset, amount }: { readonly account: string; readonly asset: number; readonly amount: bigint }): string | undefined {
     const { feeAsset } = this.#parameters;
     if (asset === feeAsset) {
       this.#holders.delete(account);

@@ -1,5 +1,5 @@
-/** Sealed transactions as clients send them: bundles that run, bundles that fail in every way that a code names, envelopes that no validator may
- *  take, and copies. Begins when a validator without a strategy tells the key. What was sealed goes to the truths; nothing is predicted. */
+/** Sealed transactions of simulated clients: ones that succeed, ones that fail with each result code, envelopes that validators must
+ *  refuse, and copies. The traffic starts when an honest validator reports the sealing key. The plaintexts are recorded for the auditor. */
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
@@ -22,12 +22,12 @@ export interface SealingParts {
 }
 
 export interface SealedTraffic extends SealingParts {
-  /** Of the stream of sealed traffic; the courier is shared. */
+  /** Shares the simulated client with open traffic. */
   readonly traffic: Traffic;
   readonly stream: Stream;
-  /** The key that seals now. */
+  /** The live sealing key. */
   key: SealingKey | undefined;
-  /** Lately sent, newest last: to be copied. */
+  /** Recently sent envelopes, newest last, from which copies are drawn. */
   readonly recent: Uint8Array[];
 }
 
@@ -105,7 +105,7 @@ function make(sealed: SealedTraffic, key: SealingKey, draft: Draft): Made {
   return { bytes, hash: hashTransaction(bytes), expiryHeight, seed };
 }
 
-/** Sometimes a larger size class than needed. */
+/** Sometimes pads the message to a larger size class. */
 function enlarged(message: Uint8Array, stream: Stream): Uint8Array {
   if (!stream.chance(0.1)) return message;
   const larger = new Uint8Array(2 * message.length);
@@ -120,7 +120,7 @@ function deliver(
     readonly made: Made;
     readonly content: Extract<SealedTruth, { type: "content" }>["content"];
     readonly validator?: number;
-    /** Nothing that clients do makes it right: some refusals are enough. */
+    /** Retrying cannot help, so the client gives up after a few refusals. */
     readonly isHopeless?: true;
   },
 ): void {
@@ -144,7 +144,7 @@ function sendBundle(sealed: SealedTraffic, key: SealingKey, sender: Sender): voi
   deliver(sealed, sender, { made: make(sealed, key, { actor: sender.sealer.main, content }), content });
 }
 
-/** Seals just these operations of any account. */
+/** Seals and sends the given operations from any account. */
 export function sealOperations(
   sealed: SealedTraffic,
   content: readonly Operation[],
@@ -158,7 +158,7 @@ export function sealOperations(
   traffic.simulatedClient.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator }, atUs);
 }
 
-/** To the client's own other accounts or a partner. */
+/** A transfer to one of the client's other accounts or to a partner. */
 function action({ stream, traffic }: SealedTraffic, { client, sealer }: Sender): Operation {
   const { clients, sealers } = traffic.cast;
   const partner = sealers[(client + 1) % sealers.length] ?? sealer;
@@ -176,7 +176,7 @@ function action({ stream, traffic }: SealedTraffic, { client, sealer }: Sender):
 
 const pay = ({ sealer }: Sender): Operation => operation("transfer", { asset: FEE_ASSET, account: sealer.main.account, amount: 1n });
 
-/** A content of the wild account that comes to nothing for this reason. */
+/** A transaction of the wild account whose opening fails for this reason. */
 function spoilt(reason: "badSeed" | "badBody", lie: SealingLie): Recipe {
   return (sealed, key, sender) =>
     deliver(sealed, sender, { made: make(sealed, key, { actor: sender.sealer.wild, content: [pay(sender)], lie }), content: reason });
@@ -194,7 +194,7 @@ const FAILING: readonly Recipe[] = [
   spoilt("badSeed", "hidden"),
   spoilt("badSeed", "exponent"),
   spoilt("badBody", "body"),
-  // Its first byte, a count, asks for more than is there.
+  // The first byte, a count, claims more operations than there are.
   malformed((stream) => Uint8Array.from({ length: messageBytesOf(stream.below(3)) }, () => 0xff)),
   malformed((_stream, sender) => {
     const message = encodeContent({ operations: [pay(sender)] });
@@ -205,7 +205,7 @@ const FAILING: readonly Recipe[] = [
     const content = [pay(sender), pay(sender), pay(sender)];
     deliver(sealed, sender, { made: make(sealed, key, { actor: sender.sealer.wild, content, gasLimit: 2 }), content });
   },
-  /** Money for one of the two: at two validators both may be taken. */
+  /** The account can pay for one of two transactions. Two validators may accept one each. */
   function unpayable(sealed, key, sender) {
     const content = [operation("transfer", { asset: FEE_ASSET, account: sender.sealer.main.account, amount: 1n })];
     for (let count = 0; count < 2; count++) {
@@ -225,7 +225,7 @@ const FAILING: readonly Recipe[] = [
       });
     }
   },
-  /** One nonce for the sealed and for the open lane. */
+  /** Uses one nonce for a sealed and an open transaction. */
   function oneNonceInBothLanes(sealed, key, sender) {
     const { wild } = sender.sealer;
     const nonce = wild.nonce++;
@@ -271,7 +271,7 @@ const FAILING: readonly Recipe[] = [
 /** More than half of what a thin account may own at any time of a run. */
 export const THIN_FEE = 600;
 
-/** What one validator may see of an envelope that all must refuse. */
+/** Sends one validator an envelope that all must refuse. */
 function refuse(sealed: SealedTraffic, sender: Sender, given: { readonly bytes: Uint8Array; readonly codes: readonly string[] }): void {
   const { bytes, codes } = given;
   sealed.truths.tell(hashTransaction(bytes), { type: "refused", codes: [...codes, NO_KEY] });
@@ -286,7 +286,7 @@ function flawed(change: (sealed: SealedTraffic, sender: Sender) => Partial<Draft
   };
 }
 
-/** The same envelope with some bytes changed and signed anew over its own hash. */
+/** Changes some bytes of an envelope, then hashes and signs it again. */
 function resigned(bytes: Uint8Array, actor: Actor, change: (bytes: Uint8Array) => void): Uint8Array {
   const changed = bytes.slice();
   change(changed);
@@ -305,7 +305,7 @@ function tampered(change: (bytes: Uint8Array, stream: Stream) => void, codes: re
   };
 }
 
-/** Bytes that are no envelope; the auditor finds that out by itself. */
+/** Bytes that are not an envelope. The auditor detects that by itself. */
 function broken(change: (bytes: Uint8Array, stream: Stream) => Uint8Array): Recipe {
   return (sealed, key, sender) => {
     const { wild } = sender.sealer;
@@ -314,7 +314,7 @@ function broken(change: (bytes: Uint8Array, stream: Stream) => Uint8Array): Reci
   };
 }
 
-/** By one only: a real node checks the nonce window before the seal, and would rightly refuse a far nonce for that. */
+/** Adds only one: a real node checks the nonce window before the seal, and would refuse a distant nonce for that reason. */
 function raiseNonce(bytes: Uint8Array): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   view.setBigUint64(ENVELOPE_AT.nonce, view.getBigUint64(ENVELOPE_AT.nonce, true) + 1n, true);
@@ -330,11 +330,11 @@ const REFUSED: readonly Recipe[] = [
   flawed(() => ({ suite: 2 }), ["unknownSuite"]),
   flawed(({ traffic }) => ({ chainId: traffic.chainId.replace(/./g, (digit) => (digit === "f" ? "0" : "f")) as ChainId }), ["wrongChain"]),
   flawed(({ traffic }) => ({ expiryHeight: traffic.simulatedClient.finalHeight + 100_000 }), ["expiryTooFar"]),
-  // Mislabelled: a clear field is another one than under the seal.
+  // An unencrypted field differs from the label under the seal.
   tampered((bytes) => withFlip(bytes, ENVELOPE_AT.fee + 1), ["badSeal"]),
   tampered(raiseNonce, ["badSeal"]),
   tampered((bytes, stream) => withFlip(bytes, ENVELOPE_AT.sealed + stream.below(bytes.length - ENVELOPE_AT.sealed)), ["badSeal"]),
-  // The identity for U.
+  // U is the identity element.
   tampered((bytes) => bytes.fill(0, ENVELOPE_AT.sealed, ENVELOPE_AT.sealed + 32), ["badSeal"]),
   broken((bytes, stream) => withFlip(bytes, ENVELOPE_AT.signature + stream.below(64))),
   broken((bytes) => withFlip(bytes, ENVELOPE_AT.fee)),
@@ -348,11 +348,11 @@ const REFUSED: readonly Recipe[] = [
 ];
 
 const COPIED: readonly Recipe[] = [
-  /** The same bytes, anywhere. */
+  /** Resubmits the same bytes to any validator. */
   function again({ recent, stream, traffic }, _key, { client, atUs }) {
     if (recent.length > 0) traffic.simulatedClient.sendOnce({ client, bytes: stream.pick(recent) }, atUs);
   },
-  /** Another's ciphertext under an envelope of one's own. */
+  /** Wraps another client's ciphertext in the sender's own envelope. */
   function stolen(sealed, key, sender) {
     const { recent, stream } = sealed;
     const { wild } = sender.sealer;

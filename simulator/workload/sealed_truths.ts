@@ -1,5 +1,5 @@
-/** What clients know of the sealed transactions that they made and nobody else can: what is inside, or what is wrong with them. The auditor
- *  holds what validators say against it; it is the only thing that it takes from the workload. */
+/** Records what only the clients know about their sealed transactions: the content, or the defect. The auditor compares the validators'
+ *  reports with it, and takes nothing else from the workload. */
 
 import type { TransactionHash } from "../../types/ids.ts";
 import type { ModelSealed } from "./ledger_model_records.ts";
@@ -8,10 +8,10 @@ export type SealedTruth =
   | {
       readonly type: "content";
       readonly content: ModelSealed["content"];
-      /** What it opens with; undefined: nothing does. */
+      /** The seed that opens it, or undefined if none does. */
       readonly seed: Uint8Array | undefined;
     }
-  /** No validator may take it; each says one of these codes. */
+  /** Every validator must refuse it with one of these codes. */
   | { readonly type: "refused"; readonly codes: readonly string[] };
 
 export interface SealedTruths {
@@ -22,7 +22,7 @@ export interface SealedTruths {
 export function createSealedTruths(): SealedTruths {
   const truths = new Map<TransactionHash, SealedTruth>();
   return {
-    // What is told first stays: a copy of the same bytes is the same transaction.
+    // The first record stays, because a copy of the same bytes is the same transaction.
     tell: (hash, truth) => void (truths.has(hash) || truths.set(hash, truth)),
     of: (hash) => truths.get(hash),
   };

@@ -1,6 +1,6 @@
-/** Searchers: whoever has builders order groups of transactions that nobody else sees before they run. Groups that should run, with a tip, and groups
- *  that must fail as a whole. Where the chain knows that from its beginning, most are signed for their group alone. From a stream of its own; nobody
- *  follows them, since no builder owes anybody a place. */
+/** Searchers send private groups of transactions to builders: groups with a tip that should succeed, and groups that must fail as a
+ *  whole. If the chain supports it from genesis, most transactions are signed for their group alone. They draw from a stream of their
+ *  own. No client tracks them, because a builder need not include anything. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -20,9 +20,9 @@ export interface Search {
   readonly searcher: number;
   readonly transactions: readonly Uint8Array[];
   readonly heights: readonly [number, number];
-  /** What the searcher says that the group brings the builder, fees and transfers together; not always true. */
+  /** The builder's gain from fees and transfers, as the searcher claims it. The claim may be false. */
   readonly tip: bigint;
-  /** One of the transactions, which the searcher sends openly as well. */
+  /** A transaction of the group that the searcher also sends openly. */
   readonly open: Order | undefined;
 }
 
@@ -68,7 +68,7 @@ export function createSearchers(options: {
     const tip = stream.chance(TIP_CHANCE) ? BigInt(stream.between(1, 100)) : 0n;
     if (tip > 0n) transactions.push(sign(actor, [transferOf(accounts[at] as Actor, tip)]));
     if (isFailing) transactions.splice(stream.below(transactions.length + 1), 0, sign(actor, [transferOf(payee, FUNDS * 2n)]));
-    // One actor signs all of a group.
+    // One account signs all transactions of a group.
     if (isLatest && stream.chance(TOGETHER_CHANCE)) signTogether(transactions, actor);
     const isToAll = stream.chance(TO_ALL_CHANCE);
     const lie = stream.chance(LYING_CHANCE) ? 1_000n : 0n;
@@ -117,7 +117,7 @@ function signerOf({ chainId, expiryHeight }: { readonly chainId: ChainId; readon
   };
 }
 
-/** Each signature is replaced by one that fits in this group alone. */
+/** Replaces each signature with one that is valid only in this group. */
 function signTogether(transactions: readonly Uint8Array[], { sign }: Actor): void {
   const signatures = transactions.map((bytes) => sign(messageInGroup(bytes, transactions)));
   for (const [index, bytes] of transactions.entries()) bytes.set(signatures[index] as Uint8Array, SIGNATURE_AT);

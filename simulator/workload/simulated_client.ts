@@ -1,7 +1,6 @@
-/** CW1, CW2 Brings transactions to validators as clients do: one validator at a time, another one after silence, a refusal that allows it or
- *  too long a wait, until the transaction is final, refused for good or past its expiry height. What is sent "once" (copies, lies)
- *  is not followed. Clients believe what validators without a strategy say: that a block is final (a real client believes its proof), or
- *  that a transaction is refused for good (a real client asks several). */
+/** CW1, CW2 The simulated client submits a transaction to one validator at a time. It tries another after silence, a temporary refusal
+ *  or a long wait, until the transaction is final, refused for good or expired. Copies and invalid bytes are sent once and not tracked.
+ *  The client trusts honest validators about finality and refusals, where a real client would check a proof or ask several. */
 
 import type { Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -26,24 +25,24 @@ export interface Order {
   readonly bytes: Uint8Array;
   readonly hash: TransactionHash;
   readonly expiryHeight: Height;
-  /** Where it goes first; anywhere when left out. */
+  /** The first validator to ask. Defaults to a random one. */
   readonly validator?: number | undefined;
-  /** Refusals that allow a retry after which the client gives up; left out: never. That a pool has no room does not count: it passes, whatever
-   *  is wrong with the transaction. */
+  /** The client gives up after this many temporary refusals; by default it never does. A full pool does not count, because it says
+   *  nothing about the transaction. */
   readonly refusalsMax?: number;
   readonly onDone?: ((outcome: Outcome) => void) | undefined;
 }
 
 export interface SimulatedClient {
   readonly nextDueUs: number | undefined;
-  /** Transactions that nobody has settled yet. */
+  /** The number of transactions without an outcome. */
   readonly openCount: number;
-  /** Neither is anything open nor is anything planned. */
+  /** True if no transaction is open and none is planned. */
   readonly isIdle: boolean;
   readonly finalHeight: number;
   due(nowUs: number): readonly Submission[];
   observe(fact: Fact): void;
-  /** Follows this transaction until it is settled. */
+  /** Submits a transaction and tracks it until it has an outcome. */
   send(order: Order, atUs: number): void;
   /** Hands bytes to one validator and forgets them. */
   sendOnce(copy: { readonly client: number; readonly bytes: Uint8Array; readonly validator?: number }, atUs: number): void;
@@ -55,18 +54,18 @@ export const ANSWER_WITHIN_US = 2_000_000;
 const FINAL_WITHIN_US = 4_000_000;
 const FINAL_WITHIN_US_MAX = 15_000_000;
 const RETRY_US: readonly [number, number] = [200_000, 1_200_000];
-/** Clients do not ask a validator again that did not answer, for so long. */
+/** Clients avoid a validator that did not answer for this long. */
 const AVOIDED_US = 5_000_000;
-/** Codes that say that the validator has the transaction. */
+/** These codes mean that the validator already has the transaction. */
 const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
-/** Codes that speak of the pool and not of the transaction. */
+/** These codes are about the pool, not about the transaction. */
 const OUT_OF_SPACE_CODES: ReadonlySet<string> = new Set(["poolFull", "evicted", "senderLimit"]);
 
 interface Ticket {
   readonly order: Order;
   validator: number;
   state: "new" | "asked" | "accepted" | "waiting" | "done";
-  /** Number of its entry in the agenda that counts; others are stale. */
+  /** Identifies its current entry in the agenda. Other entries are stale. */
   wake: number;
   refusals: number;
   patienceUs: number;
@@ -206,8 +205,7 @@ class TrafficClient implements SimulatedClient {
     this.#wakeAt(ticket, atUs + this.#stream.between(...RETRY_US));
   }
 
-  /** Final is what a validator's store says, which answers when a client asks for a hash: a crash between the write and its report
-   *  hides nothing. */
+  /** Finality comes from the validator's store, which serves lookups by hash. A crash between the write and its report hides nothing. */
   #onSaved({ atUs, durable }: FactOf<"saved">): void {
     for (const { height, receipts, bundleReceipts } of durable.operations) {
       if (height <= this.#finalHeight) continue;
@@ -219,7 +217,7 @@ class TrafficClient implements SimulatedClient {
     }
   }
 
-  /** The connection broke: whoever waits there for an answer asks elsewhere. */
+  /** The connection broke, so clients that wait for this validator ask another. */
   #onSilence(validator: number, atUs: number): void {
     this.#avoidedUntilUs[validator] = atUs + AVOIDED_US;
     for (const ticket of this.#open.values()) {

@@ -1,4 +1,4 @@
-/** What all kinds of traffic share: composing and signing a transaction, sending it, and the ring of recent ones to copy. */
+/** Helpers that all kinds of traffic share: composing, signing and sending a transaction, and remembering recent ones to copy. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { type AccountId, type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
@@ -13,9 +13,9 @@ export interface Traffic {
   readonly chainId: ChainId;
   readonly stream: Stream;
   readonly simulatedClient: SimulatedClient;
-  /** Nothing new is begun from then on. */
+  /** No new transaction starts from this time on. */
   readonly stopsAtUs: number;
-  /** Lately sent, newest last. */
+  /** Recently sent transactions, newest last. */
   readonly recent: Composed[];
 }
 
@@ -26,7 +26,7 @@ export interface Composed {
   readonly nonce: number;
 }
 
-/** What may differ from an ordinary transaction. A nonce that is given is not counted as used. */
+/** Overrides for an ordinary transaction. A nonce given here does not advance the account's counter. */
 export interface Changes {
   readonly nonce?: number;
   readonly expiryHeight?: Height;
@@ -44,7 +44,7 @@ export interface SendOptions {
 export const ZERO_ACCOUNT = "0".repeat(64) as AccountId;
 /** Transactions that may be copied later. */
 const RECENT_MAX = 128;
-/** Heights that an ordinary transaction may wait: more than any run has. */
+/** The lifetime of an ordinary transaction in heights, longer than any run. */
 const EXPIRES_IN = 10_000_000;
 const EXPIRES_SOON: readonly [number, number] = [3, 40];
 const SOON_CHANCE = 0.05;
@@ -54,7 +54,7 @@ export function operation(kind: OperationKind, fields: Partial<Operation> = {}):
   return { kind: OPERATION_KINDS[kind], flags: 0, index: 0, asset: 0, account: ZERO_ACCOUNT, amount: 0n, reference: 0, ...fields };
 }
 
-/** All but the last linked to the next: they succeed or fail together. */
+/** Links each operation to the next, so that they succeed or fail together. */
 export function linked(operations: readonly Operation[]): Operation[] {
   return operations.map((each, index) => (index === operations.length - 1 ? each : { ...each, flags: OPERATION_FLAG_LINKED }));
 }
@@ -69,7 +69,7 @@ export function compose(traffic: Traffic, actor: Actor, operations: readonly Ope
   return { bytes, hash: hashTransaction(bytes), expiryHeight, nonce };
 }
 
-/** Sends a composed transaction and follows it. */
+/** Sends a composed transaction and tracks it. */
 export function send(traffic: Traffic, client: Client, composed: Composed, options: SendOptions): void {
   const { atUs, ...rest } = options;
   traffic.simulatedClient.send({ client: client.index, ...composed, ...rest }, atUs);
@@ -77,7 +77,7 @@ export function send(traffic: Traffic, client: Client, composed: Composed, optio
   if (traffic.recent.length > RECENT_MAX) traffic.recent.shift();
 }
 
-/** Sends copies that nobody follows. */
+/** Sends a copy without tracking it. */
 export function copy(
   traffic: Traffic,
   client: Client,
@@ -88,13 +88,13 @@ export function copy(
   traffic.simulatedClient.sendOnce({ client: client.index, bytes, ...rest }, atUs);
 }
 
-/** Somebody else who holds FEE_ASSET and SECOND_ASSET. */
+/** Picks another client, which holds FEE_ASSET and SECOND_ASSET. */
 export function partnerOf({ cast, stream }: Traffic, client: Client): Client {
   const { clients } = cast;
   return clients.length === 1 ? client : (clients[(client.index + stream.between(1, clients.length - 1)) % clients.length] as Client);
 }
 
-/** Whom the client pays: a partner, or its own other account when it is alone. */
+/** Picks the payee: a partner, or the client's own wild account if it is the only client. */
 export function payeeOf(traffic: Traffic, client: Client): Actor {
   const partner = partnerOf(traffic, client);
   return partner === client ? client.wild : partner.main;

@@ -1,6 +1,6 @@
-/** Ledger transactions to and from bytes, for clients and auditor: written from the documented layout (types/transactions/transaction.ts) with
- *  DataView, an order of magnitude faster than the general codec, and sharing no code with the parser that validators use. Tests
- *  hold both directions to the codec. Never judges what a transaction means. */
+/** Encodes and decodes ledger transactions for clients and the auditor, by the layout in types/transactions/transaction.ts. It is ten
+ *  times faster than the general codec, shares no code with the validators' parser, and validates no meaning. Tests compare it with the
+ *  codec. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
@@ -110,7 +110,7 @@ function writeInteger(view: DataView, at: number, value: number): void {
   view.setUint32(at + 4, Math.floor(value / 2 ** 32), true);
 }
 
-/** Rounded from 2^53 on, where it is no safe integer any more. */
+/** Values from 2^53 on are rounded, and so are not safe integers. */
 function readInteger(view: DataView, at: number): number {
   return view.getUint32(at + 4, true) * 2 ** 32 + view.getUint32(at, true);
 }

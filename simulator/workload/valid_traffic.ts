@@ -1,5 +1,4 @@
-/** Traffic that is meant to succeed, wholly or in part: transfers, linked chains, and pending transfers with what becomes of them.
- *  Predicts nothing: the auditor does. */
+/** Traffic that should succeed wholly or in part: transfers, linked chains, and pending transfers with their resolution. */
 
 import type { AccountId } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -16,7 +15,7 @@ export function sendTransfer(traffic: Traffic, client: Client, atUs: number): vo
   send(traffic, client, compose(traffic, client.main, operations), { atUs });
 }
 
-/** Chains that succeed, that fail at any place, and two chains in one transaction. */
+/** Sends chains that succeed, chains that fail at a random position, and two chains in one transaction. */
 export function sendLinked(traffic: Traffic, client: Client, atUs: number): void {
   const { stream } = traffic;
   const chains = Array.from({ length: stream.chance(0.3) ? 2 : 1 }, () => {
@@ -26,7 +25,7 @@ export function sendLinked(traffic: Traffic, client: Client, atUs: number): void
   });
   const operations = chains.flat();
   const { nonce } = client.main;
-  // Some chains resolve what they pended themselves, or pend what the failure takes back.
+  // Some chains resolve their own pending transfer, or create one that the chain's failure rolls back.
   const pendAt = operations.findIndex(({ kind, flags }) => kind === PEND && flags !== 0);
   const next = operations[pendAt + 1];
   if (pendAt >= 0 && next !== undefined && stream.chance(0.7)) {
@@ -126,7 +125,7 @@ export function sendPend(traffic: Traffic, client: Client, atUs: number): void {
   send(traffic, client, composed, { atUs, onDone: (outcome) => takeStep(traffic, pended, FATES[fate] ?? [], outcome) });
 }
 
-/** Most of what the client owns is promised for a while, and half of it is spent at once: what is left is not enough. */
+/** Reserves most of the client's balance in a pending transfer, then tries to spend half of the balance. */
 function sendOverspent(traffic: Traffic, client: Client, atUs: number): void {
   const { account } = payeeOf(traffic, client);
   const reference = traffic.stream.between(50, 2_000);
@@ -141,7 +140,7 @@ function actorOf(payer: Client, party: Client): Actor {
   return party === payer ? party.wild : party.main;
 }
 
-/** The next step begins when the one before has its outcome, whatever that is. */
+/** Each step starts when the previous one has any outcome. */
 function takeStep(traffic: Traffic, pended: Pended, steps: readonly Step[], before: Outcome): void {
   const [step, ...rest] = steps;
   if (step === undefined || before.type !== "final" || before.atUs >= traffic.stopsAtUs) return;
@@ -164,7 +163,7 @@ function resolution({ stream }: Traffic, { payer, nonce, amount }: Pended, { act
   return operation("post", { ...name, amount: BigInt(part) });
 }
 
-/** The same bytes again: elsewhere at once, here at once, later, when final, or of somebody else. */
+/** Resubmits a transaction: at once to the same or another validator, later, after finality, or from another client. */
 export function sendDuplicate(traffic: Traffic, client: Client, atUs: number): void {
   const { stream, simulatedClient, recent } = traffic;
   const old = recent.length > 0 && stream.chance(0.3) ? stream.pick(recent) : undefined;

@@ -1,6 +1,6 @@
-/** The clients of a simulated cluster: what they send, where and when, from one stream of randomness and the facts that they hear.
- *  The same stream and facts give the same submissions. New transactions stop a little after the fault phase (CW3); what is under way is
- *  followed until it is final, refused for good or expired. Never predicts an outcome and never reads a clock. */
+/** The clients of a simulated cluster decide what to send, where and when, from one random stream and the facts that they observe. The
+ *  same stream and facts give the same submissions. New transactions stop shortly after the fault phase (CW3), and open ones are tracked
+ *  until they are final, refused for good or expired. The workload predicts no outcome and reads no clock. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
@@ -22,7 +22,7 @@ export { type Ed25519Keys, WORKLOAD_FEES, workloadGenesis } from "./genesis.ts";
 export type { Submission } from "./simulated_client.ts";
 
 export interface Workload {
-  /** When `due` has something next; undefined: nothing until facts arrive. */
+  /** The time of the next planned action. Undefined if nothing is planned until more facts arrive. */
   readonly nextDueUs: number | undefined;
   /** Nothing new will come, and every transaction has its outcome. */
   readonly isSettled: boolean;
@@ -30,12 +30,12 @@ export interface Workload {
   readonly outstanding: readonly string[];
   /** Transactions without an outcome. */
   readonly openCount: number;
-  /** What clients hand to validators now, in order. */
+  /** Returns the submissions that are due, in order. */
   due(nowUs: number): readonly Submission[];
   observe(fact: Fact): void;
-  /** Follows a transaction that somebody else made. */
+  /** Submits and tracks a transaction that was made elsewhere. */
   follow(order: Order, atUs: number): void;
-  /** The fault phase is over, perhaps before its time: soon nothing new begins any more. */
+  /** Ends the fault phase, possibly early. New transactions stop soon afterwards. */
   noteHeal(atUs: number): void;
 }
 
@@ -53,12 +53,12 @@ export interface WorkloadOptions {
   readonly addressOf?: (node: number) => string;
 }
 
-/** Transactions still begin so long after the fault phase, for the core to have work. */
+/** New transactions continue this long after the fault phase, so that the healed core has work. */
 const NEW_AFTER_FAULTS_US = 1_000_000;
 const REGISTERS_AT_US = 1_000;
-/** No run gets there. */
+/** An expiry height that no run reaches. */
 const LATE = Height.of(10_000_000);
-/** Open transactions per client; beyond, it waits. A quarter of a nonce window. */
+/** A client waits while it has this many open transactions, a quarter of the nonce window. */
 const OPEN_MAX = 64;
 
 export function createWorkload(options: WorkloadOptions): Workload {
@@ -143,7 +143,7 @@ function registerBuilders({ scenario }: WorkloadOptions, traffic: Traffic): void
   }
 }
 
-/** Sealed transactions come from a stream of their own and at their own pace. */
+/** Sealed transactions have their own random stream and rate. */
 function startSealedTraffic({ scenario, sealing }: WorkloadOptions, traffic: Traffic, endsAtUs: () => number): SealedTraffic | undefined {
   const { sealing: plan, workload } = scenario;
   if (plan === undefined || plan.perSecond === 0 || workload.clients === 0) return undefined;
@@ -201,7 +201,7 @@ function begin(traffic: Traffic, { kind, client, atUs, sealed }: Beginning<Clien
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const RECENT_MAX = 64;
 
-/** For the null application: unique bytes, copies of them, and lies. */
+/** Traffic for the null application: unique bytes, copies of them, and invalid inputs. */
 function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginning: Beginning<number>): void } {
   const { stream, simulatedClient } = traffic;
   const recent: Uint8Array[] = [];
@@ -225,7 +225,7 @@ function createOpaqueTraffic(traffic: Traffic, clients: number): { begin(beginni
   };
 }
 
-/** Draws a kind by its share; undefined when no kind has any. */
+/** Returns a function that draws a kind by its share, or undefined if all shares are zero. */
 function sharePicker<Kind extends string>(
   kinds: readonly Kind[],
   mix: Readonly<Record<Kind, number>>,

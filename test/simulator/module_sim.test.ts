@@ -1,0 +1,74 @@
+/** A trial module gets into simulated runs, the scenario library and the mutation run by one entry in the list. */
+
+import { defineModule } from "../../types/modules/declaration.ts";
+import { implement } from "../../ledger/modules/interface.ts";
+import { join } from "node:path";
+import t from "tap";
+import { loadModules, type ModuleSim } from "../../simulator/module_sim.ts";
+import { caseAt, caseNamed } from "../../simulator/mutants/cases.ts";
+import { findMutant } from "../../simulator/mutants/table.ts";
+import { runScenario } from "../../simulator/run.ts";
+import { scenario } from "../../simulator/scenario/build.ts";
+import { findScenario } from "../../simulator/scenario/library.ts";
+import { writeScenario } from "../../simulator/scenario/write.ts";
+import { actorOf, FEE_ASSET } from "../../simulator/workload/genesis.ts";
+import { compose, operation } from "../../simulator/workload/traffic.ts";
+import { Height } from "../../types/ids.ts";
+import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { MODULES } from "../support/modules.ts";
+import { modules } from "../support/simulator.ts";
+
+const SHORT = scenario("trial_short", { validators: 4, phases: { faultsMs: 500, settleMsMax: 5_000 } }).build();
+const SECRET_KEY = new Uint8Array(32).fill(7);
+const AMOUNT = 123_456_789n;
+
+/** The release's list with one more entry, whose state adds nothing to the ledger. */
+function withTrial(sim: ModuleSim) {
+  const api = defineModule({ id: 200, name: "trial", version: 1 });
+  return loadModules([...MODULES, { api, state: async () => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }), sim: async () => ({ sim }) }]);
+}
+
+t.test("SIM8: a module whose hooks add nothing leaves the trace as it is", async (t) => {
+  const idle = await withTrial({ genesis: () => undefined, createModel: () => undefined, startTraffic: () => undefined });
+  t.equal(runScenario(SHORT, { modules: idle }).traceHash, runScenario(SHORT, { modules }).traceHash);
+});
+
+t.test("SIM8: a module's accounts are funded, its traffic is executed, and its model sees the operations", async (t) => {
+  const amounts: bigint[] = [];
+  const trial = await withTrial({
+    genesis: ({ ed25519 }) => ({ feePayers: [actorOf(ed25519, SECRET_KEY)] }),
+    createModel: () => ({ execute: ({ amount }) => void amounts.push(amount) }),
+    startTraffic({ traffic, ed25519 }) {
+      const transfer = operation("transfer", { asset: FEE_ASSET, account: FEE_ACCOUNT, amount: AMOUNT });
+      const composed = compose(traffic, actorOf(ed25519, SECRET_KEY), [transfer], { expiryHeight: Height.of(1_000) });
+      traffic.simulatedClient.send({ client: 99, ...composed }, 1_000);
+      return {};
+    },
+  });
+  t.equal(runScenario(SHORT, { modules: trial }).violation, undefined);
+  t.equal(amounts.filter((amount) => amount === AMOUNT).length, 1);
+});
+
+const FAILING: readonly (readonly [hook: string, sim: ModuleSim, invariant: string, detail: RegExp])[] = [
+  ["findError", { createModel: () => ({ findError: () => "the trial is broken" }) }, "conservation", /At height 1, the trial is broken/],
+  ["rootParts", { createModel: () => ({ rootParts: () => ({ meta: [[60, 4, 1]] }) }) }, "outcomes", /state root/],
+  ["outstanding", { startTraffic: () => ({ outstanding: () => ["a trial reply"] }) }, "progress", /Still due: a trial reply\./],
+];
+
+for (const [hook, sim, invariant, detail] of FAILING) {
+  t.test(`SIM8: a module's ${hook} disagrees with the run, ${invariant} is violated`, async (t) => {
+    t.match(runScenario(SHORT, { modules: await withTrial(sim) }).violation, { invariant, detail });
+  });
+}
+
+t.test("SIM8: a module's scenarios and planted bugs are found", async (t) => {
+  const directory = t.testdir({ corpus: { "trial_short.yaml": writeScenario(SHORT) } });
+  const mutant = { name: "trial-bug", rule: "L1", class: "trial", what: "A trial.", file: "a.ts", find: "a", replace: "b" };
+  const trial = await withTrial({ directory, mutants: [mutant] });
+  t.match(findScenario("trial_short", trial), { ok: true, scenario: { name: "trial_short" } });
+  t.match(findScenario("trial_short", modules), { ok: false });
+  t.equal(findMutant("trial-bug", trial), mutant);
+  const { name, run } = caseAt(caseNamed("trial_short", trial), undefined, trial);
+  t.match(name.replay.at(-1), join("corpus", "trial_short.yaml"));
+  t.equal(await run(), undefined);
+});
