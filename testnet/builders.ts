@@ -1,5 +1,5 @@
-/** The builders of a run: started after the first final block, registered by transactions of their own, and fed with private bundles as a searcher would
- *  feed them. Everything through the RPCs that users have. */
+/** Starts a run's builders after the first final block, registers them, and sends them private bundles as a searcher would. Uses only
+ *  the public RPC. */
 
 import type { Account } from "../client/keys.ts";
 import { signOpen } from "../client/open.ts";
@@ -28,9 +28,9 @@ export interface BuildersContext {
 
 export interface BundleCounters {
   readonly submitted: number;
-  /** Refused, or not answered. */
+  /** Bundles that were refused or not answered. */
   readonly refused: number;
-  /** Why, with how often. */
+  /** The number of refusals by code. */
   readonly refusals: ReadonlyMap<string, number>;
 }
 
@@ -45,14 +45,15 @@ const READY_INTERVAL_MS = 50;
 const REQUEST_DEADLINE_MS = 5_000;
 const REGISTRATION_FEE_MAX = 100n;
 const BUNDLE_FEE_MAX = 10n;
-/** What a searcher adds to the fees of its bundle, in a transfer to the builder. */
+/** The tip that a searcher transfers to the builder, on top of the bundle's fees. */
 const TIP = 20n;
-/** A bundle may wait this long for a place. */
+/** A bundle expires after this many heights. */
 const BUNDLE_HEIGHTS = 100;
 /** Bundles of one searcher follow each other within its nonce window, whatever became of those before. */
 const TICK_MS = 20;
 
-/** Starts the builders, registers those that are not yet, and waits until every one has links with all validators. Throws CommandFailure "liveness". */
+/** Starts the builders, registers those that are not registered, and waits until each is connected to all validators. Throws
+ *  CommandFailure "liveness". */
 export async function startBuilders(
   context: BuildersContext,
 ): Promise<{ readonly builders: readonly ServingBuilder[]; readonly registrations: number }> {
@@ -78,13 +79,13 @@ export async function startBuilders(
   }
 }
 
-/** Bids of all builders that answer. */
+/** Sums the bids of all builders that respond. */
 export async function countBids(context: Pick<BuildersContext, "cluster" | "client">): Promise<number> {
   const shapes = await Promise.all(context.cluster.builders().map(({ rpc }) => shapeOf(context, rpc)));
   return shapes.reduce((total, shape) => total + (shape?.bids ?? 0), 0);
 }
 
-/** In a kept network, some of the nodes may have left the validator set. */
+/** The size of the current validator set. In a resumed network, some nodes may have left it. */
 async function setSizeOf({ cluster, client }: BuildersContext): Promise<number> {
   const [first] = cluster.serving();
   return first === undefined ? cluster.size : fetchSetSize(client, first.rpc, REQUEST_DEADLINE_MS).catch(() => cluster.size);
@@ -94,12 +95,12 @@ async function shapeOf({ client }: Pick<BuildersContext, "client">, rpc: string)
   try {
     return await fetchBuilder(client, rpc, REQUEST_DEADLINE_MS);
   } catch {
-    // It is starting, or gone; whoever waits for it has a deadline.
+    // The node is starting or has exited. The caller has a deadline.
     return undefined;
   }
 }
 
-/** Signed natively: in the client's JavaScript a signature costs a multiple. */
+/** Signs natively, which is several times faster than the client's JavaScript. */
 const signerOf = ({ account: id, seed }: FundedAccount): Account => ({ id, sign: createEd25519Signer(seed) });
 
 function signed(
@@ -133,7 +134,7 @@ interface Searcher {
   nonce: number;
 }
 
-/** Bundles of two transfers: the first searcher pays the second, the second pays the builder its tip. Each goes to the builders in turn. */
+/** Sends bundles of two transfers to the builders in turn. The first searcher pays the second, and the second tips the builder. */
 export function createBundleTraffic(
   context: BuildersContext,
   given: { readonly perSecond: number; readonly accounts: readonly FundedAccount[] },
@@ -169,7 +170,7 @@ export function createBundleTraffic(
       ({ status, text }) => {
         if (status !== 202) noteRefusal(codeOf(text));
       },
-      // The builder was killed: what it had not taken is lost to its searcher, who sees that and asks another one.
+      // The builder was killed, so the bundle is lost. A searcher would notice that and ask another builder.
       () => noteRefusal("noAnswer"),
     );
   }
@@ -204,7 +205,7 @@ function pairsOf(accounts: readonly FundedAccount[]): readonly Searcher[] {
   return pairs;
 }
 
-/** The code of an error answer; what has none is quoted. */
+/** The code of an error response, or its quoted text if it has none. */
 function codeOf(text: string): string {
   return /"code":"([A-Za-z.]{1,40})"/.exec(text)?.[1] ?? text.slice(0, 80);
 }

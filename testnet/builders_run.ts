@@ -1,5 +1,5 @@
-/** What a run does with its builders: start them, feed them, count their bids, kill them half-way. The builders themselves are in `builders.ts`, which is
- *  loaded only for runs that have some. */
+/** The builders' part of a run: starts them, sends them bundles, counts their bids, and kills them half-way if asked. It loads
+ *  `builders.ts` only if the run has builders. */
 
 import type { Output } from "../node/command/output.ts";
 import type { BundleTraffic } from "./builders.ts";
@@ -12,7 +12,7 @@ import { accountRangesOf } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import type { BuildersResult } from "./summary.ts";
 
-/** What each half of the drill has to show, and how much longer it may take for that. */
+/** Each half of a `--kill-builders` run needs this many blocks, and may take a bounded time longer to get them. */
 const HALF_BLOCKS_MIN = 10;
 const PROLONGED_MS_MAX = 20_000;
 const LOOK_MS = 100;
@@ -46,14 +46,14 @@ export async function beginBuilders(context: BuildersContext, files: NetworkFile
   return { traffic, bids: 0, registrations, killedAt: undefined };
 }
 
-/** The run with the bids that its builders have made; as it was when none of them is up. */
+/** Adds the builders' bid count to the run. If no builder is up, the run is returned unchanged. */
 export async function withBids(context: Pick<BuildersContext, "cluster" | "client">, run: BuildersRun): Promise<BuildersRun> {
   if (context.cluster.builders().length === 0) return run;
   const { countBids } = await import("./builders.ts");
   return { ...run, bids: await countBids(context) };
 }
 
-/** Lets half of the time pass with builders and half without. Under load, a half that was too short to show anything is longer. */
+/** Runs half of the time with builders and half without. Under load, a half with too few blocks is extended. */
 export async function killBuildersHalfway(context: BuildersContext, run: BuildersRun, durationMs: number): Promise<BuildersRun> {
   const { options, cluster, monitor, output, pause } = context;
   await pause(durationMs / 2);

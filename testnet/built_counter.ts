@@ -1,25 +1,25 @@
-/** Counts who built the final blocks, each height once whoever shows it first. */
+/** Counts final blocks by builder. Each height counts once, whichever validator reports it first. */
 
 import type { BlockSummary } from "./rpc_shapes.ts";
 
 export interface BuiltCounts {
-  /** By account. */
+  /** Blocks by the builder's account. */
   readonly byBuilder: ReadonlyMap<string, number>;
   readonly bySelf: number;
   readonly paid: bigint;
   readonly bundleTransactions: number;
   /** Views that left no block. */
   readonly lostViews: number;
-  /** Up to here it has counted. */
+  /** The last height counted. */
   readonly height: number;
 }
 
 export interface BuiltCounter {
-  /** The first height to count is the one after this. */
+  /** Starts counting after this height. */
   beginAfter(height: number): void;
-  /** Blocks in order of height; those that were counted, or that leave a gap, or that are not executed yet, are passed over. */
+  /** Takes blocks in height order. Skips those that are counted already, follow a gap, or are not executed yet. */
   add(blocks: readonly BlockSummary[]): void;
-  /** Counts anew from the next height on. */
+  /** Resets the counts and continues with the next height. */
   reset(): void;
   readonly counts: BuiltCounts;
 }

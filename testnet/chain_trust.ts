@@ -1,4 +1,4 @@
-/** Which validators may certify a header of a testnet's chain. In a kept network they need not be those of genesis any more. */
+/** Finds the validator set that certifies a header of a testnet's chain. In a resumed network it may differ from that of genesis. */
 
 import { createLightClient, type LightClient, type LightClientOptions } from "../client/light_client.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
@@ -7,7 +7,7 @@ import type { Genesis } from "../types/genesis.ts";
 
 export type TrustOf = LightClient["trustOf"];
 
-/** Follows the changes of the set from genesis, however old they are: every key of this chain is the testnet's own. */
+/** Follows all set changes from genesis without a trusting period, because the testnet owns every key of its chain. */
 export async function createTrustOf(rpc: LightClientOptions["rpc"], genesis: Genesis): Promise<TrustOf> {
   const { suite: bls } = await loadBlsSuite();
   return createLightClient({ rpc, chainId: chainIdOf(genesis), checkpoint: "genesis", bls }).trustOf;

@@ -1,8 +1,8 @@
-/** A validator's wall clock that is off, or jumps: all that runs in its process reads it. Durations are measured by another clock, which stays right. */
+/** Skews or jumps the wall clock of a validator's whole process. The monotonic clock, which measures durations, is not affected. */
 
 import type { FaultFeed } from "./faults/in_force.ts";
 
-/** Called before anything takes hold of the system's clock. */
+/** Must be called before any code captures the system's clock. */
 export function setClock(feed: FaultFeed, self: number): void {
   const systemNow = Date.now.bind(Date);
   let offsetMs = 0;

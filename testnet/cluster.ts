@@ -1,5 +1,5 @@
-/** One cluster of real validator processes: its files, its processes, and where each validator serves. The processes are started
- *  before anything heavy is loaded here, so that they load their code while this process makes their keys. */
+/** A cluster of real validator processes, with its files and RPC addresses. The processes are spawned first, so that they load their
+ *  code while this process generates their keys. */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -32,30 +32,30 @@ export interface ServingBuilder {
 
 export interface Cluster {
   readonly size: number;
-  /** Writes all files and resolves when every validator serves that is not to come late. */
+  /** Writes all files and resolves when every validator serves, except the late ones. */
   start(): Promise<NetworkFiles>;
   /** Validators that are up, in order. */
   serving(): readonly ServingValidator[];
-  /** The last height of an earlier run, where this one goes on with its network; 0 otherwise, and before a validator serves. */
+  /** The last height of the earlier run on a resumed network. It is 0 on a new network, and until a validator serves. */
   heightBefore(): number;
   /** More than two thirds of the weight is up. */
   hasQuorum(): boolean;
   runtimeOf(validator: number): RuntimeName;
   kill(validator: number): Promise<void>;
-  /** `options`: of the validator's command line, for this start alone. */
+  /** `options` are added to the validator's command line for this start only. */
   restart(validator: number, options?: readonly string[]): Promise<ReadyLine>;
-  /** SIGTERM, as an operator ends a validator; resolves when it is gone, also where it was not there. */
+  /** Sends SIGTERM, as an operator would. Resolves when the process has exited, or at once if it was not running. */
   end(validator: number): Promise<void>;
-  /** It is there, holds its connections, and does nothing until it is resumed. */
+  /** Suspends the process. Its connections stay open. */
   pause(validator: number): void;
   resume(validator: number): void;
-  /** Resolves when every builder serves; after `start`. */
+  /** Resolves when every builder serves. Call it after `start`. */
   startBuilders(): Promise<readonly ServingBuilder[]>;
   /** Builders that are up, in order. */
   builders(): readonly ServingBuilder[];
-  /** All of them, for good. */
+  /** Kills all builders permanently. */
   killBuilders(): Promise<void>;
-  /** Ends all processes in order. */
+  /** Shuts all processes down gracefully. */
   stop(): Promise<void>;
   /** Ends all processes at once; for exit handlers. */
   killAllNow(): void;
@@ -67,31 +67,31 @@ export interface ClusterOptions {
   readonly directory: RunDirectory;
   readonly validators: number;
   readonly builders: number;
-  /** Do the validators? */
+  /** Whether the validators accept bids. */
   readonly takesBids: boolean;
   readonly runtime: RuntimeChoice;
   readonly application: ApplicationName;
   /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
   readonly applicationFile?: string | undefined;
   readonly accounts: number;
-  /** Left out: the chain has none. */
+  /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
   readonly extraAssets?: NetworkPlan["extraAssets"];
-  /** Times of the chain, where they are not those of every testnet. */
+  /** Overrides the chain's default timing. */
   readonly timing?: Partial<ChainTiming>;
-  /** Left out: the chain of every testnet. */
+  /** Replaces the default chain. */
   readonly chain?: GivenChain | undefined;
   /** Validators that `start` leaves out; `restart` starts them. */
   readonly late?: readonly number[];
-  /** The validators follow the faults that are told at this control socket; left out: they have no port for faults. */
+  /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
   readonly control?: { readonly socket: string; readonly token: string };
-  /** The validators write down what they do, each in its own `factsOf`, and look out for triggers. Asks for `control`. */
+  /** Makes each validator record facts in its directory (`factsOf`) and watch for these triggers. Needs `control`. */
   readonly watches?: readonly Watch[];
-  /** As in a drill's plan: asked at every start. */
+  /** Returns the checkout of another release from which a validator runs. Called at every start. */
   readonly checkoutOf?: ((index: number) => string | undefined) | undefined;
-  /** Leads validators to each other; left out: they connect directly. */
+  /** Routes the connections between validators through a proxy. By default they connect directly. */
   readonly route?: Route | undefined;
-  /** Validators whose store is on a small disk of its own, which ends with their process. */
+  /** Validators whose store is on a small disk of its own, which disappears when their process exits. */
   readonly smallDisks?: readonly number[];
   /** Called for each validator that is ready, and for one that ends without being asked to. */
   readonly onReady: (
@@ -104,13 +104,13 @@ export interface ClusterOptions {
 
 const READY_DEADLINE_MS = 60_000;
 const STOP_DEADLINE_MS = 5_000;
-/** Another program may take a port between our look and the validator's: then all start again on other ports. */
+/** Another program may take a port after we chose it. All validators then restart on new ports, up to this many times. */
 const PORT_ATTEMPTS = 3;
 
 /** Starts the processes, which load their code and wait; `start` lets them run. */
 export function createCluster(options: ClusterOptions): Cluster {
   const indices = Array.from({ length: options.validators }, (_, index) => index);
-  /** Processes are numbered on from the validators. */
+  /** Builders are numbered after the validators. */
   const builderIndices = Array.from({ length: options.builders }, (_, index) => options.validators + index);
   const ready = new Map<number, ReadyLine>();
   const paused = new Map<number, ReadyLine>();
@@ -260,7 +260,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       isStopped = true;
       ready.clear();
       await supervisor.stopAll(STOP_DEADLINE_MS);
-      // A start may still be writing files. Its failure belongs to whoever called it.
+      // A start may still be writing files. Its caller handles its failure.
       await Promise.allSettled([starting]);
     },
     killAllNow: () => supervisor.killAllNow(),
@@ -291,7 +291,7 @@ type Layout = Pick<
 
 const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
 
-/** Where the validators of the network in `directory`, and then its builders, write down what they do. */
+/** The directories in which the network's validators, and then its builders, record facts. */
 export const factsOf = (directory: string, { validators, builders }: { readonly validators: number; readonly builders: number }) =>
   Array.from({ length: validators + builders }, (_, index) => join(directory, nameOf(index, validators), "facts"));
 

@@ -1,5 +1,5 @@
-/** The directory of one run: made at its start, emptied at its end. Only what the run itself wrote is ever removed, so a network that an earlier run
- *  kept stays. TN17 A directory that is in use is refused before anything in it changes. */
+/** The directory of one run, created at its start and emptied at its end. Only files that the run wrote are removed, so a network kept
+ *  by an earlier run stays. TN17 A directory that is in use is refused before anything in it changes. */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,13 +14,13 @@ import { FEE_ASSET } from "./parameters.ts";
 
 export interface RunDirectory {
   readonly path: string;
-  /** The network that an earlier run kept there: this run goes on with it. */
+  /** The network that an earlier run kept here, which this run resumes. */
   readonly kept: KeptNetwork | undefined;
   /** Removes what the run wrote; the directory too if the run made it. Synchronous, so that an exit handler can call it. */
   remove(): void;
 }
 
-/** What cannot change any more. */
+/** The fixed properties of an existing network. */
 export interface KeptNetwork {
   readonly validators: number;
   readonly builders: number;
@@ -53,7 +53,7 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   if (validators === 0 || !has("genesis.json") || !has("accounts.json")) return undefined;
   const genesis = decodeText(readFileSync(join(path, "genesis.json")));
   const json = readJson(genesis.ok ? genesis.text : "");
-  // Whatever else is wrong with it, the validators will say.
+  // The validators report any other error in the file.
   const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
     ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
@@ -94,7 +94,7 @@ export function prepareDirectory(wanted: string | undefined): RunDirectory {
   return locked({ path, kept, remove: () => removeOwn(path, created) });
 }
 
-/** The nodes' own locks do not cover the time in which a testnet still starts them. */
+/** Locks the directory, because the nodes' own locks do not cover the time before they start. */
 function locked(directory: RunDirectory): RunDirectory {
   const { path } = directory;
   locks.set(path, takeLock(path, LOCK, "another testnet"));
@@ -122,7 +122,7 @@ function takeLock(path: string, file: string, holder: string): FileLock {
 
 const isNodeFolder = (name: string): boolean => /^[vb]\d+$/.test(name);
 
-/** `created`: the uppermost directory that the run made on the way to `path`. */
+/** `created` is the topmost directory that the run created on the way to `path`. */
 function removeOwn(path: string, created: string | undefined): void {
   if (!existsSync(path)) return;
   removeTree(join(path, "genesis.json"));

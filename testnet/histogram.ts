@@ -1,5 +1,5 @@
-/** Latency histograms of several validators, merged. A validator's counts start again from zero when it restarts; the
- *  accumulator keeps what it had counted before. */
+/** Merges the latency histograms of several validators. A validator's counts restart from zero when it restarts, and the accumulator
+ *  keeps the earlier ones. */
 
 /** `counts[i]` values lie in (boundsMs[i-1], boundsMs[i]]; a last extra count holds what is above all bounds. */
 export interface Histogram {
@@ -13,22 +13,22 @@ export function countOf(histogram: Histogram): number {
   return histogram.counts.reduce((sum, count) => sum + count, 0);
 }
 
-/** Sum of two histograms over the same bounds; an empty one fits all. Different bounds keep the first: they cannot be added. */
+/** Adds two histograms with the same bounds. An empty one matches any bounds. If the bounds differ, the first is returned. */
 export function addHistograms(left: Histogram, right: Histogram): Histogram {
   if (left.boundsMs.length === 0) return right;
   if (!haveSameBounds(left, right)) return left;
   return { boundsMs: left.boundsMs, counts: padded(left, right).map((count, index) => count + (right.counts[index] ?? 0)) };
 }
 
-/** What `later` counted since `earlier`; all of `later` when it started anew in between. */
+/** The counts added since `earlier`, or all of `later` if it was reset in between. */
 export function subtractHistograms(later: Histogram, earlier: Histogram): Histogram {
   if (!haveSameBounds(later, earlier)) return later;
   const counts = padded(later, earlier).map((count, index) => count - (earlier.counts[index] ?? 0));
   return counts.some((count) => count < 0) ? later : { boundsMs: later.boundsMs, counts };
 }
 
-/** The value below which `fraction` of all lie, interpolated within its bucket, in ms; undefined when there are none.
- *  Above the last bound nothing is known, so the last bound stands for it. */
+/** The given quantile in ms, interpolated within its bucket, or undefined if there are no values. Values above the last bound count as
+ *  that bound. */
 export function percentile(histogram: Histogram, fraction: number): number | undefined {
   const total = countOf(histogram);
   if (total === 0) return undefined;
@@ -48,7 +48,7 @@ export function percentile(histogram: Histogram, fraction: number): number | und
 export interface HistogramAccumulator {
   /** Takes the current histogram of `source`, which only grows until that source restarts. */
   update(source: number, histogram: Histogram): void;
-  /** All that any source ever counted. */
+  /** The sum over all sources and their restarts. */
   readonly total: Histogram;
 }
 

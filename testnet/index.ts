@@ -1,4 +1,4 @@
-/** A testnet for programs and their tests: real validators on this machine, which the caller partitions, kills and stops.
+/** Starts a testnet from a program or a test: real validators on this machine, which the caller can partition, kill and stop.
  *  `import { startTestnet } from "sealstone/testnet"`. */
 
 import { join, resolve } from "node:path";
@@ -21,46 +21,46 @@ import { runningMs } from "./running_time.ts";
 export type { LiveStatus } from "./control/status.ts";
 
 export interface TestnetOptions {
-  /** 1 to 16; 4 when left out. */
+  /** The number of validators, 1 to 16. Defaults to 4. */
   readonly validators?: number;
   /** The file of your own application, as a path or a file URL. A relative path starts at the working directory. */
   readonly application?: string | URL;
-  /** Transfers per second that the testnet itself submits; none when left out. */
+  /** Transfers per second that the testnet itself submits. Defaults to 0. */
   readonly load?: number;
   /** The validators certify the results of transactions, so that `receipt` of a light client proves their codes. */
   readonly receipts?: boolean;
   readonly runtime?: RuntimeChoice;
-  /** Hears how the start goes. */
+  /** Receives progress messages during the start. */
   readonly onProgress?: (text: string) => void;
 }
 
-/** An account that owns money and that nobody else uses. */
+/** A funded account that the testnet itself does not use. */
 export interface TestnetAccount {
   readonly id: AccountId;
   readonly seed: Uint8Array;
 }
 
 export interface Testnet extends AsyncDisposable {
-  /** Other terminals find it under this name: `sealstone testnet status --name NAME`. */
+  /** The name by which commands find it: `sealstone testnet status --name NAME`. */
   readonly name: string;
-  /** Where the validators answer, by index. */
+  /** The validators' RPC URLs, by index. */
   readonly urls: readonly string[];
   /** What a client must know to verify this chain. */
   readonly chainId: ChainId;
   readonly accounts: readonly TestnetAccount[];
-  /** A page that shows the testnet and can break it. Resolves with its address. */
+  /** Serves the dashboard, which shows the testnet and can inject faults. Resolves with its URL. */
   openDashboard(): Promise<string>;
   status(): Promise<LiveStatus>;
-  /** Validators of different groups do not hear each other. Takes the place of an earlier partition. */
+  /** Cuts all links between the groups. Replaces an earlier partition. */
   partition(groups: readonly (readonly number[])[]): Promise<void>;
-  /** Partitions and all other faults between validators end. */
+  /** Ends partitions and all other network faults. */
   heal(): Promise<void>;
   kill(validator: number): Promise<void>;
   pause(validator: number): Promise<void>;
   resume(validator: number): Promise<void>;
-  /** After a kill; resolves when the validator serves again. */
+  /** Restarts a killed validator, and resolves when it serves again. */
   restart(validator: number): Promise<void>;
-  /** All processes end in order, and their files go. */
+  /** Shuts all processes down and removes their files. */
   stop(): Promise<void>;
 }
 
@@ -68,7 +68,7 @@ const VALIDATORS_DEFAULT = 4;
 const VALIDATORS_MAX = 16;
 const ACCOUNTS = 64;
 const SEALING_DEADLINE_MS = 120_000;
-const LOOK_INTERVAL_MS = 100;
+const POLL_INTERVAL_MS = 100;
 let started = 0;
 
 /** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure with advice. */
@@ -110,7 +110,7 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
       name,
       urls,
       chainId: chainIdOf(await readGenesis(join(place.network, "genesis.json"))),
-      // The testnet's own load begins with the first ones.
+      // The testnet's own load uses the first accounts.
       accounts: accounts.slice(-ACCOUNTS).map(({ account, seed }) => ({ id: account, seed })),
       openDashboard: kept.openDashboard,
       status: async () => (await testnet.perform({ type: "status" })) as LiveStatus,
@@ -140,10 +140,10 @@ function applicationFileOf(application: unknown): string | undefined {
   throw new CommandFailure("usage", 'application must name a file, such as "./names.ts": each validator is a process and loads it itself');
 }
 
-/** The validators make their key through the first blocks. */
+/** Waits for the sealing key, which the validators generate during the first blocks. */
 async function untilSealing(baseUrl: string): Promise<void> {
   const rpc = createRpc({ baseUrl, deadlineMs: SEALING_DEADLINE_MS });
-  for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(LOOK_INTERVAL_MS)) {
+  for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(POLL_INTERVAL_MS)) {
     const answer = await rpc.sealing();
     if (answer.ok && answer.value.type === "live") return;
   }

@@ -1,4 +1,5 @@
-/** A network that an earlier run kept, read back: the same keys, chain and accounts. Where its accounts stand is asked of a validator once it serves. */
+/** Reopens a network that an earlier run kept, with the same keys, chain and accounts. The accounts' nonces are fetched from a validator
+ *  once it serves. */
 
 import { join } from "node:path";
 import * as z from "zod";
@@ -37,7 +38,7 @@ export async function readAccounts(path: string): Promise<readonly FundedAccount
 
 const REQUEST_DEADLINE_MS = 5_000;
 
-/** Reads all files and gives the configurations free ports (TN18). Throws CommandFailure that names the file that is wrong. */
+/** Reads all files and gives the configurations free ports (TN18). Throws a CommandFailure that names the faulty file. */
 export async function openNetworkFiles(directory: string, kept: KeptNetwork, takesBids: boolean): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -57,8 +58,8 @@ export async function openNetworkFiles(directory: string, kept: KeptNetwork, tak
   return files;
 }
 
-/** Counts from where the network stands, now that its validators serve; returns the same files with the nonces that come next. */
-export async function goOn(
+/** Resumes counting at the network's current height, once its validators serve. Returns the files with each account's next nonce. */
+export async function resumeNetwork(
   files: NetworkFiles,
   run: { readonly cluster: Cluster; readonly monitor: Monitor; readonly client: RpcClient; readonly output: Output },
 ): Promise<NetworkFiles> {

@@ -1,5 +1,5 @@
-/** TN5 The kill drill: one validator is killed a third into the run and started again at two thirds. Meanwhile the others must go on,
- *  and afterwards it must catch up with them by itself. */
+/** TN5 `--kill-one` kills a validator a third into the run and restarts it at two thirds. The others must keep finalizing, and the
+ *  validator must catch up by itself. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import type { Cluster } from "./cluster.ts";
@@ -17,14 +17,14 @@ export interface KillOneReport {
   heightAtRestart: number | undefined;
   /** Blocks that became final while it was down. */
   finalizedWhileDown: number | undefined;
-  /** From the restart of the process until it was level with the others. */
+  /** The time from the restart of the process until it had caught up. */
   caughtUpMs: number | undefined;
-  /** From the moment it served again. */
+  /** Measured from when it served again. */
   catchUp: CatchUp | undefined;
 }
 
-const LOOK_INTERVAL_MS = 50;
-/** A third of a short run is less than the timeout of the view that the killed one was to lead. */
+const POLL_INTERVAL_MS = 50;
+/** A third of a short run is less than the timeout of a view that the killed validator leads. */
 const PROGRESS_DEADLINE_MS = 15_000;
 const CATCH_UP_DEADLINE_MS = 60_000;
 
@@ -36,7 +36,7 @@ export interface KillOneContext {
   readonly nowMs: () => number;
 }
 
-/** Kills the last validator; the others keep a quorum, which the options have seen to. */
+/** Kills the last validator. The option checks ensure that the others keep a quorum. */
 export async function killOne(context: KillOneContext): Promise<KillOneReport> {
   const { cluster, monitor } = context;
   const validator = cluster.size - 1;
@@ -52,7 +52,7 @@ export async function killOne(context: KillOneContext): Promise<KillOneReport> {
   };
 }
 
-/** Starts it again and waits until it is level. Fills in `report` as things happen. Throws CommandFailure "liveness". */
+/** Restarts the validator and waits until it has caught up, filling in `report` on the way. Throws CommandFailure "liveness". */
 export async function restartKilled(context: KillOneContext, report: KillOneReport): Promise<void> {
   const { cluster, monitor, nowMs } = context;
   const { validator } = report;
@@ -69,7 +69,7 @@ export async function restartKilled(context: KillOneContext, report: KillOneRepo
   const ready = await cluster.restart(validator);
   const servingAtMs = nowMs();
   monitor.restarted(validator);
-  const height = await waitUntilLevel(context, validator, before.finalHeight);
+  const height = await waitUntilCaughtUp(context, validator, before.finalHeight);
   const ms = nowMs() - servingAtMs;
   const blocks = Math.max(0, height - ready.height);
   report.caughtUpMs = Math.round(nowMs() - restartedAtMs);
@@ -82,12 +82,12 @@ async function waitForProgress({ monitor, nowMs, sleep }: KillOneContext, height
   for (;;) {
     const sample = await monitor.sample();
     if (sample.finalHeight > height || nowMs() > untilMs) return sample;
-    await sleep(LOOK_INTERVAL_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 
-/** Level: it has what the others had one look ago. */
-async function waitUntilLevel(context: KillOneContext, validator: number, heightMin: number): Promise<number> {
+/** The validator has caught up when it has the height that the others had in the previous sample. */
+async function waitUntilCaughtUp(context: KillOneContext, validator: number, heightMin: number): Promise<number> {
   const { monitor, nowMs, sleep } = context;
   const untilMs = nowMs() + CATCH_UP_DEADLINE_MS;
   let othersBefore = heightMin;
@@ -101,6 +101,6 @@ async function waitUntilLevel(context: KillOneContext, validator: number, height
       throw new CommandFailure("liveness", [head, ...describeWaiting(sample)].join("\n  "));
     }
     othersBefore = Math.max(othersBefore, sample.finalHeight);
-    await sleep(LOOK_INTERVAL_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }

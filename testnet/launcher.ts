@@ -1,9 +1,7 @@
-/** Runs one validator for the testnet: the same command line as scripts/validator.ts, in two steps. It loads the code at once, while
- *  the testnet still makes keys, and begins when a line on standard input brings the arguments as a JSON list. When standard input
- *  ends, the testnet is gone, however it went: then the validator ends too.
- *
- *  TN8 `--control SOCKET`, which only this program has, lets faults in: those that the testnet tells there.
- *  TN11 `--facts OPTIONS` makes it write down what it does, for checkers. */
+/** Runs one validator for the testnet, with the command line of scripts/validator.ts. It loads the code at once, while the testnet still
+ *  generates keys, and starts when the arguments arrive on standard input as a JSON list. When standard input closes, the testnet has
+ *  exited, and the validator exits too.
+ *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records facts for the checkers. */
 
 import { dirname } from "node:path";
 import process from "node:process";
@@ -18,7 +16,7 @@ ignoreStraySignals();
 
 const CONTROL = process.argv.indexOf("--control");
 const FACTS = process.argv.indexOf("--facts");
-/** The same of a builder: its bids. */
+/** Makes a builder record its bids. */
 const BID_FACTS = process.argv.indexOf("--bid-facts");
 
 const LOADED = Promise.all([
@@ -26,7 +24,7 @@ const LOADED = Promise.all([
   import("../node/node.ts"),
   import("../node/operator/validator_process.ts"),
 ]);
-/** Not loaded where no faults are wanted. */
+/** The code for faults is loaded only with `--control`. */
 const FAULTS = CONTROL < 0 ? undefined : Promise.all([import("./faults/faulty_parts.ts"), import("./control/wire.ts")]);
 
 async function run(line: string, modules: readonly NodeModuleEntry[]): Promise<number> {
@@ -35,7 +33,7 @@ async function run(line: string, modules: readonly NodeModuleEntry[]): Promise<n
   return runCommandLine(args, { modules, ...(await withWatch(await withBids(await partsOf(args)))) });
 }
 
-/** `--unheld-bids`: of a builder. What it tells is what leaves. */
+/** Applies a builder's `--unheld-bids` and `--bid-facts`. Bids are recorded as they are sent. */
 async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
   let parts = given;
   if (BID_FACTS > 0) {
@@ -54,7 +52,7 @@ async function withWatch(parts: Partial<ReplaceableParts>): Promise<Partial<Repl
   return withFacts(parts, JSON.parse(process.argv[FACTS + 1] ?? ""), (fault) => reportReached({ path, token }, fault));
 }
 
-/** What stands in place of production parts. */
+/** The test parts that replace production parts of the node. */
 async function partsOf(args: readonly string[]): Promise<Partial<ReplaceableParts>> {
   if (FAULTS === undefined) return {};
   const [{ createFaultyParts }, { conspireAt, followFaultsAt }] = await FAULTS;
@@ -67,8 +65,8 @@ async function partsOf(args: readonly string[]): Promise<Partial<ReplaceablePart
   return createFaultyParts({ feed, directory: dirname(configFile), conspire: (onReported) => conspireAt(socket, token, onReported) });
 }
 
-/** A validator that serves shuts down in order on this signal; one that does not serve yet just ends. */
-function endAlone(): void {
+/** On this signal a serving validator shuts down gracefully, and one that is still starting just exits. */
+function exitWithTestnet(): void {
   process.kill(process.pid, "SIGTERM");
 }
 
@@ -81,5 +79,5 @@ export function launch(modules: readonly NodeModuleEntry[]): void {
       (error: unknown) => process.exit(reportFailure(error)),
     );
   });
-  lines.once("close", endAlone);
+  lines.once("close", exitWithTestnet);
 }

@@ -1,8 +1,8 @@
-/** Open-loop load: transactions are due by the clock, not by the answers. It holds back only where a client must: when a
- *  validator is busy or has too many of its requests open, and when senders would leave their nonce windows.
+/** Open-loop load: transactions are due by the clock, whatever the responses. The generator holds back only where a client must: when a
+ *  validator is busy or has too many requests open, and when senders would leave their nonce windows.
  *
- *  What a validator refuses for now is submitted again, the same bytes, after the pause that it asks for. When a validator goes down, what it had
- *  taken lately is submitted to another one, as a careful client does; what was already final is then known as such.
+ *  After a temporary refusal, the same bytes are submitted again after the pause that the validator asks for. When a validator goes down,
+ *  what it accepted recently is submitted to another one, which recognizes what is already final.
  *
  *  | queue                     | limit                      | when full                                     |
  *  |---------------------------|----------------------------|-----------------------------------------------|
@@ -21,28 +21,27 @@ export interface LoadTarget {
 }
 
 export interface LoadCounters {
-  /** Handed to a validator, each transaction once. */
+  /** Transactions sent to a validator, each counted once. */
   readonly submitted: number;
-  /** Refused for good. */
+  /** Transactions that were refused permanently. */
   readonly refused: number;
-  /** Answers that said "not now"; the transactions were submitted again. */
+  /** Temporary refusals. Those transactions were submitted again. */
   readonly retried: number;
-  /** Due but never made, because validators or nonce windows had no room. */
+  /** Transactions that were due but not created, because validators or nonce windows were full. */
   readonly heldBack: number;
-  /** Refusals by code, for good or not. */
+  /** Permanent and temporary refusals, by code. */
   readonly refusals: ReadonlyMap<string, number>;
 }
 
 export interface Load {
   start(): void;
-  /** From now on so many transactions per second. */
+  /** Sets the rate, in transactions per second. */
   pace(rate: number): void;
-  /** No new transactions from now on; resolves when all open requests are answered and nothing waits to be submitted again, or when
-   *  the signal is aborted. */
+  /** Stops creating transactions. Resolves when all requests are answered and none awaits resubmission, or when the signal aborts. */
   stop(signal: AbortSignal): Promise<void>;
-  /** The validator is gone: what it had taken lately goes to others, or to itself once it is back if there are none. */
+  /** Resubmits what a failed validator accepted recently to the others, or to itself after its restart if there are no others. */
   resubmit(validator: number): void;
-  /** All that is remembered goes to a validator again, as clients do that wait for an answer. */
+  /** Resubmits every remembered batch, as waiting clients would. */
   resubmitAll(): void;
   readonly counters: LoadCounters;
 }
@@ -56,20 +55,20 @@ export interface LoadOptions {
   readonly lanes: number;
   /** Validators that serve now. */
   readonly targets: () => readonly LoadTarget[];
-  /** Transactions known to be final, to see how many are not. */
+  /** The number of transactions known to be final. */
   readonly finalized: () => number;
-  /** For so long a batch can be submitted again; left out: a few seconds. */
+  /** How long a batch is kept for resubmission. Defaults to a few seconds. */
   readonly rememberMs?: number;
 }
 
 /** Short enough to keep arrivals even, long enough that requests cost little. */
 const TICK_MS = 10;
-/** More than this much delay of our own is not made up for. */
+/** The generator catches up on at most this much of its own delay. */
 const LATE_MS_MAX = 500;
 const REQUEST_DEADLINE_MS = 10_000;
 const LANE_REQUESTS_MAX = 16;
 const BUSY_PAUSE_MS = 50;
-/** So much that a request costs little, and so little that it fits where others wait. */
+/** Large enough to make requests cheap, and small enough to fit into a validator's queue beside others. */
 const BATCH_BYTES = 64 * 1_024;
 const RECENT_MS = 3_000;
 const RECENT_BYTES_MAX = 16 * 1_024 * 1_024;
@@ -79,14 +78,14 @@ const KNOWN_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyOrdered"]
 interface Batch {
   readonly bytes: Uint8Array;
   readonly count: number;
-  /** A validator may have taken it before: a refusal is then no news. */
-  readonly wasTaken: boolean;
+  /** A validator may have accepted it before, so a refusal is not counted. */
+  readonly wasAccepted: boolean;
 }
 
 interface Lane {
   readonly index: number;
   openRequests: number;
-  /** Not before this time, after a refusal for now. */
+  /** After a temporary refusal, the lane waits until this time. */
   pausedUntilMs: number;
   readonly again: Batch[];
   readonly recent: { readonly batch: Batch; readonly atMs: number }[];
@@ -130,7 +129,7 @@ export function createLoad(options: LoadOptions): Load {
     submitDue(targets, nowMs);
   }
 
-  /** Spreads what is due over the validators in turn, in as few requests as hold it: a request costs as much as many transactions. */
+  /** Spreads due transactions over the validators in turn. It uses few requests, because one costs as much as many transactions. */
   function submitDue(targets: readonly LoadTarget[], nowMs: number): void {
     const roomInWindows = source.unfinishedMax - (counters.submitted - counters.refused - options.finalized());
     let count = Math.floor(due);
@@ -145,7 +144,7 @@ export function createLoad(options: LoadOptions): Load {
       const size = Math.min(batchMax, count);
       count -= size;
       counters.submitted += size;
-      send(target, { bytes: source.batch(target.validator, size), count: size, wasTaken: false });
+      send(target, { bytes: source.batch(target.validator, size), count: size, wasAccepted: false });
     }
     counters.heldBack += count;
   }
@@ -174,7 +173,7 @@ export function createLoad(options: LoadOptions): Load {
       .catch((error: unknown) => onNoAnswer(lane, batch, messageOf(error)))
       .finally(() => {
         lane.openRequests--;
-        // The validator went away while this was open: whoever said so could not know of this batch.
+        // The validator went down during this request, so its resubmission did not include this batch.
         if (!options.targets().some(({ validator }) => validator === lane.index)) resubmit(lane.index);
       });
   }
@@ -186,7 +185,7 @@ export function createLoad(options: LoadOptions): Load {
     const retry: number[] = [];
     let pauseMs = 0;
     for (const [index, result] of results.entries()) {
-      if (result.status !== "accepted" && onRefusal(result, batch.wasTaken)) retry.push(index);
+      if (result.status !== "accepted" && onRefusal(result, batch.wasAccepted)) retry.push(index);
       pauseMs = Math.max(pauseMs, result.retryAfterMs ?? 0);
     }
     if (retry.length < batch.count) remember(lane, batch);
@@ -194,21 +193,21 @@ export function createLoad(options: LoadOptions): Load {
   }
 
   /** Counts a refusal; true when the transaction is to be submitted again. */
-  function onRefusal(result: BatchResult, wasTaken: boolean): boolean {
+  function onRefusal(result: BatchResult, wasAccepted: boolean): boolean {
     const code = result.code ?? "unknown";
-    if (KNOWN_CODES.has(code) || (wasTaken && !result.canRetry)) return false;
+    if (KNOWN_CODES.has(code) || (wasAccepted && !result.canRetry)) return false;
     counters.refusals.set(code, (counters.refusals.get(code) ?? 0) + 1);
     if (result.canRetry) counters.retried++;
     else counters.refused++;
     return result.canRetry;
   }
 
-  /** Nobody knows what became of it: the same bytes again, which cannot take effect twice. */
+  /** The outcome is unknown, so the same bytes are sent again. They cannot take effect twice. */
   function onNoAnswer(lane: Lane, batch: Batch, reason: string): void {
     const code = reason.startsWith("http") ? reason : "noAnswer";
     counters.refusals.set(code, (counters.refusals.get(code) ?? 0) + batch.count);
     counters.retried += batch.count;
-    putBack(lane, { ...batch, wasTaken: true });
+    putBack(lane, { ...batch, wasAccepted: true });
   }
 
   function putBack(lane: Lane, batch: Batch, pauseMs = 0): void {
@@ -231,7 +230,7 @@ export function createLoad(options: LoadOptions): Load {
     const from = lanes[validator];
     if (from === undefined) return;
     const others = options.targets().filter((target) => target.validator !== validator && target.validator < lanes.length);
-    const orphans = [...from.recent.splice(0).map(({ batch }) => ({ ...batch, wasTaken: true })), ...from.again.splice(0)];
+    const orphans = [...from.recent.splice(0).map(({ batch }) => ({ ...batch, wasAccepted: true })), ...from.again.splice(0)];
     from.recentBytes = 0;
     for (const [index, batch] of orphans.entries()) {
       const other = others[index % Math.max(1, others.length)];
@@ -275,10 +274,10 @@ function pick(batch: Batch, indices: readonly number[], transactionBytes: number
     view.setUint32(1 + 4 * position, offset, true);
     bytes.set(batch.bytes.subarray(from, from + transactionBytes), 1 + offset);
   }
-  return { bytes, count: indices.length, wasTaken: batch.wasTaken };
+  return { bytes, count: indices.length, wasAccepted: batch.wasAccepted };
 }
 
-/** W2: one refusal for a whole request that was not read; undefined when the answer is anything else. */
+/** W2: parses the refusal of a whole request that was not read. Returns undefined for any other response. */
 function parseRefusal(text: string): BatchResult | undefined {
   try {
     const { error } = JSON.parse(text) as { readonly error?: Partial<BatchResult> };
@@ -289,7 +288,7 @@ function parseRefusal(text: string): BatchResult | undefined {
   }
 }
 
-/** One result per transaction, in order; undefined when the answer is anything else. */
+/** Parses one result per transaction, in order. Returns undefined for any other response. */
 function parseResults(text: string, count: number): BatchResult[] | undefined {
   try {
     const value = JSON.parse(text) as { readonly results?: unknown };

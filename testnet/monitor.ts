@@ -1,5 +1,5 @@
-/** Looks at all validators: status often, final blocks now and then. Knows who is up, how high the cluster is, and whether
- *  all that was seen agrees. Nothing here changes a validator. */
+/** Polls all validators for their status and, less often, their final blocks. Tracks who is up, the final height, and whether all agree.
+ *  It only reads. */
 
 import { messageOf } from "../node/command/failure.ts";
 import { type BuiltCounts, createBuiltCounter } from "./built_counter.ts";
@@ -14,57 +14,57 @@ export interface MonitorTarget {
   readonly rpc: string;
 }
 
-/** One look at the cluster. */
+/** The result of polling every validator once. */
 export interface ClusterSample {
   readonly atMs: number;
-  /** Of the validators that answered. */
+  /** The statuses of the validators that responded. */
   readonly statuses: ReadonlyMap<number, ValidatorStatus>;
-  /** Why the others did not. */
+  /** Why each of the others did not respond. */
   readonly silent: ReadonlyMap<number, string>;
   /** The highest final height of those that answered. */
   readonly finalHeight: number;
 }
 
 export interface Monitor {
-  /** The blocks up to this height are of an earlier run. Called before the first `takeBlocks`. */
+  /** Ignores blocks up to this height, which belong to an earlier run. Call it before the first `takeBlocks`. */
   beginAfter(height: number): void;
   /** Asks every target for its status. */
   sample(): Promise<ClusterSample>;
-  /** Takes the final blocks that are new into the agreement check. */
+  /** Fetches new final blocks and passes them to the agreement check. */
   takeBlocks(): Promise<void>;
   /** The validator restarted: its final blocks are compared anew. */
   restarted(validator: number): void;
   readonly agreement: AgreementCheck;
-  /** Since the last reset; of open transactions. */
+  /** The finality latency of open transactions since the last reset. */
   readonly finality: Histogram;
-  /** The same of sealed ones, and how long they took from there to opened. */
+  /** The finality latency of sealed transactions. The next field has their time from finality to opening. */
   readonly sealedFinality: Histogram;
   readonly opening: Histogram;
-  /** Sealed transactions, each block counted once, however many validators have opened it and whenever they are asked. */
+  /** Counts sealed transactions, once for each block. */
   readonly sealed: SealedCounts;
   /** Who built the blocks since the last reset, each counted once. */
   readonly built: BuiltCounts;
-  /** At the validators that proposed: from a bid's arrival to the proposal that uses it, since the last reset. */
+  /** The time from a bid's arrival at the leader to the proposal that uses it, since the last reset. */
   readonly bidToProposal: Histogram;
   readonly usage: Usage;
   /** Latency over the samples since the last call, for the live line. */
   recentFinality(): { readonly p50Ms: number | undefined; readonly p99Ms: number | undefined };
-  /** Starts latency and usage anew, so that start-up does not count. */
+  /** Resets latency and usage, so that start-up is not measured. */
   resetMeasures(): void;
 }
 
 export interface SealedCounts {
-  /** In final blocks, opened or not, as far as validators have shown. */
+  /** Sealed transactions in final blocks, opened or not. */
   readonly ordered: number;
-  /** In blocks that some validator has executed. */
+  /** Sealed transactions in blocks that some validator has executed. */
   readonly executed: number;
-  /** Of these, those that paid and had no content that could run. */
+  /** The executed ones that paid their fee but had no content that could run. */
   readonly failed: number;
 }
 
 const STATUS_DEADLINE_MS = 2_000;
 const BLOCKS_DEADLINE_MS = 10_000;
-/** Rounds of full answers from one validator in one go. */
+/** The most full pages of blocks fetched from one validator at a time. */
 const BLOCK_ROUNDS_MAX = 50;
 
 export function createMonitor(options: {
@@ -80,8 +80,8 @@ export function createMonitor(options: {
   const bidToProposal = createMeasure();
   const built = createBuiltCounter();
   let sealed = { executed: 0, failed: 0, height: 0 };
-  /** Sealed transactions by height, of final blocks that some validator has not opened. Only those above `sealed.height` count as such:
-   *  what one validator still has to open, another may have executed. */
+  /** Sealed transactions by height, in final blocks that some validator has not opened. Only heights above `sealed.height` count,
+   *  because another validator may have executed the lower ones. */
   const unopened = new Map<number, number>();
   let recentMark: Histogram = EMPTY_HISTOGRAM;
   let usage = createUsage();
@@ -110,7 +110,7 @@ export function createMonitor(options: {
     return { atMs: options.nowMs(), statuses, silent, finalHeight };
   }
 
-  /** Heights that no validator has shown before. */
+  /** Counts the heights that no validator has reported before. */
   function countSealed(blocks: readonly BlockSummary[]): void {
     for (const { height, stateRoot, sealedCount, sealedFailed } of blocks) {
       if (height !== sealed.height + 1 || stateRoot === undefined) continue;
@@ -138,7 +138,7 @@ export function createMonitor(options: {
     },
     sample,
     async takeBlocks() {
-      // A validator that does not answer now is asked again the next time; the last time, the caller sees what is missing.
+      // A validator that does not respond is asked again in the next round. After the last round, the caller sees what is missing.
       await Promise.allSettled(options.targets().map(takeBlocksOf));
     },
     restarted: (validator) => agreement.recheck(validator),
@@ -179,7 +179,7 @@ export function createMonitor(options: {
   };
 }
 
-/** A histogram over all validators that can be started anew. */
+/** A histogram over all validators that can be reset. */
 function createMeasure() {
   const accumulator = createHistogramAccumulator();
   let before: Histogram = EMPTY_HISTOGRAM;
@@ -197,7 +197,7 @@ function createMeasure() {
   };
 }
 
-/** What each validator waits for, one line each: for the account of a cluster that does not move. */
+/** Describes what each validator is waiting for, one line each, to explain a stalled cluster. */
 export function describeWaiting(sample: ClusterSample): string[] {
   const lines: string[] = [];
   for (const [validator, status] of [...sample.statuses].sort(([left], [right]) => left - right)) {

@@ -1,6 +1,6 @@
-/** Keys, genesis and configuration files of a throw-away cluster in one directory:
- *  `genesis.json`, `accounts.json`, and for each validator `v<i>/{config.json, keys.json, data/, log}`, for each builder `b<i>/` alike.
- *  The keys are random and guard nothing: their passphrase is a constant and their scrypt cost the lowest allowed. */
+/** Writes the keys, genesis and configurations of a disposable cluster into one directory: `genesis.json`, `accounts.json`,
+ *  `v<i>/{config.json, keys.json, data/, log}` for each validator, and `b<i>/` likewise for each builder. The keys are random and not
+ *  protected: their passphrase is a constant and their scrypt cost is the minimum. */
 
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -55,21 +55,21 @@ export interface NetworkFiles {
   readonly issuer: FundedAccount;
   readonly accountsPath: string;
   readonly validators: readonly ValidatorFiles[];
-  /** With the account that each bids from. */
+  /** Each builder's files and bidding account. */
   readonly builders: readonly BuilderFiles[];
-  /** Do the validators? */
+  /** Whether the validators accept bids. */
   readonly takesBids: boolean;
   readonly route?: Route | undefined;
-  /** Configurations have nothing that nodes of 0.1.0 refuse. */
+  /** Leaves out of the configurations whatever nodes of 0.1.0 would refuse. */
   readonly isForOlderNodes?: boolean;
-  /** Of a kept network: what `namedPortsOf` said before this run wrote anything. */
+  /** For a resumed network: the result of `namedPortsOf` before this run wrote anything. */
   readonly namedPorts?: readonly (number | undefined)[];
 }
 
-/** The port where `from` reaches `to`, which listens on `port` itself; left out: that one. */
+/** Returns the port at which `from` reaches `to`, which itself listens on `port`. */
 export type Route = (pair: { readonly from: number; readonly to: number }, port: number) => Promise<number>;
 
-/** A chain that somebody else has thought out, with accounts of its own: those of the testnet own nothing on it. */
+/** A chain that the caller defines, with its own accounts. The testnet's accounts own nothing on it. */
 export interface GivenChain {
   readonly parameters: ChainParameters;
   readonly markets?: MarketParameters | undefined;
@@ -78,23 +78,23 @@ export interface GivenChain {
   readonly assets: readonly GenesisAsset[];
   readonly balances: readonly GenesisBalance[];
   readonly builders: readonly GivenBuilder[];
-  /** Left out: the validator set never changes. */
+  /** Undefined if the validator set never changes. */
   readonly members?: GivenMembers | undefined;
   readonly plan?: UpgradePlan | undefined;
 }
 
 export interface GivenMembers {
-  /** The first so many nodes are the validators of genesis. */
+  /** This many nodes, counted from the first, are the validators of genesis. */
   readonly seats: number;
-  /** E38. Left out: the chain begins with members. */
+  /** E38: the height at which members are activated. By default genesis has them. */
   readonly fromHeight?: number | undefined;
   readonly parameters: MembersParameters;
-  /** Of the Ed25519 keys, by node. */
+  /** The seeds of the nodes' Ed25519 keys. */
   readonly seeds: readonly Uint8Array[];
 }
 
 export interface GivenBuilder {
-  /** Of its Ed25519 key. */
+  /** The seed of the builder's Ed25519 key. */
   readonly seed: Uint8Array;
   readonly strategy: "plain" | "aggressive";
   /** Its bids name a transaction that nobody holds. */
@@ -117,7 +117,7 @@ export interface NetworkPlan {
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
-  /** Of the validators' key files; left out: they guard nothing. */
+  /** Protects the validators' key files. By default they are not protected. */
   readonly protection?: { readonly passphrases: readonly string[]; readonly cost: number };
   readonly bls: BlsSuite;
   readonly sealing: SealingSuite;
@@ -153,8 +153,8 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   return files;
 }
 
-/** Picks free ports and writes every configuration anew; called again when a port was taken before it could be used.
- *  TN18 A chain with members names the addresses of its validators, so there a node keeps its peer port unless that is taken. */
+/** Picks free ports and rewrites every configuration. It is called again if a port was taken in the meantime. TN18 A chain with members
+ *  records its validators' addresses, so there a node keeps its peer port unless that is taken. */
 export async function writeConfigurations(
   files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "route" | "isForOlderNodes"> & {
     readonly genesis?: Genesis;
@@ -213,12 +213,12 @@ export async function namedPortsOf(
   });
 }
 
-/** What stands there already, from an earlier run or changed since: only ports and what the options of this run say are set anew. */
+/** Reads an existing configuration. It is preserved, except for the ports and what this run's options set. */
 async function findConfiguration(path: string): Promise<ConfigFile | undefined> {
   return existsSync(path) ? (readJsonFile(path, "configuration", z.looseObject({})) as Promise<ConfigFile>) : undefined;
 }
 
-/** The roster, and the part of each configuration that gives the chain its members at a height; `writeConfigurations` keeps that part. */
+/** Writes the roster, and the part of each configuration that activates members at a height. `writeConfigurations` preserves that part. */
 async function writeMembersFiles(
   directory: string,
   { seeds, fromHeight, parameters }: GivenMembers,
@@ -274,7 +274,7 @@ interface Owners {
   readonly keys: readonly ValidatorKeys[];
   readonly accounts: readonly FundedAccount[];
   readonly issuer: FundedAccount;
-  /** They own something of every asset. */
+  /** These accounts own some of every asset. */
   readonly extraAssetOwners: readonly FundedAccount[];
 }
 

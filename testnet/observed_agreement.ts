@@ -1,10 +1,10 @@
-/** TN1 Do all validators agree? At every height that two of them have, block hash and state root must be equal. TN2 Does the
- *  cluster move? While a quorum is up, final blocks appear, since even an idle chain makes one each heartbeat. */
+/** TN1 Agreement: at every height that two validators have, block hash and state root are equal.
+ *  TN2 Progress: while a quorum is up, blocks become final, since even an idle chain makes one per heartbeat. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import type { BlockSummary } from "./rpc_shapes.ts";
 
-/** Two validators say different things about one height. */
+/** Two validators disagree about one height. */
 export interface Divergence {
   readonly kind: "block" | "stateRoot";
   readonly height: number;
@@ -13,22 +13,22 @@ export interface Divergence {
 }
 
 export interface AgreementCheck {
-  /** Heights up to this one belong to an earlier run: they are neither compared nor counted. Before anything is added. */
+  /** Ignores heights up to this one, which belong to an earlier run. Call it before `add`. */
   beginAfter(height: number): void;
   /** Takes final blocks of one validator, ascending and without gaps from `nextHeightOf(validator)`; older ones are skipped. */
   add(validator: number, blocks: readonly BlockSummary[]): void;
   /** The first height whose block and state root have not both been taken from this validator. */
   nextHeightOf(validator: number): number;
-  /** The validator started anew: what it says about heights that are not settled yet is compared once more. */
+  /** After a restart, compares the validator's heights again, except those that all validators have reported. */
   recheck(validator: number): void;
   readonly divergences: readonly Divergence[];
   /** Highest height that any validator showed as final. */
   readonly height: number;
   /** Transactions in final blocks up to `height`, each block counted once. */
   readonly transactions: number;
-  /** Up to here every validator has been compared. */
+  /** Every validator has been compared up to this height. */
   readonly comparedHeight: number;
-  /** So many blocks of this run were. */
+  /** The number of this run's blocks that were compared. */
   readonly comparedBlocks: number;
 }
 
@@ -42,7 +42,7 @@ interface Claims {
   stateRoot: Claim | undefined;
 }
 
-/** Divergences kept; more of them say nothing new. */
+/** At most this many divergences are kept. */
 const DIVERGENCES_MAX = 100;
 
 export function createAgreementCheck(validators: number): AgreementCheck {
@@ -74,7 +74,7 @@ export function createAgreementCheck(validators: number): AgreementCheck {
     else compare("stateRoot", block.height, known.stateRoot, root);
   }
 
-  /** A height that every validator has shown is settled; a run of days must not remember all of them. */
+  /** Forgets heights that every validator has reported, so that a long run stays bounded. */
   function prune(): void {
     const settled = Math.min(...next) - 1;
     for (; settledHeight < settled; settledHeight++) heights.delete(settledHeight + 1);
@@ -135,7 +135,7 @@ export function requireAgreement(check: AgreementCheck): void {
 
 /** Watches that something becomes final while a quorum is up. Times in ms of one monotonic clock. */
 export interface ProgressCheck {
-  /** Returns how long nothing became final with a quorum up, or 0 when all is well. */
+  /** Returns how long nothing has become final with a quorum up, or 0 if there is progress. */
   observe(finalHeight: number, hasQuorum: boolean, nowMs: number): number;
 }
 

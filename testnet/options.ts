@@ -1,4 +1,4 @@
-/** Command line of the testnet. Every mistake is named with what is allowed; nothing is guessed. */
+/** Parses the command line of the testnet. Each error says what is allowed. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
@@ -34,9 +34,9 @@ export interface TestnetOptions {
   readonly durationMs: number | undefined;
   readonly runtime: RuntimeChoice;
   readonly killOne: boolean;
-  /** Validators take no bids: builders follow and bid in vain. */
+  /** Validators refuse bids, so builders only follow the chain. */
   readonly noBids: boolean;
-  /** All builders are killed half-way through the run, for good. */
+  /** All builders are killed half-way through the run and stay down. */
   readonly killBuilders: boolean;
   readonly json: boolean;
   readonly keep: boolean;
@@ -48,13 +48,13 @@ export type ParsedOptions = { readonly type: "help" } | { readonly type: "run"; 
 
 export const TESTNET_VALIDATORS_MAX = 64;
 const LOAD_MAX = 1_000_000;
-/** One process seals them, at less than 1 ms each. */
+/** One process seals all of them, in less than 1 ms each. */
 const SEALED_MAX = 1_000;
 const BUILDERS_MAX = 16;
-/** Below what one builder takes in a second. */
+/** Less than one builder accepts per second. */
 const BUNDLES_MAX = 400;
 const LOAD_PER_BUNDLE = 10;
-/** Largest values that the protocol takes, from types/limits.ts; not imported, so that a wrong option answers at once. */
+/** Copies of limits in types/limits.ts. That file is not imported, so that a wrong option is reported at once. */
 export const OPERATIONS_MAX = 1_024;
 /** Operations that fit a sealed body. */
 export const SEALED_OPERATIONS_MAX = 1_023;
@@ -194,13 +194,13 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
     dataDirectory: values.data,
   };
   if (kept !== undefined) requireKept(options, kept);
-  requireSense(options, values);
+  requireValidCombination(options, values);
   return { type: "run", options };
 }
 
 type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
 
-/** What genesis has fixed can only be named as it is; builders may stay at home. */
+/** Refuses options that contradict the genesis of a resumed network. Running fewer builders is allowed. */
 function requireKept({ validators, builders, modulePlans, receipts, application, dataDirectory }: TestnetOptions, kept: KeptNetwork): void {
   const contradictions = [
     validators === kept.validators ? [] : [`--validators ${validators} (it has ${kept.validators})`],
@@ -216,8 +216,8 @@ function requireKept({ validators, builders, modulePlans, receipts, application,
   throw new CommandFailure("usage", `${what}; leave that out to go on with it, or name a new directory`);
 }
 
-/** Combinations that each option alone cannot judge. */
-function requireSense(options: TestnetOptions, values: Values): void {
+/** Refuses combinations of options that make no sense together. */
+function requireValidCombination(options: TestnetOptions, values: Values): void {
   if (options.killOne && options.durationMs === undefined) {
     throw new CommandFailure("usage", "--kill-one needs --duration: it kills a third into the run and restarts at two thirds");
   }

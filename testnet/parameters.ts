@@ -1,16 +1,16 @@
-/** Constants of every testnet: what its chain and its accounts start from. */
+/** The chain parameters of a testnet, and how its funded accounts are divided among the kinds of traffic. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { LATEST_RULES } from "../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 
-/** Guards nothing; it is printed with --keep so that a validator can be run by hand. */
+/** Not a secret: `--keep` prints it, so that a validator can be run by hand. */
 export const TESTNET_PASSPHRASE = "sealstone-testnet";
 export const FEE_ASSET = 1;
 export const PREFUNDED_AMOUNT = 10n ** 15n;
 
-/** Fast for validators that share one machine: a lost leader costs 2Δ. Without sealed transactions, as the null application wants it. */
+/** Short timeouts for validators on one machine, where a lost leader costs 2Δ. Sealing is off, as the null application requires. */
 export const TESTNET_PARAMETERS: ChainParameters = {
   deltaMsMin: 100,
   deltaMsMax: 5_000,
@@ -28,22 +28,22 @@ export const TESTNET_PARAMETERS: ChainParameters = {
 };
 
 const BUILDER_BOND_MIN = 10n ** 6n;
-/** What each builder of a testnet registers with: enough for years of bids. */
+/** The bond of each testnet builder, enough for years of bids. */
 export const BUILDER_BOND = 10n ** 12n;
 
-/** The ledger takes sealed transactions, whether any are submitted or not; builders only where there are some. */
+/** A ledger chain always accepts sealed transactions. It accepts builders only if the run has some. */
 export function parametersFor(application: "ledger" | "null", builders: number): ChainParameters {
   const sealingSuite = application === "ledger" ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none;
   return { ...TESTNET_PARAMETERS, sealingSuite, builderBondMin: builders > 0 ? BUILDER_BOND_MIN : 0n };
 }
 
-/** Transactions of a sender that are submitted and perhaps not final; a quarter of the ledger's nonce window. */
+/** The most transactions that one sender has in flight, a quarter of the ledger's nonce window. */
 export const SENDER_UNFINISHED_MAX = 64;
 /** Seconds of load that may be unfinished before the generator holds back. */
 const UNFINISHED_SECONDS = 4;
 const SENDERS_PER_LANE_MIN = 4;
 const ACCOUNTS_MAX = 16_384;
-/** Accounts that the dashboard lends to people who trade along, whatever the load takes. */
+/** Accounts that the dashboard lends to its users, whatever the load. */
 const GUESTS = 8;
 
 /** Accounts that `load` transactions a second need, given how many each may have in flight. */
@@ -65,8 +65,8 @@ export interface AccountUses {
   readonly modulePlans?: readonly { readonly accounts: number; readonly offOption: string }[];
 }
 
-/** Which of a run's accounts send what: a nonce belongs to one kind of traffic. With fewer accounts than wanted, as in a network that was made for less,
- *  each kind gets its share, and more of the load may be held back. Throws CommandFailure "usage" where that leaves a validator without senders. */
+/** Divides the accounts among the kinds of traffic, so that no two kinds share a nonce. If a resumed network has too few, each kind gets
+ *  a proportional share and more load may be held back. Throws CommandFailure "usage" if a validator would have no sender. */
 export function accountRangesOf(
   options: AccountUses,
   available = Number.POSITIVE_INFINITY,
@@ -76,7 +76,7 @@ export function accountRangesOf(
   const wanted = {
     open: accountsFor(options.load, validators),
     sealed: options.sealed === 0 ? 0 : accountsFor(options.sealed, validators),
-    // Two senders stand in each.
+    // Each bundle has two senders.
     bundles: options.bundles === 0 ? 0 : 2 * accountsFor(options.bundles, validators),
   };
   const share = Math.min(1, (available - ofModules) / (wanted.open + wanted.sealed + wanted.bundles));

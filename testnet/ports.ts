@@ -1,5 +1,4 @@
-/** Free TCP ports on loopback. Taken below the range from which systems draw ports for outgoing connections, so that a
- *  validator that restarts finds its port still free. */
+/** Finds free TCP ports on loopback. They lie below the ephemeral range, so that a restarting validator finds its port still free. */
 
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";

@@ -1,8 +1,7 @@
-/** Starts, watches, kills and stops the processes of one cluster (TN4, TN7). It touches only processes that it started itself, by their
- *  own handle, and none of them outlives it: `killAllNow` is synchronous and meant for the very last moment.
- *
- *  Each child gets a process group of its own, so that Ctrl-C in the terminal reaches us alone and we end the children in
- *  order. Standard output is read for the `ready` line; standard error goes straight into the child's log file. */
+/** Starts, watches, kills and stops the processes of one cluster (TN4, TN7). It signals only processes that it started, and none
+ *  outlives it: `killAllNow` is synchronous, for exit handlers.
+ *  Each child has its own process group, so that Ctrl-C reaches only the testnet, which then stops the children gracefully. Standard
+ *  output is read for the `ready` line, and standard error goes to the child's log file. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
@@ -29,7 +28,7 @@ export interface ProcessPlan {
   readonly name: string;
   readonly runtime: RuntimeName;
   readonly commandLine: CommandLine;
-  /** Written to its standard input as one line when it shall begin. */
+  /** The line on standard input that makes the process start. */
   readonly input: string;
   readonly logPath: string;
 }
@@ -55,7 +54,7 @@ export interface Supervisor {
   kill(index: number): Promise<void>;
   /** SIGTERM, and SIGKILL after the deadline; resolves when the process is gone. */
   stop(index: number, deadlineMs: number): Promise<void>;
-  /** SIGSTOP: it keeps everything and does nothing, until `resume` or its end. */
+  /** Sends SIGSTOP. The process stays suspended until `resume` or its end. */
   pause(index: number): void;
   resume(index: number): void;
   /** SIGTERM to all, SIGKILL to those that are still there after the deadline; resolves when all are gone. */
@@ -63,17 +62,17 @@ export interface Supervisor {
   /** SIGKILL to all, at once, without waiting. For exit handlers. */
   killAllNow(): void;
   stateOf(index: number): ProcessState;
-  /** Of process `index` while it runs. */
+  /** The pid of process `index` while it runs. */
   pidOf(index: number): number | undefined;
 }
 
-/** A validator says with its exit code what is wrong; any other code is a crash. */
+/** A validator's exit code names its failure. Any other code is a crash. */
 const FAILURE_OF_EXIT: ReadonlyMap<number | null, FailureCode> = new Map([
   [EXIT_CODES.environment, "environment"],
   [EXIT_CODES.safety, "safety"],
 ]);
 
-/** A process ended that nobody had asked to end. */
+/** A process exited unexpectedly. */
 export class ProcessEnded extends CommandFailure {
   readonly exit: ProcessExit;
 
@@ -121,7 +120,7 @@ export function createSupervisor(options: {
       });
       const entry: Running = { child, gone: goneOf(child, plan), state: "prepared" };
       running.set(plan.index, entry);
-      // A process that is gone cannot be written to; its exit is reported by itself.
+      // Writing to a process that has exited fails. Its exit is reported separately.
       child.stdin?.on("error", () => undefined);
       return entry;
     } finally {
@@ -145,7 +144,7 @@ export function createSupervisor(options: {
     if (known !== undefined && known.state !== "prepared") throw new CommandFailure("crash", `${planOf(index).name} is already running`);
     const entry = known ?? prepare(index);
     entry.state = "starting";
-    // Standard input stays open: its end tells the process that we are gone.
+    // Standard input stays open. When it closes, the process knows that the testnet has exited.
     entry.child.stdin?.write(`${input}\n`);
     const deadline = deadlineOf(readyDeadlineMs);
     try {
@@ -158,7 +157,7 @@ export function createSupervisor(options: {
           `${planOf(index).name} is not ready after ${readyDeadlineMs} ms; its last log lines:\n${tail}`,
         );
       }
-      // It was asked to end while its ready line was on the way: that end is no crash.
+      // The process was told to stop while its ready line was in transit, so its exit is not a crash.
       if (isStopping(entry)) throw new ProcessEnded(await entry.gone);
       entry.state = "ready";
       return first;
@@ -189,7 +188,7 @@ export function createSupervisor(options: {
     await all;
   }
 
-  /** One that is gone already gets no signal: its number may be somebody else's. */
+  /** A process that has exited gets no signal, because its pid may have been reused. */
   function killNow(entries: Iterable<Running>): void {
     const left = new Set(running.values());
     for (const entry of entries) {

@@ -1,10 +1,11 @@
-/** More is final than was submitted: either somebody else submitted too, or a transaction stands in two final blocks, which must never be. */
+/** Checks that no transaction is in two final blocks. It runs when more transactions are final than the testnet submitted, which may
+ *  also mean that somebody else submitted some. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchHashes } from "./rpc_shapes.ts";
 
-/** Heights that are looked at, the latest ones. */
+/** Only this many of the latest heights are checked. */
 const HEIGHTS_MAX = 4_096;
 const SHOWN_MAX = 5;
 const BLOCK_DEADLINE_MS = 5_000;

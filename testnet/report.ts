@@ -1,4 +1,4 @@
-/** What a run tells people and scripts at its beginning, once the cluster moves, and at its end. */
+/** The text and JSON events that a run prints at its start, after the first final block, and at its end. */
 
 import { join, relative } from "node:path";
 import process from "node:process";
@@ -16,7 +16,7 @@ interface ReportContext {
 
 const ACCOUNTS_SHOWN = 3;
 
-/** The first thing that is said: it can be opened before the first block is final. */
+/** Printed first, because the dashboard can be opened before the first block is final. */
 export function announceDashboard(output: Output, address: string): void {
   output.say(`dashboard: ${address}`);
   output.event({ type: "dashboard", address });

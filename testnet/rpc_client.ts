@@ -15,7 +15,7 @@ export interface RpcClient {
   close(): void;
 }
 
-/** No answer: refused connection, reset, or the deadline. */
+/** There was no response: the connection was refused or reset, or the deadline passed. */
 export class RpcUnreachable extends Error {
   override readonly name = "RpcUnreachable";
 }
@@ -35,7 +35,7 @@ export function createRpcClient(): RpcClient {
         incoming.on("end", () => resolve({ status: incoming.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
         incoming.on("error", unreachable);
       });
-      // A signal would stay until its time is over, for each of hundreds of requests a second.
+      // A timeout signal would stay alive until it expires, for each of hundreds of requests a second.
       const giveUp = (): void => {
         unreachable(new Error(`no answer within ${deadlineMs} ms`));
         outgoing.destroy();

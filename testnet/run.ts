@@ -1,5 +1,5 @@
-/** One run of the testnet from the first file to the last: start, wait for the first final block, load, watch, drill, compare,
- *  stop, clean up, summary. TN7 However it ends, no process and (without --keep) no file stays behind. */
+/** One run of the testnet: starts the cluster, waits for the first final block, applies load and faults, compares the validators, stops,
+ *  cleans up and prints the summary. TN7 However it ends, no process stays behind, and no file without --keep. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
@@ -27,9 +27,9 @@ import type { TransactionSource } from "./transactions.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;
-const FIRST_LOOK_INTERVAL_MS = 20;
+const FIRST_POLL_INTERVAL_MS = 20;
 const SEALED_AHEAD_INTERVAL_MS = 50;
-/** For the slowest validator to show what the others have. */
+/** How long the slowest validator has to report the blocks that the others have. */
 const COMPARE_DEADLINE_MS = 60_000;
 const COMPARE_INTERVAL_MS = 100;
 
@@ -39,17 +39,17 @@ export interface RunContext {
   readonly output: Output;
   /** Aborted when the user asks the run to end, or when it fails. */
   readonly ending: AbortController;
-  /** Milliseconds since this process started, without those in which it stood still (TN15). */
+  /** Milliseconds since this process started, excluding time in which it was suspended (TN15). */
   readonly nowMs: () => number;
 }
 
-/** What the run has built so far; the end and the exit handler work with what is there. */
+/** What the run has created so far. Shutdown and the exit handler clean up whatever exists. */
 interface Parts {
   directory: RunDirectory | undefined;
   cluster: Cluster | undefined;
   client: RpcClient;
   dashboard: Dashboard | undefined;
-  /** For whoever trades along. */
+  /** Accounts that the dashboard lends to its users. */
   idleAccounts: FundedAccount[];
   monitor: Monitor | undefined;
   source: TransactionSource | undefined;
@@ -200,18 +200,20 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     if (!(error instanceof RunEnded)) throw error;
   } finally {
     watch?.stop();
-    // A start that failed must end the wait for its first block, and the other way round.
+    // A failed start must end the wait for the first block, and vice versa.
     if (parts.firstFinalMs === undefined) context.ending.abort();
   }
   if (parts.failure === undefined && parts.firstFinalMs !== undefined) await conclude(context, parts, cluster, monitor);
 }
 
-/** Starts all validators and, as soon as they are linked, the load: so the first final block holds somebody's transfer. */
+/** Starts all validators, and the load as soon as they are connected, so that the first final block holds a transfer. */
 async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<NetworkFiles> {
   const { options } = context;
   const started = await cluster.start();
   const isKept = parts.directory?.kept !== undefined;
-  const files = isKept ? await (await import("./kept_network.ts")).goOn(started, { ...context, ...parts, cluster, monitor }) : started;
+  const files = isKept
+    ? await (await import("./kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
+    : started;
   if (options.load === 0 || context.ending.signal.aborted) return files;
   const { createTraffic } = await import("./traffic.ts");
   const finalized = (): number => monitor.agreement.transactions;
@@ -272,7 +274,7 @@ async function untilLinked(context: RunContext, parts: Parts, monitor: Monitor):
     const { statuses } = await monitor.sample();
     const linked = [...statuses.values()].filter(({ linkedValidators }) => linkedValidators >= others);
     if (linked.length > others) return;
-    await pause(context, FIRST_LOOK_INTERVAL_MS);
+    await pause(context, FIRST_POLL_INTERVAL_MS);
   }
 }
 
@@ -280,7 +282,7 @@ async function waitForFirstFinal(context: RunContext, parts: Parts, cluster: Clu
   const untilMs = context.nowMs() + FIRST_FINAL_DEADLINE_MS;
   for (;;) {
     const sample = await monitor.sample();
-    // A validator that is behind the others of a kept network catches up first.
+    // In a resumed network, a validator that is behind catches up first.
     const isBegun = parts.directory?.kept === undefined || cluster.serving().length === cluster.size;
     if (isBegun && sample.finalHeight > cluster.heightBefore()) {
       parts.firstFinalMs = context.nowMs();
@@ -295,11 +297,11 @@ async function waitForFirstFinal(context: RunContext, parts: Parts, cluster: Clu
     context.output.live(
       `${up} of ${cluster.size} validators up; waiting for ${up < cluster.size ? "the others and " : ""}the first final block`,
     );
-    await pause(context, FIRST_LOOK_INTERVAL_MS);
+    await pause(context, FIRST_POLL_INTERVAL_MS);
   }
 }
 
-/** From here on the figures count: what start-up did is left out. */
+/** Starts the measurement, which excludes start-up. */
 async function startMeasuring(context: RunContext, parts: Parts, monitor: Monitor): Promise<void> {
   await monitor.sample();
   await monitor.takeBlocks();
@@ -307,7 +309,7 @@ async function startMeasuring(context: RunContext, parts: Parts, monitor: Monito
   parts.measuredFrom = { atMs: context.nowMs(), transactions: monitor.agreement.transactions, sealed: monitor.sealed.executed };
 }
 
-/** Lets time pass until the run's end, with the kill drill in between. Rejects with RunEnded when the user ends it. */
+/** Waits until the run's end, and kills a validator or the builders if asked. Rejects with RunEnded when the user ends the run. */
 async function followSchedule(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<void> {
   const { options, output } = context;
   if (options.durationMs === undefined) return pause(context, undefined);
@@ -335,7 +337,7 @@ async function followSchedule(context: RunContext, parts: Parts, cluster: Cluste
   await pause(context, Math.max(0, third - (context.nowMs() - restartAtMs)));
 }
 
-/** Stops the load, lets the cluster finish what it took, and compares all validators at every height. */
+/** Stops the load, waits for accepted transactions, and compares all validators at every height. */
 async function conclude(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<void> {
   if (parts.measuredFrom !== undefined) {
     const { atMs, transactions, sealed } = parts.measuredFrom;

@@ -1,4 +1,4 @@
-/** Waits of a run that end when it is asked to end. */
+/** Waits that are interrupted when the run is asked to end. */
 
 import { afterRunning, type RunningTimer } from "./running_time.ts";
 
@@ -27,13 +27,13 @@ export function pause(context: Ending, ms: number | undefined): Promise<void> {
   });
 }
 
-/** With nothing else to wait for, a far timer keeps the process alive until it is interrupted. */
+/** A distant timer keeps an otherwise idle process alive until it is interrupted. */
 function keepAlive(): RunningTimer {
   const timer = setInterval(() => undefined, 60_000);
   return { cancel: () => clearInterval(timer) };
 }
 
-/** The promise, or RunEnded when the run is asked to end before. */
+/** Returns the promise's result, or rejects with RunEnded if the run is asked to end first. */
 export async function untilEnded<T>(context: Ending, promise: Promise<T>): Promise<T> {
   const { signal } = context.ending;
   return Promise.race([

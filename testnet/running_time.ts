@@ -1,11 +1,10 @@
-/** The clock of the testnet's deadlines and durations. It never reads the wall clock.
- *
- *  TN15 Time in which this process stood still does not count: a suspended laptop, a paused virtual machine, Ctrl-Z. */
+/** The clock for the testnet's deadlines and durations. It never reads the wall clock.
+ *  TN15 Time in which this process was suspended does not count: a sleeping laptop, a paused virtual machine, Ctrl-Z. */
 
 export interface RunningClock {
-  /** Milliseconds since the process started, without those in which it stood still. */
+  /** Milliseconds since the process started, excluding suspensions. */
   nowMs(): number;
-  /** How long it has stood still in all. */
+  /** The total time for which the process was suspended. */
   suspendedMs(): number;
 }
 
@@ -14,7 +13,8 @@ export interface RunningTimer {
 }
 
 const TICK_MS = 250;
-/** A longer gap between two readings is a standstill. A busy event loop is late by much less, and no deadline that fails a run is shorter. */
+/** A longer gap between two readings counts as a suspension. A busy event loop is late by much less, and no deadline that fails a run is
+ *  shorter. */
 const GAP_MS_MAX = 2_000;
 
 let own: RunningClock | undefined;
@@ -38,7 +38,7 @@ export function createRunningClock(monotonicMs: () => number): RunningClock {
   };
 }
 
-/** `performance.now()` without the standstills since the first call. */
+/** `performance.now()` without the suspensions since the first call. */
 export const runningMs = (): number => ownClock().nowMs();
 
 /** Like `setTimeout`, by `runningMs`. A background timer does not keep the process alive. */
@@ -58,7 +58,7 @@ export function afterRunning(ms: number, act: () => void, { isBackground = false
   return { cancel: () => clearTimeout(timer) };
 }
 
-/** For work with deadlines on another clock, such as the SDK's: an attempt that fails across a standstill is made again. */
+/** Repeats an attempt that failed across a suspension. For work whose deadlines use another clock, such as the SDK's. */
 export async function retryAfterStandstill<T>(attempt: () => Promise<T>, clock: RunningClock = ownClock()): Promise<T> {
   for (;;) {
     const beforeMs = clock.suspendedMs();

@@ -1,5 +1,5 @@
-/** Sealed transfers for the load generator, made with the client library as a user would, and ahead of time: sealing costs about a
- *  millisecond, which must not delay what is due. What has been sealed ahead is bounded. */
+/** Sealed transfers for the load generator, made with the client library. Sealing takes about a millisecond, so a bounded number is
+ *  sealed in advance. */
 
 import type { Account } from "../client/keys.ts";
 import { transfer } from "../client/operations.ts";
@@ -26,11 +26,11 @@ export interface SealedSourceOptions {
   readonly parameters: ChainParameters;
   readonly key: SealingKey;
   readonly suite: Sealer;
-  /** Who sends; nobody else uses their nonces. */
+  /** Accounts that no other traffic uses. */
   readonly senders: readonly FundedAccount[];
   readonly lanes: number;
   readonly operationsPerTransaction: number;
-  /** Transactions to have ready. */
+  /** The number of transactions to keep ready. */
   readonly aheadMax: number;
   readonly expiryHeight: () => Height;
   readonly nowMs: () => number;
@@ -48,7 +48,7 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
   assert(senders.length >= options.lanes, "each lane has a sender");
   const lanes = Array.from({ length: options.lanes }, (): Lane => ({ senders: [], ready: [], turn: 0 }));
   for (const [index, { account: id, seed, firstNonce }] of senders.entries()) {
-    // Signed natively: in the client's JavaScript a signature costs more than sealing.
+    // Signs natively, because in the client's JavaScript a signature costs more than sealing.
     lanes[index % lanes.length]?.senders.push({ account: { id, sign: createEd25519Signer(seed) }, nonce: firstNonce });
   }
   const fee = feeFor(options.parameters, { gasLimit });
@@ -109,7 +109,7 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
   };
 }
 
-/** Length of every envelope with so many transfers. */
+/** The length of an envelope with this many transfers. */
 function sealedBytesFor(operationCount: number): number {
   const operation = transfer({ to: "0".repeat(64) as FundedAccount["account"], asset: FEE_ASSET, amount: 1n });
   const { length } = encodeContent({ operations: Array.from({ length: operationCount }, () => operation) });

@@ -19,7 +19,7 @@ import { createSealedSource, type SealedSource } from "./sealed_source.ts";
 export interface SealedTraffic {
   readonly source: SealedSource;
   readonly load: Load;
-  /** Ends sealing ahead; the load is stopped by itself. */
+  /** Stops sealing in advance. The caller stops the load separately. */
   stop(): void;
 }
 
@@ -28,7 +28,7 @@ export interface SealedTrafficContext {
   readonly files: NetworkFiles;
   readonly client: RpcClient;
   readonly targets: () => readonly LoadTarget[];
-  /** Sealed transactions that are executed. */
+  /** The number of sealed transactions that have been executed. */
   readonly finalized: () => number;
   /** Highest final height known. */
   readonly finalHeight: () => number;
@@ -46,11 +46,11 @@ const SLICE_PAUSE_MS = 20;
 /** Envelopes are good for this many heights: within what validators take, with room for a height that is known late. */
 const EXPIRY_HEIGHTS = SEALED_EXPIRY_HEIGHTS_MAX - 64;
 
-/** No sign of a lie: after a change of the set, the newest proof is one of the former set for a moment. */
+/** These errors are temporary: just after a set change, the newest proof is still from the previous set. */
 const NOT_YET: ReadonlySet<string> = new Set(["unanswered", "replacedValidators"]);
 
-/** Resolves with the validators' key once a client would believe in it. Throws CommandFailure: "liveness" when none comes in time,
- *  "safety" when one is shown that its certificate does not prove. */
+/** Resolves with the sealing key once its proof verifies. Throws CommandFailure "liveness" if no key comes in time, and "safety" if a
+ *  key's certificate does not prove it. */
 export async function waitForSealingKey(context: Pick<SealedTrafficContext, "files" | "targets" | "nowMs" | "pause">): Promise<SealingKey> {
   const { files, targets, nowMs, pause } = context;
   const untilMs = nowMs() + KEY_DEADLINE_MS;

@@ -1,5 +1,5 @@
-/** The end of a run's load: waits until all that was submitted is final (TN3, TN6). What nobody answered is submitted again meanwhile. A
- *  busy machine may take long, so a transaction counts as lost only when the cluster has nothing left to do, or stands still. */
+/** Waits at the end of a run until everything submitted is final (TN3, TN6), and resubmits what was not answered. A busy machine may be
+ *  slow, so a transaction counts as lost only when the cluster is idle or stalled. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import type { Load } from "./load.ts";
@@ -8,22 +8,22 @@ import { type ClusterSample, describeWaiting, type Monitor } from "./monitor.ts"
 export interface SettleOptions {
   readonly loads: readonly Pick<Load, "stop" | "counters">[];
   readonly monitor: Pick<Monitor, "sample" | "takeBlocks">;
-  /** Transactions of the loads that are executed. */
+  /** The number of the loads' transactions that have been executed. */
   readonly executed: () => number;
   /** The highest height whose blocks were seen. */
   readonly heightSeen: () => number;
-  /** A validator was killed: what it had not passed on may be gone. */
+  /** A validator was killed, so transactions that it had not gossiped may be lost. */
   readonly mayLose: boolean;
   readonly hasFailed: () => boolean;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** Without anything new for so long, it is asked whether anything is still to come. */
+/** After this long without progress, the cluster is checked for being idle. */
 export const SETTLE_QUIET_MS = 5_000;
-/** The same as while the load runs: then the cluster stands still. */
-export const SETTLE_STILL_MS = 30_000;
-/** The load holds back long before so much is unfinished that this is not enough. */
+/** After this long without progress the cluster counts as stalled, as it does under load. */
+export const SETTLE_STALLED_MS = 30_000;
+/** The load holds back long before its backlog would need more than this. */
 export const SETTLE_MS_MAX = 180_000;
 const INTERVAL_MS = 100;
 
@@ -53,7 +53,7 @@ async function untilFinal(options: SettleOptions, answeredAtMs: () => number): P
     await monitor.takeBlocks();
     if (executed() > last.executed) last = { atMs: nowMs(), executed: executed(), height: heightSeen() };
     const quietMs = nowMs() - last.atMs;
-    const isOver = quietMs >= SETTLE_STILL_MS || nowMs() - fromMs >= SETTLE_MS_MAX;
+    const isOver = quietMs >= SETTLE_STALLED_MS || nowMs() - fromMs >= SETTLE_MS_MAX;
     const isQuiet = Math.min(quietMs, nowMs() - answeredAtMs()) >= SETTLE_QUIET_MS;
     if (!isQuiet && !isOver) continue;
     if (mayLose && heightSeen() > last.height) return;
@@ -64,7 +64,7 @@ async function untilFinal(options: SettleOptions, answeredAtMs: () => number): P
   }
 }
 
-/** Nothing waits anywhere, and we have seen all that is final. */
+/** True if no validator has anything pending and all final blocks have been seen. */
 function isIdle({ statuses, silent, finalHeight }: ClusterSample, heightSeen: number): boolean {
   const isQuiet = [...statuses.values()].every((status) => status.waitingFor === "idle" && status.waitingTransactions === 0);
   return isQuiet && silent.size === 0 && finalHeight <= heightSeen;

@@ -1,4 +1,4 @@
-/** The last line of a run with --json: what happened, in one object. Fields are added over time and never change meaning. */
+/** The summary of a run, which is its last line with --json. Fields may be added, but never change their meaning. */
 
 import { type CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
 import type { BundleCounters } from "./builders.ts";
@@ -29,9 +29,9 @@ export interface Summary {
     readonly submitted: number;
     readonly finalized: number;
     readonly refused: number;
-    /** "Not now" answers; those transactions were submitted again. */
+    /** Temporary refusals. Those transactions were submitted again. */
     readonly retried: number;
-    /** Due by the clock but never made, for want of room. */
+    /** Transactions that were due but not created, because validators or nonce windows were full. */
     readonly heldBack: number;
     /** Submitted, not refused, and not final when the run ended. */
     readonly unfinished: number;
@@ -41,7 +41,7 @@ export interface Summary {
   readonly sealed: SealedSummary | undefined;
   /** Undefined without --builders. */
   readonly builders: BuildersSummary | undefined;
-  /** Open transactions; sealed ones have their own count. */
+  /** Counts open transactions only. */
   readonly txPerSecond: number;
   readonly operationsPerSecond: number;
   readonly payloadMBPerSecond: number;
@@ -55,7 +55,7 @@ export interface Summary {
   /** Fraction of one core, by validator. */
   readonly cpu: readonly number[];
   readonly memoryBytes: readonly { readonly first: number; readonly last: number }[];
-  /** How long the load ran, or the idle watch. */
+  /** How long the measurement ran. */
   readonly measuredMs: number;
 }
 
@@ -68,27 +68,27 @@ export interface SealedSummary {
   readonly refused: number;
   readonly retried: number;
   readonly heldBack: number;
-  /** Refusals by code, for good or not. */
+  /** Permanent and temporary refusals, by code. */
   readonly refusals: Readonly<Record<string, number>>;
   /** Submitted, not refused, and not executed when the run ended. */
   readonly unfinished: number;
-  /** From arrival at a validator to a final order, and from there to opened. */
+  /** The time from arrival at a validator to finality. The next field has the time from finality to opening. */
   readonly finalityMs: { readonly p50: number | null; readonly p99: number | null };
   readonly openMs: { readonly p50: number | null; readonly p99: number | null };
   readonly perSecond: number;
   readonly operationsPerSecond: number;
-  /** From the start of this process to a key with a proof that a client accepts. */
+  /** The time from the start of this process until the sealing key had a valid proof. */
   readonly keyReadyMs: number | null;
 }
 
-/** Over the measured stretch, from when all builders were registered and linked. */
+/** Measured from when all builders were registered and connected. */
 export interface BuildersSummary {
-  /** By account. */
+  /** Blocks by the builder's account. */
   readonly blocksByBuilder: Readonly<Record<string, number>>;
   readonly blocksBySelf: number;
-  /** Fraction of all blocks, with --kill-builders of those before the kill; 0 to 1, null when there were none. */
+  /** The fraction of blocks that builders built, or null without blocks. With --kill-builders, only blocks before the kill count. */
   readonly builtShare: number | null;
-  /** Made by builders that answered last. */
+  /** The bids of the builders that responded to the last poll. */
   readonly bids: number;
   /** Sum of the values, in the smallest unit of the fee asset. */
   readonly paid: string;
@@ -99,7 +99,7 @@ export interface BuildersSummary {
     readonly refusals: Readonly<Record<string, number>>;
     readonly transactionsIncluded: number;
   };
-  /** With --kill-builders: where, and what came after. */
+  /** With --kill-builders: the height of the kill, and what happened after it. */
   readonly killed: { readonly height: number; readonly blocksAfter: number; readonly viewsLostAfter: number } | undefined;
 }
 
@@ -107,12 +107,12 @@ export interface BuildersSummary {
 export interface BuildersResult {
   readonly bids: number;
   readonly bundles: BundleCounters;
-  /** Transactions of the run itself that registered them. */
+  /** The transactions that the run sent to register builders. */
   readonly registrations: number;
   readonly killedAt: KilledAt | undefined;
 }
 
-/** Where all builders were killed, and what had been counted by then: blocks, and how many of them builders had built. */
+/** The height at which all builders were killed, and the block counts until then. */
 export interface KilledAt {
   readonly height: number;
   readonly lostViews: number;
@@ -134,7 +134,7 @@ export interface RunResult {
   /** By module name. */
   readonly moduleReports?: ReadonlyMap<string, ModuleReport>;
   readonly killOne: KillOneReport | undefined;
-  /** The stretch over which rates are taken: its length and the transactions that became final in it. */
+  /** The interval over which rates are measured, and the transactions that became final in it. */
   readonly measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
 }
 
@@ -300,7 +300,7 @@ function transactionsOf(result: RunResult): Summary["transactions"] {
   };
 }
 
-/** Heights at which the kind of thing differs. */
+/** The number of heights at which validators disagree about the block or the state root. */
 function conflictsIn(agreement: AgreementCheck | undefined, kind: "block" | "stateRoot"): number {
   const heights = (agreement?.divergences ?? []).filter((divergence) => divergence.kind === kind).map(({ height }) => height);
   return new Set(heights).size;

@@ -34,7 +34,7 @@ export function createTraffic(context: TrafficContext): Traffic {
       ? createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes: options.payloadBytes })
       : createTransferSource({
           chainId: chainIdOf(files.genesis),
-          // The rest of them send sealed transactions: a nonce belongs to one of the two.
+          // The other accounts belong to other kinds of traffic.
           accounts: files.accounts.slice(0, accountRangesOf(options, files.accounts.length).open.count),
           lanes: options.validators,
           operationsPerTransaction: options.operationsPerTransaction,

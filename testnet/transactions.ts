@@ -1,5 +1,5 @@
-/** What the load generator submits, made cheaply: a batch is written in place, in the encoding of `transactionBatchCodec`, by
- *  patching one template per sender. Tests decode what comes out of here with the codecs that validators use. */
+/** Produces the load generator's transactions cheaply: it patches one template per sender and writes batches in place, in the encoding
+ *  of `transactionBatchCodec`. Tests decode the output with the validators' codecs. */
 
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
 import { assert } from "../types/assert.ts";

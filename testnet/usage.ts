@@ -1,4 +1,4 @@
-/** CPU, memory and views of each validator over a stretch of the run. A validator's CPU clock starts at zero when it restarts. */
+/** Measures CPU, memory and views of each validator over an interval. A validator's CPU clock starts at zero when it restarts. */
 
 import type { ValidatorStatus } from "./rpc_shapes.ts";
 
@@ -44,7 +44,7 @@ export function createUsage(): Usage {
         tallies.set(validator, { last: sample, watchedMs: 0, cpuMs: 0, views: 0, memoryFirstBytes: memory, memoryLastBytes: memory });
         return;
       }
-      // After a restart the time in between belongs to nobody.
+      // The interval around a restart is not counted.
       if (sample.cpuMs >= tally.last.cpuMs) {
         tally.watchedMs += sample.atMs - tally.last.atMs;
         tally.cpuMs += sample.cpuMs - tally.last.cpuMs;

@@ -1,4 +1,4 @@
-/** Watches a running cluster: the live line, agreement, progress. Ends the run when validators disagree or nothing moves. */
+/** Watches a running cluster: prints the live line and checks agreement and progress. Ends the run if validators disagree or stall. */
 
 import { CommandFailure, failureOf } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
@@ -18,13 +18,13 @@ export interface WatchContext {
 }
 
 const STATUS_INTERVAL_MS = 500;
-/** Final blocks are asked for on every second look. */
-const LOOKS_PER_BLOCKS = 2;
+/** Final blocks are fetched on every second poll. */
+const POLLS_PER_BLOCK_FETCH = 2;
 /** Many times the heartbeat and the longest view timeout of a local cluster. */
 export const NO_PROGRESS_MS = 30_000;
 
 export interface Watch {
-  /** No look begins after this. */
+  /** Stops polling. */
   stop(): void;
 }
 
@@ -48,7 +48,7 @@ export function watchCluster(context: WatchContext): Watch {
       const head = `nothing became final for ${Math.round(stillMs / 1_000)} s although a quorum is up`;
       throw new CommandFailure("liveness", [head, ...describeWaiting(sample)].join("\n  "));
     }
-    if (looks++ % LOOKS_PER_BLOCKS !== 0) return;
+    if (looks++ % POLLS_PER_BLOCK_FETCH !== 0) return;
     await monitor.takeBlocks();
     requireAgreement(monitor.agreement);
     if (!isStopped) show(sample);

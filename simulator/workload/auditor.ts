@@ -268,7 +268,8 @@ class Audit {
     const audited: AuditedBlock = { header, blockHash, transactions, ...(origin.type === "self" ? {} : origin) };
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
-    if (expected.error !== undefined) this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
+    if (expected.error !== undefined)
+      this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
     this.#sinceRoot += transactions.length;
     const isRootDue = !this.#isLedger || header.end !== undefined || this.#sinceRoot >= ROOT_TRANSACTIONS;
     if (isRootDue) this.#sinceRoot = 0;

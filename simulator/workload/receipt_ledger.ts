@@ -244,7 +244,9 @@ class Receipts implements ReceiptLedger {
         if (reserved !== 0n || sender === this.#issuers.get(asset)) return `the account of ${sender} in asset ${asset} cannot be closed`;
         const isNewSender = asset === this.#parameters.feeAsset && !this.#senders.has(sender);
         const unmoved = this.#move({ payer: sender, payee: account, asset, amount: posted });
-        return unmoved ?? this.#refundDeposit({ account: sender, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) });
+        return (
+          unmoved ?? this.#refundDeposit({ account: sender, asset, amount: this.#parameters.accountDeposit * (isNewSender ? 2n : 1n) })
+        );
       }
       case OPERATION_KINDS.closeAsset:
         if (this.#issuers.get(asset) !== sender || this.supply(asset) !== 0n) return `asset ${asset} cannot be closed by ${sender}`;
@@ -279,7 +281,15 @@ class Receipts implements ReceiptLedger {
   }
 
   /** Refunds the deposit of a closed account. */
-  #refundDeposit({ account, asset, amount }: { readonly account: string; readonly asset: number; readonly amount: bigint }): string | undefined {
+  #refundDeposit({
+    account,
+    asset,
+    amount,
+  }: {
+    readonly account: string;
+    readonly asset: number;
+    readonly amount: bigint;
+  }): string | undefined {
     const { feeAsset } = this.#parameters;
     if (asset === feeAsset) {
       this.#holders.delete(account);

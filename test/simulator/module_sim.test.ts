@@ -1,9 +1,8 @@
 /** A trial module gets into simulated runs, the scenario library and the mutation run by one entry in the list. */
 
-import { defineModule } from "../../types/modules/declaration.ts";
-import { implement } from "../../ledger/modules/interface.ts";
 import { join } from "node:path";
 import t from "tap";
+import { implement } from "../../ledger/modules/interface.ts";
 import { loadModules, type ModuleSim } from "../../simulator/module_sim.ts";
 import { caseAt, caseNamed } from "../../simulator/mutants/cases.ts";
 import { findMutant } from "../../simulator/mutants/table.ts";
@@ -14,6 +13,7 @@ import { writeScenario } from "../../simulator/scenario/write.ts";
 import { actorOf, FEE_ASSET } from "../../simulator/workload/genesis.ts";
 import { compose, operation } from "../../simulator/workload/traffic.ts";
 import { Height } from "../../types/ids.ts";
+import { defineModule } from "../../types/modules/declaration.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { MODULES } from "../support/modules.ts";
 import { modules } from "../support/simulator.ts";
@@ -25,7 +25,10 @@ const AMOUNT = 123_456_789n;
 /** The release's list with one more entry, whose state adds nothing to the ledger. */
 function withTrial(sim: ModuleSim) {
   const api = defineModule({ id: 200, name: "trial", version: 1 });
-  return loadModules([...MODULES, { api, state: async () => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }), sim: async () => ({ sim }) }]);
+  return loadModules([
+    ...MODULES,
+    { api, state: async () => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }), sim: async () => ({ sim }) },
+  ]);
 }
 
 t.test("SIM8: a module whose hooks add nothing leaves the trace as it is", async (t) => {

@@ -43,7 +43,7 @@ t.test("M2: createPromises, a transaction that was reported as final is proposed
   t.equal(promises.noteAnswered(answered(FIRST, "alreadyFinal"), 9), undefined);
   t.equal(promises.noteAnswered(answered(FIRST), 9), undefined);
   t.equal(promises.noteAnswered(answered(SECOND, "nonceReplayed"), 9), undefined);
-  promises.noteLife(2);
+  promises.noteRestart(2);
   t.equal(promises.noteProposal(proposed([FIRST])), undefined, "in another life");
 });
 
@@ -71,7 +71,7 @@ t.test(
       undefined,
     );
     t.equal(
-      after((promises) => promises.noteLife(2)),
+      after((promises) => promises.noteRestart(2)),
       undefined,
     );
     const known = createPromises((hash) => hash === FIRST);
