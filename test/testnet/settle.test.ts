@@ -4,7 +4,7 @@ import t from "tap";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { ClusterSample } from "../../testnet/monitor.ts";
 import type { ValidatorStatus } from "../../testnet/rpc_shapes.ts";
-import { SETTLE_MS_MAX, SETTLE_QUIET_MS, SETTLE_STILL_MS, settle } from "../../testnet/settle.ts";
+import { SETTLE_MS_MAX, SETTLE_QUIET_MS, SETTLE_STALLED_MS, settle } from "../../testnet/settle.ts";
 
 interface Plan {
   /** Of 10 submitted transactions. */
@@ -69,7 +69,7 @@ t.test("TN3: settle: requests are open or pools hold something, an idle cluster 
 t.test("TN3: settle: one never becomes final, a failure that counts it", async (t) => {
   const cases: [name: string, plan: Plan, atMs: number][] = [
     ["nothing is left to do", { executedAt: () => 9 }, SETTLE_QUIET_MS + 100],
-    ["the cluster stands still", { executedAt: () => 9, status: () => ({ waitingFor: "votes" }) }, SETTLE_STILL_MS],
+    ["the cluster stands still", { executedAt: () => 9, status: () => ({ waitingFor: "votes" }) }, SETTLE_STALLED_MS],
     ["it never ends", { executedAt: (ms) => ms / 1e6, status: () => ({ waitingFor: "votes" }) }, SETTLE_MS_MAX],
   ];
   for (const [name, plan, expectedMs] of cases) {

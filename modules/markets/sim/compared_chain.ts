@@ -1,4 +1,4 @@
-/** The chain on which the ledger's markets are compared with their model: who takes part, and what they do before anybody trades. */
+/** The chain on which the markets are compared with their model: its accounts, and the setup before trading starts. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
@@ -12,7 +12,7 @@ import { MARKET_LIMITS } from "../limits.ts";
 
 const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 export const VENUE = personOf("venue");
-/** Pays what nobody else has. */
+/** The issuer of all assets, which can pay any amount. */
 export const ISSUER = personOf("issuer");
 export const TRADERS = Array.from({ length: 6 }, (_, index) => personOf(`trader ${index}`));
 export const PROPOSER = "11".repeat(32) as AccountId;
@@ -20,11 +20,11 @@ export const ASSETS = [1, 2, 3] as const;
 /** Registered, and admitted late or never. */
 const LATE_ASSET = 4;
 const FUNDS = 10n ** 12n;
-/** Of the first trader: more than the markets can hold. */
+/** The first trader's balance, which is more than the markets can hold. */
 const FORTUNE = 10n ** 19n;
 const DEPOSIT_GRAINS = 40_000_000;
 
-/** Trade becomes cheaper soon, so that runs reach every level of fees. */
+/** Fee levels have low thresholds, so that runs reach all of them. */
 export function marketFiguresOf(venue: AccountId): MarketParameters {
   return {
     ...{ venue, subaccountFee: 7n, orderUnitsMin: 10, bandPpm: 100_000 },
@@ -38,7 +38,7 @@ export function marketFiguresOf(venue: AccountId): MarketParameters {
 
 export const FULL_LIMITS = { ...LEDGER_LIMITS, markets: MARKET_LIMITS };
 
-/** So low that random traders reach all of them. */
+/** Limits so low that random traders reach all of them. */
 export const NARROW_LIMITS: typeof FULL_LIMITS = {
   ...FULL_LIMITS,
   markets: {
@@ -48,7 +48,7 @@ export const NARROW_LIMITS: typeof FULL_LIMITS = {
   },
 };
 
-/** `hasDeposits`: accounts cost one, and so do subaccounts. */
+/** With `hasDeposits`, accounts and subaccounts cost a deposit. */
 export function comparedGenesis({ hasDeposits }: { readonly hasDeposits: boolean }): Genesis {
   const storage = hasDeposits
     ? ({ rules: 2, accountDeposit: 30n, assetDeposit: 400n, feeBurnPercent: 40 } as const)
@@ -75,7 +75,7 @@ export interface Beginning {
   readonly operations: readonly Operation[];
 }
 
-/** Block by block. */
+/** The setup transactions, block by block. */
 export function beginningOfTrade(): readonly (readonly Beginning[])[] {
   const asked = (...operations: readonly MarketOperation[]): Operation[] => operations.map(encodeMarketOperation);
   const markets = [

@@ -1,5 +1,5 @@
-/** The ledger's markets against their model: the same random blocks through both, with sealed lanes, bundles that are taken back, simulations in between,
- *  and restores at any block. After each block codes, events and roots must be equal, and the checks must hold. */
+/** Runs the same random blocks through the ledger and its model, with sealed lanes, bundles that are rolled back, dry runs in between,
+ *  and restores at any block. Codes, events and roots must be equal, and the invariants must hold. */
 
 import { chainIdOf, hashTransaction } from "../../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../../ledger/ledger.ts";
@@ -45,15 +45,16 @@ export interface Comparison {
   readonly blocks: number;
   readonly operations: number;
   readonly fills: number;
-  /** Results of operations that came up, by name. */
+  /** The names of the result codes that occurred. */
   readonly codes: ReadonlySet<string>;
-  /** Why orders ended. */
+  /** The reasons for which orders ended. */
   readonly ends: ReadonlySet<string>;
-  /** What differs, and where; undefined: nothing. */
+  /** Describes the first difference, if there is one. */
   readonly difference: string | undefined;
 }
 
-/** Runs until so many operations were executed, or something differs. Every third seed runs with narrow limits, every second one with deposits for accounts. */
+/** Runs until this many operations have executed or something differs. Every third seed has narrow limits, and every second has
+ *  deposits. */
 export function compareMarkets(given: {
   readonly seed: number;
   readonly operations: number;
@@ -81,7 +82,7 @@ interface Plan {
   readonly payloads: readonly TransactionPayload[];
 }
 
-/** The model's root is dear; whatever goes wrong before stays in the state. */
+/** The model's root is expensive. An earlier difference stays in the state, so sampling finds it. */
 const ROOT_CHANCE = 0.1;
 const LATE = Height.of(2 ** 40);
 const MONTH_MS = 30 * 86_400_000;
@@ -186,14 +187,14 @@ class ComparedRun {
     };
   }
 
-  /** X20, L22: it leaves no trace. */
+  /** X20, L22: a dry run must leave no trace. */
   #simulate({ height, timeMs, rules, transactions, opened }: ExecutableBlock): void {
     const open = transactions.slice(opened.length);
     const groups = [true, false].map((isAllOrNone) => ({ transactions: open, isAllOrNone }));
     if (open.length > 0) this.#ledger.query("dryRun", { height, timeMs, rules, payee: PROPOSER, groups });
   }
 
-  /** Goes on with another ledger, in the state of this one. */
+  /** Continues with a new ledger, restored from this one's snapshot. */
   #restore(): void {
     const twin = this.#createLedger(this.#stream.bytes(32));
     if (!twin.restore(this.#ledger.snapshot())) this.difference = `block ${this.#ledger.height}: the snapshot does not restore`;
@@ -234,7 +235,7 @@ class ComparedRun {
       (this.#stream.chance(ROOT_CHANCE) ? this.#rootDifference(result.stateRoot) : undefined);
   }
 
-  /** No part of the root: what waits at each price. */
+  /** Compares the book's price levels, which the root does not cover. */
   #bookDifference(): string | undefined {
     const levelsOf = (own: readonly ModelOrder[], higherFee: number) =>
       [...Map.groupBy(own, ({ price }) => Number(price))]
@@ -263,14 +264,14 @@ const textOf = (receipts: readonly ModelReceipt[]): string => receipts.map(codes
 const describeOperations = (operations: readonly Operation[]): string =>
   operations.map((each) => JSON.stringify(decodeMarketOperation(each) ?? { ...each, amount: each.amount.toString() })).join(", ");
 
-/** Fields in one order. */
+/** Formats an event with its fields in a fixed order. */
 const shown = (event: MarketEvent): string => JSON.stringify(event, [...FIELDS]);
 const FIELDS = [
   ...["type", "market", "state", "base", "quote", "lot", "tickValue", "side", "price", "size", "taker", "buyer", "seller"],
   ...["subaccount", "id", "fee", "left", "place", "tillMs", "why"],
 ];
 
-/** `causes`: by place, what it came from. */
+/** `causes` gives the input that produced each position. */
 function firstDifference(
   what: string,
   got: readonly string[],

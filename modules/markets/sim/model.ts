@@ -1,11 +1,10 @@
-/** The markets again, for tests and for the simulator's auditor: Maps, BigInt and full scans, written from the rules (modules/markets/SPEC.md) and sharing no
- *  code with `ledger/` but the numbers of the result codes. This part has the tables, and what a block does before and behind its transactions; what these
- *  do themselves stands in model_operations.ts. */
+/** An independent model of the markets, written from modules/markets/SPEC.md with Maps, BigInt and full scans. Shares only result codes
+ *  with `state/`. This file has the tables and the work before and after a block's transactions. model_operations.ts has the operations. */
 
 import { assert } from "../../../types/assert.ts";
 import type { GoneReason, MarketEvent } from "../../../types/markets/market_event.ts";
 import type { MarketParameters, Side } from "../../../types/markets/markets.ts";
-import { type MatchingGround, matchMarket, type Parties } from "./model_matching.ts";
+import { type MatchingContext, matchMarket, type Parties } from "./model_matching.ts";
 import { feeOf, ModelMoney } from "./model_money.ts";
 import type {
   ModelAgent,
@@ -26,28 +25,29 @@ export class MarketsModel {
   readonly subaccounts: ModelRows<ModelSubaccount>;
   readonly holdings: ModelRows<ModelHolding>;
   readonly agents: ModelRows<ModelAgent>;
-  /** Whose a subaccount was that is closed, by slot. */
+  /** The former owner of each closed subaccount, by slot. */
   readonly closed: ModelRows<Pick<ModelSubaccount, "owner" | "number">>;
   readonly orders: ModelRows<ModelOrder>;
   readonly money: ModelMoney;
   readonly slots: Readonly<Record<"subaccounts" | "holdings" | "orders" | "agents", ModelSlots>>;
-  /** Orders that ended before matching, by slot: told behind the transactions, since those may be taken back. */
+  /** Orders that ended before matching, by slot. Their events come after the transactions, which may still be rolled back. */
   readonly #ended: ModelRows<{ readonly order: ModelOrder; readonly why: GoneReason }>;
-  /** X11: by market, what a sell order counts at most at; undefined: nobody sold there before the block. */
+  /** X11: by market, the highest price at which a sell order is valued. Undefined if the market had no sell order before the block. */
   readonly sellPricesMax = new Map<number, bigint | undefined>();
-  /** X11: orders that this block has looked through to cancel some: where that may be taken back, and by subaccount where some stay. */
+  /** X11: the orders that this block has scanned for cancellation: in operations that may be rolled back, and by subaccount where some
+   *  remain. */
   looks = { undoable: 0, bySubaccount: new Map<string, number>() };
   height = 0;
   timeMs = 0;
   #turn = 0;
-  /** The next one in the books. */
+  /** The next queue position in the books. */
   place = 0;
-  /** What happened in the last block, in order. */
+  /** The events of the last block, in order. */
   events: readonly MarketEvent[] = [];
 
   constructor(
     { parameters, limits }: { readonly parameters: MarketParameters; readonly limits: ModelMarketLimits },
-    onUndo: (takeBack: () => void) => void,
+    onUndo: (undo: () => void) => void,
   ) {
     this.parameters = parameters;
     this.limits = limits;
@@ -92,7 +92,7 @@ export class MarketsModel {
     }
   }
 
-  /** Behind the transactions: X20 to X26. */
+  /** After the transactions: X20 to X26. */
   finish(): void {
     const markets = this.markets.all().sort((left, right) => left.market - right.market);
     const first = markets.length === 0 ? 0 : this.height % markets.length;
@@ -107,7 +107,7 @@ export class MarketsModel {
     for (const slots of Object.values(this.slots)) slots.endBlock();
   }
 
-  /** X11: who leaves a chain that has too many orders: sales without as many purchases beside them, the dearest and newest first. */
+  /** X11: the orders evicted from a crowded chain: sell orders without as many buy orders beside them, highest price and newest first. */
   #unconfirmedSales(): readonly ModelOrder[] {
     const tooMany = this.orders.all().length - this.limits.ordersCrowded;
     if (tooMany <= 0) return [];
@@ -144,7 +144,7 @@ export class MarketsModel {
     return this.orders.all().filter((order) => order.subaccount === subaccount);
   }
 
-  /** Its money is reserved. */
+  /** Accepts an order and reserves its money. */
   accept(
     { name: subaccount, owner, slot: subaccountSlot }: ModelSubaccount,
     order: Pick<ModelOrder, "id" | "market" | "side" | "price" | "size" | "till" | "mode" | "isSealed">,
@@ -158,7 +158,7 @@ export class MarketsModel {
     return accepted;
   }
 
-  /** Before matching. */
+  /** Ends an order before matching. */
   end(order: ModelOrder, why: GoneReason): void {
     this.#close(order);
     this.#ended.set(String(order.slot), { order, why });
@@ -199,7 +199,7 @@ export class MarketsModel {
   #groundOf(
     market: ModelMarket,
     { room, earned }: { readonly room: { block: number; vainLooks: number }; readonly earned: { fees: bigint } },
-  ): MatchingGround {
+  ): MatchingContext {
     const { marketTradesMax, fillOrKillOrdersMax, fillOrKillOrdersMin } = this.limits;
     let left = marketTradesMax;
     return {
@@ -274,7 +274,7 @@ export class MarketsModel {
     return fees.buy + fees.sell;
   }
 
-  /** What the order no longer needs is free. */
+  /** Fills part of an order and releases the reserve that it no longer needs. */
   #fill(order: ModelOrder, size: bigint, market: ModelMarket): void {
     const left = order.size - size;
     if (left === 0n) return this.#close(order);

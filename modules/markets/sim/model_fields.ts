@@ -1,17 +1,17 @@
-/** Fields of market operations, read from their 64 bytes by the table of the rules; and whether a byte is set that the kind does not use. Shares nothing
- *  with `ledger/`. */
+/** Reads the fields of a market operation from its 64 bytes by the table in the rules, and detects set bytes that its kind does not use.
+ *  Shares no code with `state/`. */
 
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
 
-/** Where a field begins, and its bytes. */
+/** A field's offset and length in bytes. */
 export type ModelField = readonly [at: number, length: number];
 
 const SUBACCOUNT: ModelField = [2, 2];
 const FOUR: ModelField = [4, 4];
 const LAST: ModelField = [56, 8];
 
-/** By kind, from 32 on, beside kind and flags. */
+/** The fields of each kind from 32 on, besides kind and flags. */
 const KINDS = [
   ["subaccountOpen", { subaccount: SUBACCOUNT }],
   ["subaccountClose", { subaccount: SUBACCOUNT }],
@@ -50,7 +50,7 @@ export interface ModelFields {
 
 const FIRST_KIND = 32;
 
-/** Undefined: no market operation. */
+/** Returns undefined if the operation is not a market operation. */
 export function readFields(operation: Operation): ModelFields | undefined {
   const known = KINDS[operation.kind - FIRST_KIND];
   if (known === undefined) return undefined;

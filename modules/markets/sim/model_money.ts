@@ -1,4 +1,4 @@
-/** Who holds how much in the markets, what orders reserve, and what a trade costs: rules X1 to X4 and X27 in BigInt. Shares nothing with `ledger/`. */
+/** Holdings, reserves and trading fees in the model: rules X1 to X4 and X27 in BigInt. Shares no code with `state/`. */
 
 import { assert } from "../../../types/assert.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
@@ -11,7 +11,7 @@ const PERIOD_MS = 30 * 24 * 3_600 * 1_000;
 
 type Reserving = Pick<ModelOrder, "side" | "size" | "price">;
 
-/** What of the model money is kept in. */
+/** The model's tables that hold money. */
 export interface MoneyTables {
   readonly holdings: ModelRows<ModelHolding>;
   readonly subaccounts: ModelRows<ModelSubaccount>;
@@ -31,7 +31,7 @@ export class ModelMoney {
     return this.#tables.holdings.get(`${subaccount}/${asset}`) ?? { free: 0n, reserved: 0n, period: 0, volume: 0n, volumeBefore: 0n };
   }
 
-  /** It has one from now on. */
+  /** Returns the subaccount's holding of the asset, and creates it if needed. */
   open(subaccount: string, asset: number): ModelHolding {
     const { holdings, subaccounts, holdingSlots } = this.#tables;
     const known = holdings.get(`${subaccount}/${asset}`);
@@ -52,7 +52,7 @@ export class ModelMoney {
     this.#tables.holdings.set(`${subaccount}/${asset}`, { ...held, free, reserved });
   }
 
-  /** What an order has to hold, in grains of what it pays with: a purchase for the highest fee, too. */
+  /** The reserve that an order needs, in grains of the asset that it pays with. A buy order also reserves the highest fee. */
   reserveOf({ side, size, price }: Reserving, { lot, tickValue }: ModelMarket): bigint {
     if (side === "sell") return size * lot;
     const value = size * price * tickValue;
@@ -60,7 +60,7 @@ export class ModelMoney {
     return value + (value * BigInt(highest) + MILLION - 1n) / MILLION;
   }
 
-  /** Moves what the order needs between free and reserved; `before` undefined: it is new, `after` undefined: it has ended. */
+  /** Moves money between free and reserved when an order changes. `before` is undefined for a new order, and `after` for one that ended. */
   reserve(subaccount: string, market: ModelMarket, { before, after }: { readonly before?: Reserving; readonly after?: Reserving }): void {
     const given = (before ?? after) as Reserving;
     const needed = (order: Reserving | undefined): bigint => (order === undefined ? 0n : this.reserveOf(order, market));
@@ -68,7 +68,7 @@ export class ModelMoney {
     this.add(subaccount, assetPaid(given.side, market), { free: -change, reserved: change });
   }
 
-  /** By the value that it has traded: the better of the last and the current period counts. */
+  /** The fee level by traded value. The better of the previous and the current period counts. */
   levelOf(subaccount: string, { asset, unit, timeMs }: Pick<ModelMarketAsset, "asset" | "unit"> & { readonly timeMs: number }): FeeLevel {
     const { volume, volumeBefore } = volumesAt(this.holding(subaccount, asset), periodOf(timeMs));
     const isReached = (units: number): boolean => [volume, volumeBefore].some((traded) => traded >= BigInt(units) * unit);
@@ -86,7 +86,7 @@ export class ModelMoney {
 
 export const assetPaid = (side: ModelOrder["side"], { base, quote }: ModelMarket): number => (side === "sell" ? base : quote);
 
-/** What is paid is rounded down, and so is what is got. */
+/** Fees and rebates are both rounded down. */
 export function feeOf(value: bigint, ppm: number): bigint {
   const amount = (value * BigInt(Math.abs(ppm))) / MILLION;
   return ppm < 0 ? -amount : amount;

@@ -1,5 +1,5 @@
-/** Market operations in the model: all conditions that fail; when none does, the operation has been carried out (X9 to X19). Shares nothing with
- *  `ledger/` but the numbers of the result codes. */
+/** Market operations in the model (X9 to X19). Each returns all conditions that fail. If there are none, it has been executed. Shares
+ *  only result codes with `state/`. */
 
 import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
@@ -25,7 +25,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     this.#ledger = ledger;
   }
 
-  /** Undefined: no operation on markets. */
+  /** Returns undefined if the operation is not a market operation. */
   run(operation: Operation, acting: Acting): readonly number[] | undefined {
     const fields = readFields(operation);
     if (fields === undefined) return undefined;

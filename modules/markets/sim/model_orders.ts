@@ -1,4 +1,5 @@
-/** Orders and quotes in the model: placing, cancelling, silence (X14 to X18), for the sender's own subaccounts or for the one that it serves (X10). */
+/** Placing, cancelling and quoting in the model, and cancellation on silence (X14 to X18). The sender acts for its own subaccounts or as
+ *  an agent (X10). */
 
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
 import { MARKET_CODES as CODES } from "../codes.ts";
@@ -15,7 +16,7 @@ const LAYERS = 16n;
 const MODES = ["limit", "immediateOrCancel", "fillOrKill", undefined, "postOnly"] as const;
 
 export class ModelOrderOperations extends ModelValidation {
-  /** Whose orders the sender's operation is about, if it may do that there. */
+  /** The subaccount that the operation concerns, if the sender has the right to act on it. */
   #served(fields: ModelFields, needed: "cancel" | "trade", market: number): ModelSubaccount | undefined {
     const { agents, subaccounts, timeMs } = this.model;
     const agent = agents.get(this.acting.sender);
@@ -45,13 +46,13 @@ export class ModelOrderOperations extends ModelValidation {
     return price * size * tickValue < BigInt(this.model.parameters.orderUnitsMin) * unit;
   }
 
-  /** X11: as it counts beside the book. */
+  /** X11: the order as it is valued against the book. */
   #counted<Order extends Pick<ModelOrder, "side" | "price" | "size">>(order: Order, { market }: ModelMarket): Order {
     const most = this.model.sellPricesMax.get(market);
     return order.side === "sell" && most !== undefined && most < order.price ? { ...order, price: most } : order;
   }
 
-  /** So many more. */
+  /** Checks that this many more orders fit. */
   #validateCapacity(subaccount: ModelSubaccount | undefined, count: number): void {
     if (count === 0) return;
     const { limits, orders, slots } = this.model;
@@ -122,7 +123,7 @@ export class ModelOrderOperations extends ModelValidation {
     }
   }
 
-  /** X11: notes what is looked through. */
+  /** X11: records a scan of the subaccount's orders, and returns whether it is allowed. */
   #mayLookThrough(subaccount: string, isWhole: boolean): boolean {
     const { looks, limits } = this.model;
     const count = this.model.ordersOf(subaccount).length;
@@ -171,7 +172,7 @@ export class ModelOrderOperations extends ModelValidation {
     for (const each of sides) this.#quoteSide(subaccount, market, { ...each, id: idOf(each.side), till: Number(till) });
   }
 
-  /** X17: what money does not cover is cut off. */
+  /** X17: the size is cut to what the balance covers. */
   #quoteSide(subaccount: ModelSubaccount, market: ModelMarket, asked: Pick<ModelOrder, "side" | "price" | "size" | "id" | "till">): void {
     const { orders, money } = this.model;
     const before = orders.get(`${subaccount.name}/${asked.id}`);
@@ -196,7 +197,7 @@ export class ModelOrderOperations extends ModelValidation {
   }
 }
 
-/** The largest size up to this one that is as wanted, where all smaller ones are; 0: none. */
+/** The largest size up to `size` that satisfies a monotonic condition, or 0. */
 function largestBelow(size: bigint, isFine: (size: bigint) => boolean): bigint {
   let [fine, above] = [0n, size + 1n];
   while (above - fine > 1n) {

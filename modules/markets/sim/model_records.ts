@@ -1,8 +1,8 @@
-/** What the model of the markets keeps, row by row. Shares nothing with `ledger/`. */
+/** The rows of the markets' model. Shares no code with `state/`. */
 
 import type { AgentRights, MarketState, Side } from "../../../types/markets/markets.ts";
 
-/** Bounds that all validators have alike. */
+/** Limits that are the same on all validators. */
 export interface ModelMarketLimits {
   readonly assetsMax: number;
   readonly marketsMax: number;
@@ -30,7 +30,7 @@ export interface ModelMarketAsset {
   readonly slot: number;
   /** A grain is 10^digits of the smallest units (X1). */
   readonly digits: number;
-  /** Grains that are worth about a dollar; 0: no prices are quoted in it. */
+  /** The grains that are worth about a dollar, or 0 if the asset is not a quote asset. */
   readonly unit: bigint;
   /** Grains that were deposited and not withdrawn. */
   readonly held: bigint;
@@ -44,7 +44,7 @@ export interface ModelMarket {
   readonly lot: bigint;
   readonly tickValue: bigint;
   readonly state: MarketState;
-  /** As an event told it last; undefined: none has. */
+  /** The state in the market's last event, if it had one. */
   readonly told: MarketState | undefined;
 }
 
@@ -54,30 +54,30 @@ export interface ModelSubaccount {
   readonly owner: string;
   readonly number: number;
   readonly slot: number;
-  /** Slot of the newest one; 0: none. */
+  /** The slot of its newest holding, or 0. */
   readonly holding: number;
   /** Number of its last quote. */
   readonly quoted: number;
-  /** All its orders are cancelled above this height; 0: never. */
+  /** All its orders are cancelled above this height. Zero means never. */
   readonly cancelAfter: number;
 }
 
-/** What a subaccount has of an asset, in grains. */
+/** A subaccount's balance of one asset, in grains. */
 export interface ModelHolding {
   readonly subaccount: string;
   readonly asset: number;
   readonly slot: number;
-  /** Of the subaccount's holding that was there before; 0: none. */
+  /** The slot of the subaccount's previous holding, or 0. */
   readonly next: number;
   readonly free: bigint;
   readonly reserved: bigint;
-  /** Value traded in the period of this number, and in the one before. */
+  /** The number of the current period. The next fields have the value traded in it and in the previous one. */
   readonly period: number;
   readonly volume: bigint;
   readonly volumeBefore: bigint;
 }
 
-/** Whom a key serves, and what the owner lets it do there. */
+/** An agent key, the subaccount that it acts for, and its rights there. */
 export interface ModelAgent {
   readonly key: string;
   readonly slot: number;
@@ -102,12 +102,12 @@ export interface ModelOrder {
   readonly price: bigint;
   /** Lots that are still open. */
   readonly size: bigint;
-  /** Block time at which it ends; 0: never. */
+  /** The block time at which the order expires, or 0. */
   readonly till: number;
   readonly mode: "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly" | "quote";
   readonly isSealed: boolean;
-  /** As so many-th it was accepted, of all orders ever. */
+  /** The order's sequence number among all accepted orders. */
   readonly turn: number;
-  /** How it stands in the book; undefined: it does not. */
+  /** Its entry in the book, or undefined if it does not rest. */
   readonly resting: { readonly place: number; readonly price: bigint; readonly size: bigint } | undefined;
 }

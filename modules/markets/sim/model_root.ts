@@ -32,7 +32,7 @@ export function rootOfMarkets(model: MarketsModel): Uint8Array {
   return stateType.hashTreeRoot({ ...(Object.fromEntries(leaves) as typeof tables), meta });
 }
 
-/** By slot, in each table; and the record beside them. */
+/** The records of each table by slot, and the markets' own record. */
 export function recordsOfMarkets(model: MarketsModel) {
   const { assets, markets, subaccounts, holdings, agents, orders, closed, slots } = model;
   const slotOf = (name: string): number => subaccounts.get(name)?.slot ?? 0;
@@ -137,7 +137,7 @@ function listed<Row>(rows: readonly Row[], laidOut: (row: Row) => readonly [slot
   return Array.from({ length: rows.length + 1 }, (_, slot) => layOut(records.get(slot) ?? []));
 }
 
-/** A free record is zero but for the one that was freed before it, and what its table leaves in it. */
+/** A free record is zero, except for the link to the previously freed one and what its table leaves in it. */
 function pooled<Row extends { readonly slot: number }>(
   { free, count }: ModelSlots,
   rows: readonly Row[],

@@ -1,6 +1,6 @@
-/** Rows by name that are replaced and never changed, so that whatever happened can be taken back row by row; and the slots of a table of records. */
+/** Named rows that are replaced and never mutated, so that any change can be rolled back, and the slot allocator of a table. */
 
-type OnUndo = (takeBack: () => void) => void;
+type OnUndo = (undo: () => void) => void;
 
 export class ModelRows<Row> {
   readonly #rows = new Map<string, Row>();
@@ -14,14 +14,14 @@ export class ModelRows<Row> {
     return this.#rows.get(name);
   }
 
-  /** Undefined: there is none any more. */
+  /** An undefined row deletes the entry. */
   set(name: string, row: Row | undefined): void {
     const former = this.#rows.get(name);
     this.#put(name, row);
     this.#onUndo(() => this.#put(name, former));
   }
 
-  /** In an order that means nothing. */
+  /** All rows, in no particular order. */
   all(): Row[] {
     return [...this.#rows.values()];
   }
@@ -32,24 +32,24 @@ export class ModelRows<Row> {
   }
 }
 
-/** X5: slots count from 1. What a block has left is free from its end on, and the last one freed is taken first. */
+/** X5: slots count from 1. A slot released in a block is free from that block's end, and the last one freed is taken first. */
 export class ModelSlots {
   readonly #onUndo: OnUndo;
   #free: readonly number[] = [];
   #left: readonly number[] = [];
   #count = 0;
 
-  /** In the order in which they were freed. */
+  /** Free slots, in the order in which they were freed. */
   get free(): readonly number[] {
     return this.#free;
   }
 
-  /** Of slots that were ever taken. */
+  /** The number of slots ever taken. */
   get count(): number {
     return this.#count;
   }
 
-  /** Slots that nobody else can take in this block. */
+  /** The number of slots that are unavailable in this block. */
   get taken(): number {
     return this.#count - this.#free.length;
   }

@@ -1,18 +1,18 @@
-/** What judging an operation on markets begins with: conditions are collected, all that fail. */
+/** The base for validating market operations in the model. It collects all conditions that fail. */
 
 import { MARKET_CODES as CODES } from "../codes.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelFields } from "./model_fields.ts";
 import type { ModelMarket, ModelSubaccount } from "./model_records.ts";
 
-/** Of the ledger around the markets: accounts and what moves between them. */
+/** What the markets' model uses of the ledger: accounts and transfers. */
 export interface MarketsLedger {
   readonly feeAsset: number;
   readonly accountDeposit: bigint;
   hasAsset(asset: number): boolean;
-  /** Undefined: the account is not open. */
+  /** Returns undefined if the account is not open. */
   canPay(account: string, asset: number, amount: bigint): boolean | undefined;
-  /** Would a balance leave its range? */
+  /** True if the transfer would overflow a balance. */
   overflows(way: Way, amount: bigint): boolean;
   move(way: Way, amount: bigint): void;
   open(account: string, asset: number): void;
@@ -27,14 +27,14 @@ export interface Way {
 export interface Acting {
   readonly sender: string;
   readonly isSealed?: true;
-  /** May all of it be taken back: in a linked chain, or in a group? */
+  /** True in a linked chain or a group, where the operation may be rolled back. */
   readonly isUndoable?: boolean;
 }
 
 export class ModelValidation {
   protected readonly model: MarketsModel;
   protected acting: Acting = { sender: "" };
-  /** Of the operation at hand. */
+  /** The failing conditions of the current operation. */
   protected failing: number[] = [];
 
   constructor(model: MarketsModel) {
@@ -49,7 +49,7 @@ export class ModelValidation {
     return this.failing.length === 0;
   }
 
-  /** One of the sender's own. */
+  /** The sender's own subaccount that the operation names. */
   protected own(fields: ModelFields): ModelSubaccount | undefined {
     const found = this.model.subaccounts.get(`${this.acting.sender}/${fields.value("subaccount")}`);
     this.failIf(found === undefined, CODES.subaccountNotFound);

@@ -1,4 +1,4 @@
-/** Random operations on markets, from one stream: mostly such that succeed on the model's state, the others wrong in every way. */
+/** Draws random market operations from one stream. Most succeed on the model's state, and the rest fail in every possible way. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -14,7 +14,7 @@ import {
 } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 
-/** What traders look at before they act: the model's state, or what they remember of their own doings. */
+/** What traders see before they act: the model's state, or their memory of what they sent. */
 export interface MarketsView {
   readonly height: number;
   readonly timeMs: number;
@@ -24,7 +24,7 @@ export interface MarketsView {
   readonly orders: { all(): readonly ViewedOrder[] };
 }
 
-/** Who serves somebody, and with which rights. */
+/** An agent, its subaccount and its rights. */
 export interface ViewedAgent {
   readonly key: string;
   readonly owner: string;
@@ -45,27 +45,27 @@ export interface ViewedOrder {
 export interface RandomTraders {
   readonly model: MarketsView;
   readonly stream: Stream;
-  /** Who trades; the venue is none of them. */
+  /** The traders, without the venue. */
   readonly people: readonly AccountId[];
   readonly assets: readonly number[];
 }
 
 export const NOBODY = "0".repeat(64) as AccountId;
 const SUBACCOUNTS = 2;
-/** Around which prices and sizes lie. */
+/** Prices and sizes are drawn around these values. */
 const PRICE = 1_000;
 const SIZE = 40;
 const IDS = 24;
 const MARKETS_MAX = 4;
 const UNKNOWN_ASSET = 99;
-/** Where the ledger has it, the venue can admit it beside those that are traded. */
+/** An asset that the venue can admit besides the traded ones, if the ledger has it. */
 const ANOTHER_ASSET = 4;
 const MODES: readonly OrderMode[] = ["limit", "limit", "immediateOrCancel", "fillOrKill", "postOnly", "postOnly"];
 const STATES = Object.keys(MARKET_STATES) as MarketState[];
 
 type Maker = (traders: RandomTraders, sender: AccountId) => MarketOperation;
 
-/** By how often they come. */
+/** Generators of operations, with their weights. */
 const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
   [40, place],
   [22, quote],
@@ -88,7 +88,7 @@ export function randomOperation(traders: RandomTraders, sender: AccountId): Oper
 function chosen(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream, model } = traders;
   if (stream.chance(sender === model.parameters.venue ? 0.7 : 0.003)) return asVenue(traders);
-  // Whoever serves trades for somebody else alone, so nobody does for long.
+  // An agent can trade only for its owner, so nobody stays an agent for long.
   const served = model.agents.get(sender);
   if (served !== undefined && stream.chance(served.rights === "none" ? 0.1 : 0.03))
     return { type: "agentServe", subaccount: 0, owner: NOBODY };
@@ -102,7 +102,7 @@ function chosen(traders: RandomTraders, sender: AccountId): MarketOperation {
   return place(traders, sender);
 }
 
-/** One to a few, some of them linked. */
+/** Draws one or a few operations, some of them linked. */
 export function randomOperations(traders: RandomTraders, sender: AccountId): Operation[] {
   const { stream } = traders;
   const count = stream.chance(0.5) ? 1 : stream.between(2, 5);
@@ -114,7 +114,7 @@ export function randomOperations(traders: RandomTraders, sender: AccountId): Ope
   });
 }
 
-/** One that the sender trades for. */
+/** Picks a subaccount that the sender trades for. */
 function someSubaccount({ stream, model }: RandomTraders, sender: AccountId): number {
   const served = model.agents.get(sender);
   return stream.chance(0.02) ? SUBACCOUNTS + 3 : (served?.number ?? stream.below(SUBACCOUNTS));
@@ -127,13 +127,13 @@ function inMarket(traders: RandomTraders, sender: AccountId): { readonly subacco
   return { subaccount: someSubaccount(traders, sender), market };
 }
 
-/** Near the middle, so that orders meet; now and then far away, so that they leave the band. */
+/** Prices are mostly near the middle, so that orders match, and sometimes outside the band. */
 function somePrice(stream: Stream): number {
   if (stream.chance(0.01)) return stream.pick([0, 1, 2 ** 30 - 1, 2 ** 30]);
   return PRICE + (stream.chance(0.08) ? stream.between(-400, 400) : stream.between(-6, 6));
 }
 
-/** Those that rest leave the middle free most of the time. */
+/** Resting orders mostly leave a spread around the middle. */
 function limitOf(stream: Stream, { side, mode }: { readonly side: Side; readonly mode: OrderMode }): number {
   const isAside = mode === "postOnly" && stream.chance(0.9);
   return isAside ? PRICE + (side === "buy" ? -1 : 1) * stream.between(2, 9) : somePrice(stream);
@@ -179,7 +179,7 @@ function quote(traders: RandomTraders, sender: AccountId): MarketOperation {
   };
 }
 
-/** Mostly of an order that there is. */
+/** Mostly cancels an order that exists. */
 function cancel(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream, model } = traders;
   const own = model.orders.all().filter(({ owner, mode }) => owner === sender && mode !== "quote");
@@ -201,7 +201,7 @@ function cancelAfter(traders: RandomTraders, sender: AccountId): MarketOperation
   return { type: "cancelAfter", subaccount: someSubaccount(traders, sender), height };
 }
 
-/** Some have more agents than others. */
+/** Some owners get more agents than others. */
 function agentServe({ stream, people }: RandomTraders): MarketOperation {
   const [popular = NOBODY] = people;
   const isPopular = stream.chance(0.5);
@@ -220,7 +220,7 @@ function moveMoney(traders: RandomTraders): MarketOperation {
   return { type: stream.chance(0.6) ? "deposit" : "withdraw", subaccount, asset, grains };
 }
 
-/** Mostly of somebody who serves the sender. */
+/** Mostly names one of the sender's agents. */
 function agentSet(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream, people, model } = traders;
   const market = stream.chance(0.5) ? ALL_MARKETS : inMarket(traders, sender).market;
@@ -260,7 +260,7 @@ function asVenue({ stream, model, assets }: RandomTraders): MarketOperation {
   return { type: "marketSet", market: stream.chance(0.02) ? count + 1 : 1 + stream.below(Math.max(1, count)), state };
 }
 
-/** A field that the kind may not use says something. */
+/** Sets a field that the operation's kind may not use. */
 function spoilt(operation: Operation, stream: Stream): Operation {
   const changes: readonly Partial<Operation>[] = [
     { flags: stream.pick([2, 128]) },

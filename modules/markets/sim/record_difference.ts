@@ -1,4 +1,4 @@
-/** Where the markets of a ledger differ from their model, record by record, for whoever has to find out why two roots differ. */
+/** Compares the markets of a ledger with their model record by record, to explain why two roots differ. */
 
 import type { StateSnapshot } from "../../../types/application.ts";
 import { concatBytes } from "../../../types/bytes.ts";
@@ -9,11 +9,11 @@ import { recordsOfMarkets } from "./model_root.ts";
 const PAGE_RECORDS = 512;
 const RECORD_BYTES = 128;
 
-/** The first record that differs, as its words that are not zero. Undefined: the difference lies elsewhere. */
+/** Describes the first differing record by its non-zero words. Returns undefined if the difference lies elsewhere. */
 export function recordDifference({ chunks }: Pick<StateSnapshot, "chunks">, model: MarketsModel): string | undefined {
   const { meta: _, ...tables } = recordsOfMarkets(model);
   const pagesOf = (records: readonly Uint8Array[]): number => Math.ceil(records.length / PAGE_RECORDS);
-  // The markets' tables stand behind the ledger's own.
+  // The markets' tables follow the ledger's own.
   let next = chunks.length - Object.values(tables).reduce((sum, records) => sum + pagesOf(records), 0);
   for (const [name, records] of Object.entries(tables)) {
     const pages = chunks.slice(next, next + pagesOf(records)).map(bytesOfChunk);

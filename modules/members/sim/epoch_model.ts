@@ -1,5 +1,5 @@
-/** The change of epochs again, from E1 to E4, E15, E16, E19 and E41 to E44, for seats of equal weight. Shares no code with `engine/replica/epochs/`. Whether the next set has its
- *  shares it asks a key generation of its own, which is the shipped one. */
+/** An independent model of epoch changes, written from E1 to E4, E15, E16, E19 and E41 to E44, for validators of equal weight. Shares no
+ *  code with `engine/replica/epochs/`. It runs an instance of the shipped DKG to learn whether the next set has its shares. */
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import type { EpochState } from "../../../engine/replica/epochs/epoch_state.ts";
@@ -12,13 +12,13 @@ import type { AdmissionVote, Member, MembersParameters } from "../../../types/me
 import { type Validator, type ValidatorSet, type ValidatorSetContext, validatorIndexOf } from "../../../types/votes/validator_set.ts";
 import { KeyModel } from "./key_model.ts";
 
-type Seats = readonly Validator[];
+type Validators = readonly Validator[];
 
-/** One seat less, one more, or one for another. Tried in ascending order of `turn`. */
-interface Wish {
+/** A requested removal, addition or replacement of a validator. Requests are tried in ascending order of `turn`. */
+interface ChangeRequest {
   readonly member: AccountId;
   readonly turn: readonly [rank: number, sinceMs: number];
-  /** Undefined: it goes. */
+  /** Undefined for a removal. */
   readonly seat: Validator | undefined;
   readonly isAbsence?: boolean;
 }
@@ -28,15 +28,15 @@ interface SetSelection {
   readonly timeMs: TimestampMs;
   readonly newcomers: readonly ValidatorIndex[];
   readonly answered: Set<string>;
-  /** E43: of all void selections in a row before it. */
-  down: Seats;
+  /** E43: the validators found to be down in all consecutive void selections before this one. */
+  down: Validators;
   readyHeight: Height | undefined;
 }
 
-/** E43: who has done its part in a selection that is void, and who has not. */
-interface Lesson {
-  readonly proven: Seats;
-  readonly down: Seats;
+/** E43: which validators did their part in a void selection, and which did not. */
+interface VoidSelection {
+  readonly proven: Validators;
+  readonly down: Validators;
 }
 
 /** E3. */
@@ -47,12 +47,12 @@ export class EpochModel {
   readonly #parameters: MembersParameters;
   readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
-  /** Undefined: epoch rules 1. */
+  /** Undefined under epoch rules 1. */
   #key: KeyModel | undefined;
   #hasSelected = false;
   #start: Pick<EpochState, "startHeight" | "startView" | "startMs" | "newcomers">;
   #cut: SetSelection | undefined;
-  /** Until when. */
+  /** The time until which each candidate is skipped. */
   #passedOver = new Map<AccountId, TimestampMs>();
   #retryMs = TimestampMs.of(0);
 
@@ -68,7 +68,7 @@ export class EpochModel {
     this.#start = { startHeight: Height.ZERO, startView: 0, startMs: first.timeMs, newcomers: [] };
   }
 
-  get waiting(): Seats {
+  get waiting(): Validators {
     return this.#cut?.next.set.validators ?? [];
   }
 
@@ -84,13 +84,13 @@ export class EpochModel {
     };
   }
 
-  /** E41: before the block's answers. */
+  /** E41: called before the block's readiness proofs. */
   begin({ height }: BlockHeader): void {
     if (height < (this.#parameters.epochRules2FromHeight ?? Number.POSITIVE_INFINITY)) return;
     this.#key ??= new KeyModel({ isKnown: this.#keygen === undefined || !this.#hasSelected });
   }
 
-  /** E2: does it count? */
+  /** E2: takes a readiness proof and returns whether it counts. */
   answer({ answer: { epoch, nextSetHash, cutMs, key } }: SignedSeatAnswer): boolean {
     const cut = this.#cut;
     if (cut?.next.hash !== nextSetHash || cut.timeMs !== cutMs || cut.next.set.epoch !== epoch) return false;
@@ -99,7 +99,7 @@ export class EpochModel {
     return isAwaited;
   }
 
-  /** After the block's answers. `members`: before the block. */
+  /** Called after the block's readiness proofs. `members` is the table before the block. */
   take(header: BlockHeader, members: readonly Member[]): void {
     const { height, view, timeMs } = header;
     if (isClosing(header) && this.#cut !== undefined) {
@@ -139,20 +139,20 @@ export class EpochModel {
     this.#giveUp(this.#activeValidatorsAt(failed), timeMs, members);
   }
 
-  /** Does the handover under way deal the present key? */
+  /** True if the running handover reshares the current key. */
   #isDealt(): boolean {
     return this.#custody?.nextSharing !== undefined;
   }
 
-  #activeValidatorsAt(places: readonly number[]): Seats {
+  #activeValidatorsAt(places: readonly number[]): Validators {
     return this.waiting.filter((_, place) => places.includes(place));
   }
 
-  #newcomers(): Seats {
+  #newcomers(): Validators {
     return this.#activeValidatorsAt(this.#cut?.newcomers ?? []);
   }
 
-  #silent(): Seats {
+  #silent(): Validators {
     const asked = this.#key === undefined ? this.#newcomers() : this.waiting;
     const isOpen = this.#cut?.readyHeight === undefined;
     return asked.filter(({ ed25519PublicKey }) => isOpen && !this.#cut?.answered.has(ed25519PublicKey));
@@ -164,7 +164,7 @@ export class EpochModel {
     return !this.#newcomers().some((seat) => silent.includes(seat)) && canDoWithout(this.waiting, silent);
   }
 
-  #giveUp(silent: Seats, nowMs: TimestampMs, members: readonly Member[]): void {
+  #giveUp(silent: Validators, nowMs: TimestampMs, members: readonly Member[]): void {
     const newcomers = this.#newcomers();
     const down = silent.filter((seat) => !newcomers.includes(seat));
     const downBefore = this.#cut?.down ?? [];
@@ -186,7 +186,7 @@ export class EpochModel {
     if (lacksProofs) this.#cut ??= this.#removalAt(nowMs, members);
   }
 
-  /** E43: the convicted go by themselves, and turns count for proofs. */
+  /** E43: selects a set that only removes slashed members. */
   #removalAt(timeMs: TimestampMs, members: readonly Member[]): SetSelection | undefined {
     const down = this.present.set.validators.filter((seat) =>
       members.some((row) => row.lostTurns > 0 && isActiveValidator([seat], row.id)),
@@ -199,12 +199,12 @@ export class EpochModel {
     return convicted.some((row) => row.isSeated && isJailed(row) && !isActiveValidator(seats, row.id)) ? cut : undefined;
   }
 
-  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: Lesson): SetSelection | undefined {
+  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: VoidSelection): SetSelection | undefined {
     const { epoch, validators: present } = this.present.set;
-    const wishes = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
-    wishes.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
+    const requests = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
+    requests.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
     const down = lesson?.down ?? [];
-    const seats = grant(present, wishes, { seatsMax: this.#parameters.seatsMax, down });
+    const seats = grant(present, requests, { seatsMax: this.#parameters.seatsMax, down });
     const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
     const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
     if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
@@ -212,15 +212,15 @@ export class EpochModel {
       epoch: Epoch.next(epoch),
       validators: seats.map((each) => ({ ...each, seat: validatorIndexOf(each) })),
     });
-    const newcomers = strangersIn(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
+    const newcomers = missingFrom(seats, present).map((seat) => ValidatorIndex.of(seats.indexOf(seat)));
     this.#hasSelected = true;
     return { next, timeMs, newcomers, answered: new Set(), down, readyHeight: undefined };
   }
 
-  #wishOf(row: Member, nowMs: number, lesson: Lesson | undefined): Wish | undefined {
+  #wishOf(row: Member, nowMs: number, lesson: VoidSelection | undefined): ChangeRequest | undefined {
     const { id: member, leavingMs, convictedMs, absentMs } = row;
     const present = this.present.set.validators;
-    /** When the voice came that made more than two thirds. */
+    /** The time of the admission vote that passed two thirds. */
     const decidedMs = (voices: readonly AdmissionVote[]): number | undefined =>
       voices
         .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
@@ -234,7 +234,7 @@ export class EpochModel {
     const mayCome = isWelcome && goingMs === undefined && !isJailed(row) && nowMs >= waitedMs;
     const queuedMs = this.#key !== undefined && waitedMs > row.requestedMs ? waitedMs : row.requestedMs;
     const isTrusted = lesson === undefined || hasKey(lesson.proven, seat);
-    if (mayCome && isTrusted && (!isSeated || strangersIn([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
+    if (mayCome && isTrusted && (!isSeated || missingFrom([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
     if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
     const sinceMs = goingMs ?? absentMs;
@@ -242,45 +242,49 @@ export class EpochModel {
   }
 }
 
-/** E15, E16. `present` itself: nothing fits. */
-function grant(present: Seats, wishes: readonly Wish[], { seatsMax, down }: { readonly seatsMax: number; readonly down: Seats }): Seats {
-  let [seats, open] = [present, wishes];
-  function isGranted(...tried: readonly Wish[]): boolean {
+/** E15, E16: applies the requests that fit. Returns `present` itself if none does. */
+function grant(
+  present: Validators,
+  requests: readonly ChangeRequest[],
+  { seatsMax, down }: { readonly seatsMax: number; readonly down: Validators },
+): Validators {
+  let [seats, open] = [present, requests];
+  function isGranted(...tried: readonly ChangeRequest[]): boolean {
     const next = tried.reduce(withWish, seats);
     const fits = [
       next.length >= Math.min(4, present.length) && next.length <= Math.max(seatsMax, present.length),
-      strangersIn(next, present).length <= faults(next) && strangersIn(present, next).length <= faults(present),
+      missingFrom(next, present).length <= faults(next) && missingFrom(present, next).length <= faults(present),
       faults(next) >= faults(present) || !tried.some(({ isAbsence }) => isAbsence),
       new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey)).size === next.length,
       canDoWithout(next, down),
     ].every(Boolean);
-    if (fits) [seats, open] = [next, open.filter((wish) => !tried.includes(wish))];
+    if (fits) [seats, open] = [next, open.filter((request) => !tried.includes(request))];
     return fits;
   }
-  for (let before: Seats | undefined; before !== seats; ) {
+  for (let before: Validators | undefined; before !== seats; ) {
     before = seats;
-    for (const wish of open) isGranted(wish);
+    for (const request of open) isGranted(request);
     const successor = open.find(({ member }) => !isActiveValidator(present, member));
-    if (successor !== undefined) open.some((wish) => wish.seat === undefined && isGranted(wish, successor));
+    if (successor !== undefined) open.some((request) => request.seat === undefined && isGranted(request, successor));
   }
   return seats;
 }
 
-function withWish(seats: Seats, { member, seat }: Wish): Seats {
+function withWish(seats: Validators, { member, seat }: ChangeRequest): Validators {
   const place = seats.findIndex((each) => validatorIndexOf(each).member === member);
   return seats.toSpliced(place < 0 ? seats.length : place, 1, ...(seat === undefined ? [] : [seat]));
 }
 
-const faults = (seats: Seats): number => Math.floor((seats.length - 1) / 3);
-const hasKey = (seats: Seats, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
-const canDoWithout = (seats: Seats, down: Seats): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
-const isActiveValidator = (seats: Seats, member: AccountId): boolean => seats.some((seat) => validatorIndexOf(seat).member === member);
+const faults = (seats: Validators): number => Math.floor((seats.length - 1) / 3);
+const hasKey = (seats: Validators, seat: Validator): boolean => seats.some((each) => each.ed25519PublicKey === seat.ed25519PublicKey);
+const canDoWithout = (seats: Validators, down: Validators): boolean => seats.filter((seat) => hasKey(down, seat)).length <= faults(seats);
+const isActiveValidator = (seats: Validators, member: AccountId): boolean => seats.some((seat) => validatorIndexOf(seat).member === member);
 const isJailed = ({ convictedMs, requestedMs }: Member): boolean => convictedMs >= requestedMs;
 const nameOf = (seat: Validator): string =>
   [toHex(seat.blsPublicKey), seat.ed25519PublicKey, toHex(seat.sealingPublicKey), validatorIndexOf(seat).store].join();
 
-/** Seats whose keys or store the other set lacks. */
-function strangersIn(seats: Seats, others: Seats): Seats {
+/** The validators whose keys or store are not in the other set. */
+function missingFrom(seats: Validators, others: Validators): Validators {
   return seats.filter(
     (seat) =>
       !others.some((other) => other === seat || (other.ed25519PublicKey === seat.ed25519PublicKey && nameOf(other) === nameOf(seat))),

@@ -1,24 +1,24 @@
-/** E44 again: who has held a share of the sealing key, and when the next set gets a fresh one. Shares no code with `engine/sealing/keygen/key_holders.ts`. It keeps
- *  every sharing by itself and counts when it is asked. */
+/** An independent model of E44: who has held a share of the sealing key, and when the next set gets a fresh key. It keeps every sharing
+ *  and counts on demand. Shares no code with `engine/sealing/keygen/key_holders.ts`. */
 
 import type { KeygenStatus } from "../../../engine/sealing/keygen/interface.ts";
 import type { KeyHolders } from "../../../engine/sealing/keygen/key_holders.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 
-type Seats = readonly Validator[];
+type Validators = readonly Validator[];
 
 interface Change {
-  readonly present: Seats;
-  readonly next: Seats;
-  /** Of the present set's key generation; undefined where nothing is sealed. */
+  readonly present: Validators;
+  readonly next: Validators;
+  /** The current set's DKG status. Undefined on a chain that does not seal. */
   readonly status: KeygenStatus | undefined;
 }
 
 export class KeyModel {
-  /** False: epoch rules 1 have dealt the key, and nobody knows to whom. */
+  /** False if the key was dealt under epoch rules 1, which did not record its holders. */
   isKnown: boolean;
-  /** All but the present one. */
+  /** All sharings before the current one. */
   #sharings: (readonly string[])[] = [];
   #exposed = new Set<string>();
 
@@ -32,8 +32,8 @@ export class KeyModel {
     return { holders, sharingSizeMin: holders.length === 0 ? 0 : Math.min(...this.#sharings.map(({ length }) => length)) };
   }
 
-  /** The key was dealt to these. */
-  add(seats: Seats, status: KeygenStatus): void {
+  /** Records that the key was dealt to these validators. */
+  add(seats: Validators, status: KeygenStatus): void {
     this.#sharings.push(seats.map(nameOf));
     for (const name of revealedOf(seats, status)) this.#exposed.add(name);
   }
@@ -47,7 +47,7 @@ export class KeyModel {
     return !this.isKnown || sharings.some(isOpened);
   }
 
-  /** `isDealt`: the next set got shares of the same key. */
+  /** Ends an epoch. `isDealt` is true if the next set got shares of the same key. */
   close({ present, next, status, isDealt }: Change & { readonly isDealt: boolean }): void {
     if (!isDealt || status === undefined) {
       [this.isKnown, this.#sharings, this.#exposed] = [true, [], new Set()];
@@ -60,5 +60,5 @@ export class KeyModel {
 
 const faults = (count: number): number => Math.ceil(count / 3) - 1;
 const nameOf = (seat: Validator): string => `${seat.ed25519PublicKey}${toHex(seat.sealingPublicKey)}`;
-const revealedOf = (seats: Seats, status: KeygenStatus | undefined): readonly string[] =>
+const revealedOf = (seats: Validators, status: KeygenStatus | undefined): readonly string[] =>
   (status?.revealed ?? []).map((index) => nameOf(seats[index] as Validator));

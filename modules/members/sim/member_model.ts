@@ -1,5 +1,5 @@
-/** The table of members again, from E13, E14 and E21 to E23, for what scenarios ask: seats by votes, true proofs of keys, a table with room. Shares no code
- *  with `ledger/` but the numbers of the result codes. */
+/** An independent model of the table of members, written from E13, E14 and E21 to E23. It covers what scenarios use: admission by votes,
+ *  valid key proofs, and a table that is not full. Shares only result codes with `state/`. */
 
 import { OPERATION_CODES as OP } from "../../../ledger/transactions/result_codes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -24,7 +24,7 @@ import { MEMBER_CODES } from "../codes.ts";
 
 type Row = { -readonly [Field in keyof Member]: Member[Field] };
 
-/** The sets around one block. */
+/** The validator sets before and after one block. */
 export interface ModelValidators {
   readonly before: ValidatorSetContext;
   readonly after: ValidatorSetContext;
@@ -37,14 +37,14 @@ const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
 
 export class MemberModel {
   readonly #parameters: MembersParameters;
-  /** The hash of the set under which the evidence holds; undefined: it proves nothing. */
+  /** Returns the hash of the set under which the evidence is valid, or undefined if it is invalid. */
   readonly #provenUnder: (accusation: Accusation) => string | undefined;
   #rows: Row[] = [];
   #sets: LiableSet[] = [];
   readonly #convictions: SlashRecord[] = [];
   #height = 0;
   #nowMs = NEVER;
-  /** Of the present set and of the one that waits. */
+  /** The validators of the current set and of the pending next set. */
   #seats: readonly Validator[] = [];
 
   constructor(parameters: MembersParameters, provenUnder: (accusation: Accusation) => string | undefined) {
@@ -84,7 +84,7 @@ export class MemberModel {
     }
   }
 
-  /** The code of a request whose fee is paid. */
+  /** Executes a request whose fee is paid, and returns its code. */
   request({ sender, operation }: MemberRequest): number {
     const own = this.#row(sender);
     if (operation.type === "register") {
@@ -108,7 +108,7 @@ export class MemberModel {
     return OP.ok;
   }
 
-  /** Does it count? */
+  /** Takes a report and returns whether it counts. */
   report({ key, content }: Report): boolean {
     if (content.type === "accusation") return this.#convict(content);
     const row = this.#rows.find(({ keys }) => keys.ed25519PublicKey === key);

@@ -11,9 +11,9 @@ import { Height, type StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 
-/** No run gets there. */
+/** An expiry height that no run reaches. */
 const LATE = Height.of(10_000_000);
-/** No node runs with it. */
+/** A store id that no node has. */
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
 /** E16. */
@@ -41,10 +41,10 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
   const ownerOf = (validator: number): Actor => owners[validator] as Actor;
   let epoch = 0;
   let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
-  /** Changes that need voices, from when on these can be given. */
+  /** Changes that need admission votes and can be voted on already. */
   const polls: MemberChange[] = [];
 
-  /** A request that was refused, as before the chain has members, is made anew. */
+  /** Sends a request, and sends it again if it is refused, for example before the chain has activated members. */
   function ask(
     validator: number,
     operation: MemberOperation,
@@ -58,12 +58,12 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
     simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: LATE, onDone }, next.atUs);
   }
 
-  /** Who owns the seat of this node. */
+  /** The member whose validator this node is. */
   const memberAt = (node: number): number => changes.find((change) => change.type === "rotate" && change.to === node)?.validator ?? node;
 
   function vote({ type, validator }: MemberChange, atUs: number): void {
-    const voice = { type: "approve", member: ownerOf(validator).account, isExpulsion: type === "expel" } as const;
-    for (const node of seats) ask(memberAt(node), voice, { atUs });
+    const admissionVote = { type: "approve", member: ownerOf(validator).account, isExpulsion: type === "expel" } as const;
+    for (const node of seats) ask(memberAt(node), admissionVote, { atUs });
   }
 
   function begin(change: MemberChange, atUs: number): void {
@@ -87,19 +87,19 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
   }
 
   function isOwed(change: MemberChange): boolean {
-    const isSeated = seats.includes(change.validator);
-    if (change.type === "join") return !isSeated && lasting.includes(change.validator);
-    if (change.type !== "rotate") return isSeated && seats.length > ACTIVE_VALIDATORS_MIN;
-    // A member whose former keys contradict themselves may be convicted first.
-    const isLoyal = !scenario.byzantine.some(({ validator }) => validator === change.validator);
-    return !named.has(change.to) && lasting.includes(change.to) && isLoyal && !rolledBack.includes(change.validator);
+    const isActive = seats.includes(change.validator);
+    if (change.type === "join") return !isActive && lasting.includes(change.validator);
+    if (change.type !== "rotate") return isActive && seats.length > ACTIVE_VALIDATORS_MIN;
+    // A member whose former keys have equivocated may be slashed before its rotation.
+    const isHonest = !scenario.byzantine.some(({ validator }) => validator === change.validator);
+    return !named.has(change.to) && lasting.includes(change.to) && isHonest && !rolledBack.includes(change.validator);
   }
 
   const rolledBack = scenario.faults.flatMap(({ action }) => (action.type === "rollback" ? [action.validator] : []));
-  /** Nodes whose store a set has named. */
+  /** Nodes whose store id has appeared in a validator set. */
   const named = new Set<number>();
   for (const change of changes) simulatedClient.later(change.atMs * 1_000, () => begin(change, change.atMs * 1_000));
-  // E43: they ask first, so every change of the scenario finds them ahead of it in the queue.
+  // E43: silent candidates ask first, so they are ahead of all the scenario's changes in the queue.
   for (const validator of scenario.members?.silent ?? []) {
     ask(validator, { ...keyChangeOf(validator, ownerOf(validator).account, LOST_STORE), type: "rotate" }, { atUs: 0 });
   }
@@ -111,7 +111,7 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
         epoch = nextSet.epoch;
         seats = nextSet.validators.map(({ ed25519PublicKey }) => owners.findIndex(({ account }) => account === ed25519PublicKey));
         for (const [place, { seat }] of nextSet.validators.entries()) if (seat?.store !== ANY_STORE) named.add(seats[place] as number);
-        // Only the voices of the present set count.
+        // Only admission votes of the current set count.
         for (const change of polls) if (isOwed(change)) vote(change, fact.atUs);
       }
     },

@@ -1,5 +1,5 @@
-/** Is all the money of the markets there? What every subaccount holds, and what lies in the vault, each proven against the same certified state: nothing of it
- *  is taken from a validator's word. */
+/** Checks that the markets' money is conserved: the subaccounts' holdings equal the vault's balance. All are proven against one
+ *  certified state, so no validator is trusted. */
 
 import { verifyAccount } from "../../../../client/account_proof.ts";
 import type { Answer } from "../../../../client/http.ts";
@@ -12,7 +12,8 @@ import { MARKETS_ACCOUNT } from "../../../../types/markets/markets.ts";
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;
 
-/** `owners`: all that may have a subaccount, with number 0. Who has none has no money there: a node that hides one makes too little, never enough. `assets`: in which a grain is the smallest unit. False also where no state with all of it can be had. */
+/** `owners` are all accounts that may have a subaccount number 0. A node that hides a subaccount can only make the check fail. In
+ *  `assets` a grain must be the smallest unit. Also returns false if the proofs cannot be had for one state. */
 export async function isConserved(
   rpc: Pick<Rpc, "subaccount" | "account">,
   { owners, assets, trustOf }: { readonly owners: readonly AccountId[]; readonly assets: readonly number[]; readonly trustOf: TrustOf },
@@ -20,7 +21,7 @@ export async function isConserved(
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const sums = await readSums(rpc, { owners, assets, trustOf });
     if (sums !== undefined) return sums.every(({ held, vault }) => held === vault);
-    // The chain moved on while it was read: proofs of one state are needed.
+    // The chain advanced during the reads, and all proofs must be of one state.
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
   return false;

@@ -8,7 +8,7 @@ export const baseAssetOf = (market: number): number => FEE_ASSET + market;
 export const UNIT = 1_000_000;
 export const LOT = 1_000;
 export const TICK_VALUE = 1;
-/** Where prices begin, in ticks: a lot is worth a cent. */
+/** The initial price in ticks, at which a lot is worth a cent. */
 export const FIRST_PRICE = 10_000;
-/** What each trader brings of each asset, in grains. */
+/** Each trader's deposit of each asset, in grains. */
 export const DEPOSIT = 10 ** 13;

@@ -1,7 +1,7 @@
-/** A price that goes up and down at random, never far from where it began. */
+/** A mean-reverting random walk for prices. */
 
 const STEP = 0.0005;
-/** Part of the way back that each step takes. */
+/** The fraction of the distance to the start that each step takes back. */
 const PULL = 0.01;
 
 export function createRandomWalk(first: number): () => number {

@@ -1,4 +1,4 @@
-/** What the traders of a testnet achieve, as one validator's events tell it: quotes that counted, trades, and how long orders and transfers waited. */
+/** Counts the traders' results from one validator's events: successful quotes, fills, and the latency of orders and transfers. */
 
 import type { ChainEvent } from "../../../../client/events.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
@@ -6,23 +6,23 @@ import type { TransactionHash } from "../../../../types/ids.ts";
 import { TICK_VALUE, UNIT } from "./parameters.ts";
 
 export interface MarketsSummary {
-  /** Two-sided ones that were executed with success. */
+  /** Two-sided quotes that executed successfully. */
   readonly quotesPerSecond: number;
-  /** The same over the last ten seconds: in the first ones, validators spend a third of their time compiling. */
+  /** The same over the last ten seconds. In a run's first seconds, validators spend a third of their time compiling. */
   readonly latestQuotesPerSecond: number;
-  /** From sending until a validator's events tell the receipt, or the first trade of a sealed order. */
+  /** The time from sending until the event with the receipt, or with the first fill of a sealed order. */
   readonly medianMs: Readonly<Record<"quote" | "fill" | "transfer", number | null>>;
-  /** Orders and sides of quotes that validators took. */
+  /** Orders and sides of quotes that validators accepted. */
   readonly orders: number;
   readonly fills: number;
-  /** In units of the asset that prices are in. */
+  /** In units of the quote asset. */
   readonly volume: number;
-  /** What all subaccounts hold is what lies in the vault, proven against one certified state. */
+  /** True if the subaccounts' holdings equal the vault's balance, proven against one certified state. */
   readonly conserved: boolean;
 }
 
 export interface MarketCounters {
-  /** Orders and sides of quotes that validators took. */
+  /** Orders and sides of quotes that validators accepted. */
   orders: number;
   /** Executed open transactions of traders. */
   open: number;
@@ -41,7 +41,7 @@ export interface MarketTally {
 }
 
 const UNDER_WAY_MAX = 16_384;
-/** Medians are of the latest ones. */
+/** Medians cover this many of the latest latencies. */
 const WAITS_MAX = 4_096;
 const LATEST_MS = 10_000;
 
@@ -55,7 +55,7 @@ export function createMarketTally(): MarketTally {
   let firstMs: number | undefined;
   let lastMs = 0;
 
-  /** Undefined: it is none of ours, or has ended before. */
+  /** Returns undefined if the name is not of these traders, or has ended before. */
   function end(name: string, nowMs: number): Sent["type"] | undefined {
     const sent = underWay.peek(name);
     if (sent === undefined) return undefined;

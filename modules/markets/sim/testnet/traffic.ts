@@ -1,4 +1,4 @@
-/** Automatic traders on the markets of a testnet: makers quote around a price that walks at random, takers buy and sell with sealed orders. Everything is signed
+/** Automatic traders on the markets of a testnet. Makers quote around a random walk, and takers send sealed orders. Everything is signed
  *  and sent as a user's program would do it. */
 
 import { followEvents } from "../../../../client/events.ts";
@@ -37,7 +37,7 @@ export interface MarketTraffic {
 export interface MarketTrafficOptions {
   readonly files: NetworkFiles;
   readonly markets: number;
-  /** Two-sided quotes of all makers in a second; 0: at their own pace. */
+  /** Two-sided quotes per second of all makers. With 0 they quote at their own pace. */
   readonly quotes: number;
   readonly makers: readonly FundedAccount[];
   readonly takers: readonly FundedAccount[];
@@ -53,13 +53,13 @@ const TAKE_INTERVAL_MS = 1_000;
 const PAY_INTERVAL_MS = 2_000;
 const LATE_MS_MAX = 1_000;
 const LAYERS = 4;
-/** Between layers, in ticks. */
+/** The distance between quote layers, in ticks. */
 const SPACING = 5;
 const SIZES = { quote: 20_000, step: 500, steps: 16, order: 4_000 } as const;
 const EXPIRES_AFTER = 200;
-/** A maker that is not heard of for so many heights has no orders left. */
+/** A maker's orders are cancelled after it has been silent for this many heights. */
 const SILENCE_HEIGHTS = 100;
-/** L3: a long fault loses more transactions than the window of nonces forgives, and a validator that is behind tells an old nonce. */
+/** L3: a long fault loses more transactions than the nonce window allows, and a lagging validator reports an old nonce. */
 const NONCE_REFUSALS: ReadonlySet<string> = new Set(["nonceTooFar", "nonceTooOld", "nonceReplayed"]);
 
 /** Opens the markets, and gives every trader a subaccount with money. Throws CommandFailure "liveness" where that does not happen. */
@@ -84,7 +84,7 @@ export async function openMarkets({ files, markets, makers, takers, targets, sui
   await Promise.all([...makers, ...takers].map((who) => send(who, [openSubaccount(), ...money])));
 }
 
-/** Also where an earlier run of the same network has begun already. */
+/** Also true if an earlier run on the same network has done it. */
 const isDone = (result: TradeResult): boolean =>
   result.type === "executed" && result.status.operationCodeNames.every((name) => DONE.has(name));
 const DONE: ReadonlySet<string> = new Set(["ok", "assetAdmitted", "marketNumberWrong", "subaccountExists"]);
@@ -108,7 +108,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   const ending = new AbortController();
   const running: Promise<void>[] = [];
 
-  /** By a schedule, so that a slow answer lowers no rate; what is more than a second late is left out. */
+  /** Repeats on a fixed schedule, so that slow responses do not lower the rate. Skips what is more than a second late. */
   async function repeat(intervalMs: number, act: () => Promise<void>): Promise<void> {
     for (let dueMs = runningMs(); !ending.signal.aborted; ) {
       await act();
@@ -153,7 +153,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     });
   }
 
-  /** It also pays now and then, so that the wait for a trade can be held against that for a transfer. */
+  /** A taker also sends transfers now and then, so that the latency of a fill can be compared with that of a transfer. */
   function startTaker(who: FundedAccount, index: number): readonly Promise<void>[] {
     const trader = traderOf(who, index);
     const { account } = trader;
@@ -210,9 +210,9 @@ const GAS_LIMIT = 3;
 
 interface Trader {
   readonly account: Account;
-  /** Chooses the validator that it turns to. */
+  /** Selects the validator that the trader uses. */
   readonly index: number;
-  /** Of its next transaction. */
+  /** The nonce of its next transaction. */
   nonce: number;
 }
 
@@ -234,7 +234,7 @@ function quotePaceOf({ quotes, markets, makers }: MarketTrafficOptions): { reado
   return { layers, intervalMs: (1_000 * books * layers) / quotes };
 }
 
-/** Makers stand beside each other, layer by layer. Sizes change with each round, so that every quote moves both of its orders. */
+/** Makers quote at adjacent prices, layer by layer. Sizes change in each round, so that every quote modifies both of its orders. */
 function quotesOf({
   market,
   price,
