@@ -151,7 +151,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
   });
 }
 
-function mapValues<T, R>(record: Named<T>, convert: (value: T, name: string) => R): Named<R> {
+export function mapValues<T, R>(record: Named<T>, convert: (value: T, name: string) => R): Named<R> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, convert(value, name)]));
 }
 

@@ -1,21 +1,16 @@
 /** `sealstone/engine`: what an application and its tests import. It loads in browsers, so a page can share the declaration. */
 
-import { sha256 as sha256Bytes } from "../../crypto/hashes.ts";
-import { toHex } from "../../types/bytes.ts";
-import { encodeUtf8 } from "../../types/schema/utf8.ts";
+import type { DefinedApplication } from "../../ledger/modules/application.ts";
+import type { TestChain } from "../../ledger/modules/test_chain.ts";
 
-export {
-  type DefinedApplication,
-  defineApplication,
-  type HookContext,
-  type OperationContext,
-  type QueryContext,
-} from "../../ledger/modules/application.ts";
+export { sha256 } from "../../crypto/application_hash.ts";
+export { defineApplication, type HookContext, type OperationContext, type QueryContext } from "../../ledger/modules/application.ts";
 export type { AccountId } from "../../types/ids.ts";
 export { DeclarationError } from "../../types/modules/declaration.ts";
 export { type Field, type Infer, t } from "../../types/schema/index.ts";
+export type { DefinedApplication, TestChain };
 
-/** SHA-256 of bytes, or of the UTF-8 of a text, as the value of a `t.hash` field. It is synchronous, so handlers can use it. */
-export function sha256(data: string | Uint8Array): string {
-  return toHex(sha256Bytes(typeof data === "string" ? encodeUtf8(data.toWellFormed()) : data));
+/** Runs an application on the real ledger in this process, for its tests. Only this call loads the ledger. */
+export async function createTestChain<A extends DefinedApplication>(application: A): Promise<TestChain<A>> {
+  return (await import("../../ledger/modules/test_chain.ts")).openTestChain(application);
 }

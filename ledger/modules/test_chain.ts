@@ -1,0 +1,217 @@
+/** A chain for the tests of an application: the real ledger in the caller's process, with one block for each operation. It has no
+ *  validators and no fees, and its transactions are not signed, since signatures are checked before the ledger. */
+
+import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_noble.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
+import { asciiBytes, bytesEqual, toHex } from "../../types/bytes.ts";
+import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
+import { type AccountId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
+import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { createLayout } from "../../types/modules/layout.ts";
+import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import { localErrorOf } from "../../types/modules/result_codes.ts";
+import { KERNEL_ID, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
+import { LATEST_RULES } from "../../types/protocol_rules.ts";
+import type { InferShape } from "../../types/schema/index.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
+import { createLedger, type Ledger } from "../ledger.ts";
+import { applicationState, type DefinedApplication, isApplication, mapValues, versionsOf } from "./application.ts";
+import type { ActiveModule, TableReader, ValuesOf } from "./interface.ts";
+
+export interface TestChain<A extends ModuleApi = ModuleApi> {
+  /** The operations of the account with this name. Each runs in a new block, and returns "ok" or the name of its error. If a handler
+   *  throws, the call throws too, with the handler's stack; a real chain goes on with the result `handlerFailed`. */
+  as(name: string): { readonly [K in keyof A["operations"]]: (input: ValuesOf<A["operations"][K]>) => string };
+  /** The id of the account with this name. Each of up to 256 names starts with 1,000,000 units of the fee asset. */
+  account(name: string): AccountId;
+  balanceOf(name: string): bigint;
+  readonly tables: { readonly [K in keyof A["tables"]]: TableReader<ValuesOf<A["tables"][K]["key"]>, ValuesOf<A["tables"][K]["value"]>> };
+  readonly queries: {
+    readonly [K in keyof A["queries"]]: (input: Values<A["queries"][K]["input"]>) => InferShape<A["queries"][K]["output"]> | undefined;
+  };
+  /** The events of the last block. */
+  readonly events: readonly { readonly name: keyof A["events"]; readonly fields: Values }[];
+  readonly height: number;
+  /** Each block is 1 ms after the one before, unless `advance` says otherwise. */
+  readonly timeMs: number;
+  /** Executes an empty block so many ms after the last one. */
+  advance(ms: number): void;
+  /** Activates the next version by an upgrade plan, and returns this chain with the types of that version. Throws if the plan fails. */
+  upgrade<Next extends DefinedApplication>(next: Next): TestChain<Next>;
+}
+
+const ACCOUNTS_MAX = 256;
+const BALANCE = 1_000_000n;
+const FEE_ASSET = 1;
+const START_MS = 1_700_000_000_000;
+const seedOf = (name: string): Uint8Array => sha256(asciiBytes(`sealstone test chain: ${name}`));
+const accountAt = (index: number): AccountId => toHex(seedOf(`account ${index}`));
+const VALIDATOR_SEED = seedOf("validator");
+
+export function openTestChain<A extends DefinedApplication>(first: A): TestChain<A> {
+  if (!isApplication(first)) throw new TypeError("createTestChain takes what defineApplication returns");
+  const run = new Run(first);
+  const accounts = new Map<string, AccountId>();
+  const account = (name: string): AccountId => {
+    if (!accounts.has(name) && accounts.size === ACCOUNTS_MAX) throw new RangeError(`a test chain has at most ${ACCOUNTS_MAX} accounts`);
+    if (!accounts.has(name)) accounts.set(name, accountAt(accounts.size));
+    return accounts.get(name) as AccountId;
+  };
+  const chain: TestChain = {
+    as: (name) => mapValues(run.module.api.operations, (layout) => (input: Values) => run.operate(account(name), layout, input)),
+    account,
+    balanceOf: (name) => run.ledger.feeBalanceOf(account(name)),
+    get tables() {
+      return run.module.tables;
+    },
+    get queries() {
+      return mapValues(run.module.api.queries, (query) => (input: Values) => run.query(query.name, input));
+    },
+    get events() {
+      const layouts = Object.values(run.module.api.events);
+      return (run.last?.moduleEvents ?? []).map(({ event, payload }) => {
+        const layout = layouts[event] as Layout;
+        return { name: layout.name, fields: layout.decode(payload, 0) as Values };
+      });
+    },
+    get height() {
+      return run.ledger.height;
+    },
+    get timeMs() {
+      return run.timeMs;
+    },
+    advance(ms) {
+      if (!Number.isSafeInteger(ms) || ms < 1) throw new RangeError(`advance takes a whole number of ms from 1, not ${ms}`);
+      run.execute([], ms);
+    },
+    upgrade(next) {
+      run.upgrade(next);
+      return chain as never;
+    },
+  };
+  return chain as never;
+}
+
+/** The ledger, and the blocks that it has executed. */
+class Run {
+  ledger: Ledger;
+  last: ExecutionResult | undefined;
+  timeMs = START_MS;
+  readonly #genesis: Genesis;
+  readonly #blocks: ExecutableBlock[] = [];
+  readonly #nonces = new Map<AccountId, number>();
+
+  constructor(application: DefinedApplication) {
+    this.#genesis = genesisOf(application);
+    this.ledger = this.#open(application);
+  }
+
+  get module(): ActiveModule {
+    return this.ledger.modules.active[0] as ActiveModule;
+  }
+
+  operate(sender: AccountId, layout: Layout, input: Values = {}): string {
+    const { api } = this.module;
+    const error = layout.check(input);
+    if (error !== undefined) throw new TypeError(`${api.name}.${layout.name}: ${error}`);
+    const payload = new Uint8Array(layout.bytes);
+    layout.encode(input, payload, 0);
+    return this.#send(sender, encodeLongOperation({ module: api.id, operation: layout.number, payload }), api.id);
+  }
+
+  query(name: string, input: Values = {}): Values | undefined {
+    const { api } = this.module;
+    const error = createLayout(name, 0, api.queries[name]?.input ?? {}).check(input);
+    if (error !== undefined) throw new TypeError(`${api.name}.${name}: ${error}`);
+    const result = this.module.query(name, input);
+    if (!result.ok) throw new Error(`${api.name}.${name} failed: ${result.message}`);
+    return result.output;
+  }
+
+  execute(transactions: readonly ParsedTransaction[], afterMs = 1): ExecutionResult {
+    this.timeMs += afterMs;
+    const block = {
+      height: Height.next(this.ledger.height),
+      timeMs: TimestampMs.of(this.timeMs),
+      rules: LATEST_RULES,
+      transactions,
+      opened: [],
+    };
+    this.#blocks.push(block);
+    this.last = this.ledger.execute(block);
+    const [failure] = this.last.moduleFailures ?? [];
+    if (failure !== undefined) throw new Error(`${failure.module}.${failure.handler} failed and was rolled back: ${failure.message}`);
+    return this.last;
+  }
+
+  /** As on a real chain, a node with the new code executes the old blocks again, and a signed plan activates that code. */
+  upgrade(next: DefinedApplication): void {
+    const { api } = this.module;
+    if (!isApplication(next) || next.previous === undefined || !bytesEqual(next.previous.bytes, api.bytes)) {
+      throw new TypeError(`upgrade takes an application whose previous is version ${api.version} of "${api.name}"`);
+    }
+    this.ledger = this.#open(next);
+    for (const block of this.#blocks) this.ledger.execute(block);
+    const { chainId, height, modules } = this.ledger;
+    const plan = { name: next.name, sequence: modules.upgrades.nextSequence, height: height + 2, modules: [plannedModuleOf(next)] };
+    const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(chainId, plan));
+    const signatures = [{ publicKey: toHex(ed25519PublicKeyOf(VALIDATOR_SEED)), signature }];
+    assert(this.#send(accountAt(0), planOperations({ plan, signatures }), KERNEL_ID) === "ok", "the only validator has signed the plan");
+    this.execute([]);
+  }
+
+  #open(application: DefinedApplication): Ledger {
+    const modules = versionsOf(application).map((version) => applicationState(version, version.handlers));
+    return createLedger({ genesis: this.#genesis, chainId: chainIdOf(this.#genesis), modules });
+  }
+
+  #send(sender: AccountId, operations: readonly Operation[], module: number): string {
+    const { chainId, height } = this.ledger;
+    const nonce = this.#nonces.get(sender) ?? 0;
+    this.#nonces.set(sender, nonce + 1);
+    const payload = { chainId, sender, nonce, expiryHeight: Height.next(height), feeMax: 0n, operations };
+    const parsed = this.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
+    assert(parsed.ok, "the ledger parses a transaction that was built here");
+    const [receipt] = this.execute([parsed.transaction]).receipts;
+    assert(receipt !== undefined, "each transaction has a receipt");
+    const code = receipt.operationCodes[0] ?? receipt.code;
+    return localErrorOf(code, module, [this.module.api])?.name ?? this.ledger.describeCode(code);
+  }
+}
+
+function genesisOf(application: ModuleApi): Genesis {
+  const validator = {
+    blsPublicKey: new Uint8Array(48),
+    blsPossession: new Uint8Array(96),
+    ed25519PublicKey: toHex(ed25519PublicKeyOf(VALIDATOR_SEED)),
+    sealingPublicKey: new Uint8Array(32),
+    weight: 1,
+  };
+  return {
+    name: "sealstone-test-chain",
+    application: "ledger",
+    timeMs: TimestampMs.of(START_MS),
+    epoch: Epoch.ZERO,
+    parameters: {
+      ...FIRST_RULES_PARAMETERS,
+      rules: LATEST_RULES,
+      deltaMsMin: 100,
+      deltaMsMax: 5_000,
+      heartbeatMs: 1_000,
+      feeAsset: FEE_ASSET,
+      feePerTransaction: 0,
+      feePerOperation: 0,
+      sealingSuite: SEALING_SUITES.none,
+      keygenWindowMs: 2_000,
+      builderBondMin: 0n,
+    },
+    validators: [validator],
+    assets: [{ asset: FEE_ASSET, decimals: 0, issuer: toHex(seedOf("issuer")) }],
+    balances: Array.from({ length: ACCOUNTS_MAX }, (_, index) => ({ account: accountAt(index), asset: FEE_ASSET, amount: BALANCE })),
+    plan: { name: application.name, sequence: 0, height: 0, modules: [plannedModuleOf(application)] },
+  };
+}
