@@ -60,7 +60,8 @@ export function announceEnd(
 ): void {
   if (directory === undefined || (!options.keep && directory.kept === undefined)) return;
   const config = relative(process.cwd(), join(directory.path, "v0", "config.json"));
+  const application = options.applicationFile === undefined ? "" : ` --application ${options.applicationFile}`;
   output.say(`kept: ${directory.path} (${validators} validators; the logs are v*/log); go on with --data ${directory.path}`);
-  output.say(`run one by hand: SEALSTONE_PASSPHRASE=${TESTNET_PASSPHRASE} npm run validator -- --config ${config}`);
+  output.say(`run one by hand: SEALSTONE_PASSPHRASE=${TESTNET_PASSPHRASE} npm run validator -- --config ${config}${application}`);
   output.event({ type: "kept", directory: directory.path });
 }

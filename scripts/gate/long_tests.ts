@@ -4,6 +4,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/engine/builder/auction.test.ts",
   "test/engine/builder/credit.test.ts",
   "test/engine/builder/packing_ledger.test.ts",
+  "test/applications/nodes.test.ts",
   "test/client/account_proof.test.ts",
   "test/client/browser_globals.test.ts",
   "test/client/bundles.test.ts",

@@ -22,6 +22,8 @@ export async function buildPackage(): Promise<void> {
   // What the compiler says goes to standard error: npm reads what this prints.
   execFileSync(process.execPath, [compiler, "-p", "tsconfig.package.json"], { cwd: PROJECT_ROOT, stdio: ["ignore", 2, 2] });
   for (const folder of readdirSync(TARGET)) copyAssets(folder);
+  // `sealstone init` copies the sources of the examples.
+  cpSync(join(PROJECT_ROOT, "scripts", "examples"), join(TARGET, "scripts", "examples"), { recursive: true });
   for (const file of readdirSync(TARGET, { recursive: true, encoding: "utf8" })) {
     if (file.endsWith(".js")) adapt(join(TARGET, file));
   }

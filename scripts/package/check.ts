@@ -11,6 +11,7 @@ import { findRuntime, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { findNpm } from "../gate/npm.ts";
 import { TARGET } from "./build.ts";
+import { followGuide } from "./guide.ts";
 
 const DEADLINE_MS = 240_000;
 const PAGE_BYTES_MAX = 150_000;
@@ -53,6 +54,7 @@ export function checkPackage(nodeMajor: number | undefined): void {
     run(runtime, [installed, "testnet", "--duration", "3", "--load", "20"]);
     writeFileSync(join(folder, "program.mjs"), PROGRAM);
     run(runtime, [join(folder, "program.mjs")]);
+    followGuide({ packed: join(folder, packed), npm, node: runtime, environmentOf: environment });
   } catch (error) {
     throw new CommandFailure("crash", `the package does not work by itself: ${messageOf(error)}`);
   } finally {

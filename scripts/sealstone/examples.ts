@@ -3,6 +3,7 @@
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
+  init: ["init", "init my-application"],
   keys: ["keys --out alice.seed"],
   pay: [
     "pay --seed-file alice.seed --to ACCOUNT --amount 500",

@@ -9,6 +9,7 @@ import { type OptionTable, withOptions, withoutPasswords } from "../../node/comm
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
+import { addInit } from "./init.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
 import { addPay } from "./pay.ts";
@@ -44,7 +45,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   for (const [index, { name, purpose }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose), options[index] ?? {});
   const ofModules = modules.flatMap(({ add }) => add ?? []);
-  for (const add of [addCheckpoint, addKeys, addPay, ...ofModules, addQuery, addStore, addWatch, addWhy]) add(program, ending);
+  for (const add of [addInit, addCheckpoint, addKeys, addPay, ...ofModules, addQuery, addStore, addWatch, addWhy]) add(program, ending);
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);

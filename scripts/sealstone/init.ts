@@ -1,0 +1,160 @@
+/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators. It replaces no file,
+ *  and to an existing package.json it only adds the keys that are missing. */
+
+import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import process from "node:process";
+import type { Command } from "commander";
+import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
+import { moduleFile } from "../../node/command/module_file.ts";
+import { printResult } from "../../node/command/options.ts";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** In the package, the compiled project lies in `dist/`. */
+const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
+
+/** The files of the project that are copies of examples, which the gate runs. */
+const EXAMPLE_FILES = { "names.ts": "names.ts", "names.test.ts": "names_test.ts", "network.ts": "names_network.ts" } as const;
+
+const SCRIPTS = {
+  test: "node --test",
+  check: "tsc",
+  network: "node network.ts",
+  simulate: "sealstone simulate --application names.ts --seeds 5",
+} as const;
+
+const TSCONFIG = {
+  compilerOptions: {
+    target: "ESNext",
+    module: "NodeNext",
+    types: ["node"],
+    strict: true,
+    noEmit: true,
+    allowImportingTsExtensions: true,
+    erasableSyntaxOnly: true,
+    verbatimModuleSyntax: true,
+    skipLibCheck: true,
+  },
+};
+
+const README = `# A Sealstone application
+
+\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm test\` | runs \`names.test.ts\` on the real ledger, without validators |
+| \`npm run check\` | checks the types |
+| \`npm run network\` | starts four validators, partitions them and proves a value |
+| \`npm run simulate\` | runs random operations under faults, and finds handlers that are not deterministic |
+| \`npx sealstone testnet up --application names.ts\` | keeps a testnet running, with a dashboard, until \`npx sealstone testnet down\` |
+
+Every validator must compute the same result. A handler may use only its input and its context: no
+clock, no random numbers, no network and no variable that outlives the call.
+
+The guide is \`node_modules/sealstone/docs/applications.md\`.
+`;
+
+export function addInit(program: Command): void {
+  program
+    .command("init [directory]")
+    .description("write a project with an application of your own, its test and a local network; replaces no file")
+    .option("--json", "one JSON object that lists the files and the next commands")
+    .action((directory: string | undefined, { json }: { readonly json?: boolean }) => {
+      const result = initProject(directory ?? ".");
+      if (json === true) printResult(result);
+      else process.stdout.write(`Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}\n`);
+    });
+}
+
+/** Checks everything before it writes anything. Throws CommandFailure. */
+export function initProject(path: string): { readonly directory: string; readonly files: string[]; readonly next: string[] } {
+  const directory = resolve(path);
+  try {
+    const has = (name: string): boolean => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined;
+    const taken = Object.keys(EXAMPLE_FILES).filter(has);
+    if (taken.length > 0) {
+      throw new CommandFailure(
+        "usage",
+        `${directory} already has ${taken.join(" and ")}, and init replaces no file; name another directory`,
+      );
+    }
+    const manifestFile = join(directory, "package.json");
+    const manifest = completeManifest(existsSync(manifestFile) ? readManifest(manifestFile) : { name: nameOf(directory), private: true });
+    const texts = {
+      ...Object.fromEntries(Object.entries(EXAMPLE_FILES).map(([name, example]) => [name, exampleText(example)])),
+      "tsconfig.json": jsonText(TSCONFIG),
+      "README.md": README,
+      ".gitignore": "node_modules/\n",
+    };
+    const files = Object.entries(texts).filter(([name]) => !has(name));
+    mkdirSync(directory, { recursive: true });
+    for (const [name, text] of files) writeFileSync(join(directory, name), text, { flag: "wx" });
+    // A full disk must not leave the user's package.json half written.
+    const draft = `${manifestFile}.${process.pid}`;
+    writeFileSync(draft, jsonText(manifest), { flag: "wx" });
+    renameSync(draft, manifestFile);
+    return { directory, files: [...files.map(([name]) => name), "package.json"], next: nextCommands(path, manifest) };
+  } catch (error) {
+    if (error instanceof CommandFailure || systemCodeOf(error) === undefined) throw error;
+    throw new CommandFailure("environment", `${directory} cannot be used (${messageOf(error)}); name another directory`, { cause: error });
+  }
+}
+
+/** The example as a user writes it: with the package's entries in place of relative imports. */
+function exampleText(name: string): string {
+  return readFileSync(join(PROJECT_ROOT, "scripts", "examples", name), "utf8")
+    .replace(/"\.\.\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
+    .replace('"../../testnet/index.ts"', '"sealstone/testnet"')
+    .replace('"../../client/index.ts"', '"sealstone"');
+}
+
+function readManifest(file: string): Json {
+  let manifest: unknown;
+  try {
+    manifest = JSON.parse(readFileSync(file, "utf8"));
+  } catch (cause) {
+    throw new CommandFailure("usage", `${file} cannot be read (${messageOf(cause)}); mend it or name another directory`, { cause });
+  }
+  if (!isRecord(manifest)) throw new CommandFailure("usage", `${file} is not a JSON object; mend it or name another directory`);
+  if ((manifest.type ?? "module") === "module") return manifest;
+  throw new CommandFailure("usage", `${file} is not for ES modules; run "npm pkg set type=module", or name another directory`);
+}
+
+/** The dependency is the copy that runs, since no registry has this package. The tools are those that it was built with. */
+function completeManifest(manifest: Json): Json {
+  const own = JSON.parse(readFileSync(join(PACKAGE_ROOT, "package.json"), "utf8")) as { readonly devDependencies: Json };
+  const installed = { ...Object(manifest.dependencies), ...Object(manifest.devDependencies) } as Json;
+  const missing = (wanted: Json): Json => Object.fromEntries(Object.entries(wanted).filter(([name]) => !(name in installed)));
+  const tools = { "@types/node": own.devDependencies["@types/node"], typescript: own.devDependencies.typescript };
+  return {
+    ...manifest,
+    type: "module",
+    scripts: { ...SCRIPTS, ...Object(manifest.scripts) },
+    dependencies: { ...Object(manifest.dependencies), ...missing({ sealstone: `file:${PACKAGE_ROOT}` }) },
+    devDependencies: { ...Object(manifest.devDependencies), ...missing(tools) },
+  };
+}
+
+/** A script of the user's own keeps its name, so its command is spelled out instead. */
+function nextCommands(path: string, manifest: Json): string[] {
+  const scripts = manifest.scripts as Json;
+  const command = (name: "test" | "network"): string => (scripts[name] === SCRIPTS[name] ? `npm run ${name}` : SCRIPTS[name]);
+  const directory = resolve(path);
+  const quoted = /^\w[\w./-]*$/.test(path) ? path : `'${directory.replaceAll("'", "'\\''")}'`;
+  return [...(directory === process.cwd() ? [] : [`cd ${quoted}`]), "npm install", command("test"), command("network")];
+}
+
+/** A name that npm accepts. It must differ from this package's, or the project would import itself. */
+function nameOf(directory: string): string {
+  const name = basename(directory)
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .replace(/^-|-$/g, "");
+  return name === "" || name === "sealstone" ? "application" : name;
+}
+
+const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
