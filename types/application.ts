@@ -251,7 +251,7 @@ export interface TransactionFees {
   readonly offered: bigint;
 }
 
-/** What the engine may ask every application. One that lacks a feature gives the answer of `EMPTY_QUERIES`. */
+/** L29: what the engine may ask every application. One that lacks a feature gives the answer of `EMPTY_QUERIES`. */
 export interface Queries {
   fees(transaction: ParsedTransaction): TransactionFees;
   /** The most of the fee asset that a transaction takes from its sender beside the fee. It is 0 for a sealed one, whose content is unknown. */

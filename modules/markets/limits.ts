@@ -1,4 +1,5 @@
-/** Bounds of the markets. Validators must agree on them: they decide result codes, what trades in a block, and the shape of the tree. */
+/** The bounds of the markets. Validators must agree on them, because they decide result codes, the trades of a block and the shape of the
+ *  tree. */
 
 import { assert } from "../../types/assert.ts";
 import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
@@ -12,22 +13,23 @@ export interface MarketLimits {
   /** X11: open orders on the chain, and of one subaccount. */
   readonly ordersMax: number;
   readonly subaccountOrdersMax: number;
-  /** X11: with more open orders on the chain, orders to sell end where few buy. */
+  /** X11: above this number of open orders, sell orders are evicted from markets with few buy orders. */
   readonly ordersCrowded: number;
   /** X10: agents with rights in one subaccount. */
   readonly subaccountAgentsMax: number;
-  /** X11: orders that `cancelAll` looks through in a block where it may be taken back; and those of one subaccount where it may leave some. */
+  /** X11: the orders that `cancelAll` may scan in a block where it could be rolled back, and in one subaccount where it leaves some open. */
   readonly undoableCancelsMax: number;
   readonly looksMax: number;
   /** X14: resting orders among which a fillOrKill must find its size. */
   readonly fillOrKillOrdersMax: number;
-  /** X26: resting orders at which the fillOrKill orders of a block look in vain, and among which later ones must find their size. */
+  /** X26: the resting orders that failing fillOrKill orders may scan in a block, and the scan depth of later ones once that budget is
+   *  spent. */
   readonly vainLooksMax: number;
   readonly fillOrKillOrdersMin: number;
   /** X26: trades of a block, in all markets and in one. */
   readonly tradesMax: number;
   readonly marketTradesMax: number;
-  /** X26: orders that end by time or silence in a block. */
+  /** X26: the orders that may expire in a block, by time or by `cancelAfter`. */
   readonly expiriesMax: number;
 }
 
@@ -52,12 +54,13 @@ export const MARKET_LIMITS: MarketLimits = {
 
 const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.markets;
 
-/** Depths of the tables' trees, in the order of the container. Agents are accounts that have sent something, so there is room for all of these. */
+/** The depths of the tables' trees, in the order of the container. Every agent is an account that has sent a transaction, so the table
+ *  has room for all senders. */
 export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, agents } as const;
 
-/** X1: balances and sums in grains are below this, and so exact in a double, with room for a rate in millionths (X3). */
+/** X1: balances and sums in grains stay below this, so they are exact in a double, also when a rate in millionths is applied (X3). */
 export const GRAINS_MAX = 2 ** 52;
-/** X2. */
+/** X2: prices are below this number of ticks. */
 export const PRICE_MAX = 2 ** 30;
 
 assert(MARKET_LIMITS.assetsMax < 2 ** MARKET_DEPTHS.assets, "admitted assets fit their tree");

@@ -15,7 +15,7 @@ import type { Member } from "../../types/members/members.ts";
 import { boundariesRoute, membersRoute } from "../../types/members/routes.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
-import { type MembersSwitch, markOfSwitch } from "./state/members_switch.ts";
+import { type MembersSwitch, markOfSwitch } from "../compat/members_switch.ts";
 
 type Progress = Pick<NodeCore["replica"], "executedHeight" | "isCatchingUp">;
 

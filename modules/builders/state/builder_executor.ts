@@ -1,5 +1,5 @@
-/** What builders do and owe (L17 to L20, L26): their three operations, and the settlement of a block that one of them built. Each operation
- *  checks everything before it changes anything, in the order of the codes (L5). */
+/** Executes the three operations of builders and settles a block that one of them built (L17 to L20, L26). Each operation checks
+ *  everything before it changes anything, in the order of the codes (L5). */
 
 import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
@@ -24,7 +24,7 @@ interface Owing {
   readonly built: BuiltBlock;
   readonly recipient: Uint32Array;
   creditsBefore: bigint;
-  /** Before the lane. */
+  /** What the proposer was paid before the sealed lane. */
   readonly paid: bigint;
 }
 
@@ -47,11 +47,11 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
   readonly #amount = new Uint32Array(AMOUNT_WORDS);
   /** Slot of BUILDER_BOND_ACCOUNT; 0 on a chain that takes no builders. */
   readonly #bondSlot: number;
-  /** Of the block that is executed or simulated. */
+  /** The height of the block or dry run that is being executed. */
   #height = 0;
-  /** Rules 1 close no accounts, but the owner of a member may never have had one. */
+  /** Whether the proposer may have no account. Rules 1 close no accounts, but the owner of a member may never have had one. */
   #mayLackPayee = false;
-  /** L26: of the built block that is executed. */
+  /** L26: what the builder of the current block still owes. */
   #owing: Owing | undefined;
 
   constructor({ state, builders, buildersMax, reader, parameters }: BuilderExecutorOptions) {
@@ -80,7 +80,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return view.getUint8(at) === OPERATION_KINDS.builderRegister ? amountAt(view, at) : 0n;
   }
 
-  /** Executes the operation at this word of the reader; its kind is one of the three and its flags are good. */
+  /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (this.#bondSlot === 0) return BUILDER_CODES.buildersOff;
     if (kind === OPERATION_KINDS.builderRegister) return this.#register(at);
@@ -89,8 +89,8 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return kind === OPERATION_KINDS.builderUnbond ? this.#unbond() : this.#withdraw();
   }
 
-  /** L19, L20: pays the proposer and counts a failure, before anything of the block runs. Returns the key of the account that takes the fees of
-   *  bundle and tail if it is open. */
+  /** L19, L20: pays the proposer and counts a failed bundle, before any transaction runs. Returns the key of the account that receives
+   *  the fees of bundle and tail if it is open. */
   beginBuilt(built: BuiltBlock, { rules, epoch }: ExecutableBlock): Uint32Array {
     this.#mayLackPayee = rules > 1 || epoch !== undefined;
     const builders = this.#builders;
@@ -104,12 +104,12 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return recipient;
   }
 
-  /** L26: what the recipient is credited from here on is what bundle and tail bring it. */
+  /** L26: from here on, the recipient's credits count as the builder's revenue from bundle and tail. */
   beginOpen(): void {
     if (this.#owing !== undefined) this.#owing.creditsBefore = this.#creditsOf(this.#owing.recipient);
   }
 
-  /** L26: pays the proposer its share of that. Returns what it was paid in all. */
+  /** L26: pays the proposer its share of that revenue. Returns what the proposer was paid in all. */
   endBuilt(): bigint {
     const owing = this.#owing;
     assert(owing !== undefined, "L26: a share is settled once, in a built block");
@@ -121,7 +121,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return paid + this.#pay(built, brought >= gain ? amount : (amount * brought) / gain);
   }
 
-  /** From the bond to the proposer. What finds no room there, or no account, stays in the bond. Returns what moved. */
+  /** Pays the proposer from the bond and returns the amount. If the proposer's account is missing or would overflow, nothing is paid. */
   #pay({ builder, proposer }: BuiltBlock, value: bigint): bigint {
     const { accounts } = this.#state;
     const builders = this.#builders;
@@ -136,7 +136,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return value;
   }
 
-  /** Posted credits, ever since it was opened; 0 while it is not open. */
+  /** The posted credits of an account since it was opened; 0 while it is not open. */
   #creditsOf(key: Uint32Array): bigint {
     const { accounts } = this.#state;
     const slot = accounts.find(key);
@@ -194,20 +194,20 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return CODES.ok;
   }
 
-  /** Slot of the sender's account in the fee asset, which a sender always has; leaves its id at the start of `#key`. */
+  /** Returns the slot of the sender's account in the fee asset, which every sender has. Leaves the sender's id at the start of `#key`. */
   #sender(): number {
     copyWords(this.#key, ACCOUNT.id, this.#words, PAYLOAD.sender, ID_WORDS);
     this.#key[ACCOUNT.asset] = this.#feeAsset;
     return this.#state.accounts.find(this.#key);
   }
 
-  /** Moves `#amount`, which was found to be there and in range. */
+  /** Moves `#amount`. The caller has checked funds and overflow. */
   #move(payer: number, payee: number): void {
     const isExact = this.#state.accounts.move(payer, payee, this.#amount, 0);
     assert(isExact, "L7: a bond or a value in range does not carry");
   }
 
-  /** Would the bond of the builder in this slot (0: a new one) be too low with the amount on top? */
+  /** Whether the bond of the builder in this slot (0 for a new one) stays below the minimum after the amount is added. */
   #isBelowMin(slot: number, amount: number): boolean {
     const bond = this.#amount;
     bond.fill(0);

@@ -1,5 +1,6 @@
-/** Builders (L17): one record for each, found by account; a record of zeroes is free, and the lowest free one is taken first. Keeps who
- *  may build when and who failed lately (L18, L20), and which builders a block changed (L18). Moves no money: bonds lie in BUILDER_BOND_ACCOUNT, and here stands whose they are. */
+/** The builder registry (L17), with one record per account. A record of zeroes is free, and the lowest free one is reused first. It
+ *  tracks who may build, recent failures (L18, L20), and the builders that a block changed. It moves no money: all bonds are in
+ *  BUILDER_BOND_ACCOUNT. */
 
 import { addAmount, copyWords, readAmount, readInteger, subtractAmount, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { HashBatch } from "../../../ledger/tables/hash_batch.ts";
@@ -32,7 +33,7 @@ const ACTION_APPENDED = 1;
 const ACTION_INDEXED = 2;
 const ACTION_UNINDEXED = 3;
 
-/** What a builder publishes of itself: words of the fee recipient's id in `words` from `recipientAt`. */
+/** A builder's fee recipient and endpoint. The recipient's id is in `words`, from `recipientAt`. */
 export interface BuilderTerms {
   readonly words: Uint32Array;
   readonly recipientAt: number;
@@ -44,7 +45,7 @@ export class BuilderStore implements Undoable {
   readonly table: RecordTable;
   readonly #index: RecordIndex;
   readonly #undo: UndoLog;
-  /** By slot, records as they were before the block first touched them. What was taken back stands here too. */
+  /** By slot, each record as it was before the block first wrote it, even if the write was rolled back. */
   readonly #before = new Map<number, Uint32Array>();
   #count = 0;
 
@@ -64,7 +65,7 @@ export class BuilderStore implements Undoable {
     return this.#index.find(account);
   }
 
-  /** A record for an account that has none; without bond and terms. */
+  /** Adds a record without bond and terms for an account that has none. */
   add(account: Uint32Array): number {
     const slot = this.#takeSlot();
     copyWords(this.table.prepare(slot), recordOffset(slot) + BUILDER.account, account, 0, ID_WORDS);
@@ -81,7 +82,7 @@ export class BuilderStore implements Undoable {
     this.#prepare(slot).fill(0, at, at + RECORD_WORDS);
   }
 
-  /** Replaces what the builder publishes, and takes an unbonding back. */
+  /** Replaces the fee recipient and the endpoint, and cancels an unbonding. */
   setTerms(slot: number, terms: BuilderTerms): void {
     const words = this.#prepare(slot);
     const at = recordOffset(slot);
@@ -105,7 +106,7 @@ export class BuilderStore implements Undoable {
     writeInteger(this.#prepare(slot), recordOffset(slot) + BUILDER.unbondingHeight, height);
   }
 
-  /** L20: the last failure of too many within the window boxes the builder, and the count begins anew. */
+  /** L20: records a failed bundle. Too many within the window suspend the builder and reset the count. */
   noteFailure(slot: number, height: number): void {
     const words = this.#prepare(slot);
     const at = recordOffset(slot) + BUILDER.failures;
@@ -119,24 +120,24 @@ export class BuilderStore implements Undoable {
     writeInteger(words, at + FAILURE_WORDS - 2, height);
   }
 
-  /** 0: it does not unbond. */
+  /** The height at which the builder began to unbond; 0 if it is not unbonding. */
   unbondingHeight(slot: number): number {
     return readInteger(this.table.words(slot), recordOffset(slot) + BUILDER.unbondingHeight);
   }
 
-  /** L18: what the record says now, with the bond below which nobody may build. */
+  /** L18: decodes the record. A builder whose bond is below `bondMin` may not build. */
   describe(slot: number, bondMin: bigint): Builder {
     return describeRecord(this.#copyOf(slot), bondMin);
   }
 
-  /** From here on changes are those of the next block. */
+  /** Starts tracking the changes of the next block. */
   beginBlock(): void {
     this.#before.clear();
   }
 
-  /** Builders whose record is another one than at `beginBlock`, by account. */
+  /** The builders whose records changed since `beginBlock`, ascending by account. */
   changes(bondMin: bigint): readonly BuilderChange[] {
-    // A builder may have left one slot and taken another: what it was stands in the first.
+    // A builder may have withdrawn and registered again in another slot. Its earlier record is then in the first slot.
     const before = new Map<AccountId, Uint32Array | undefined>();
     for (const [slot, then] of this.#before) {
       const now = this.#copyOf(slot);
@@ -167,7 +168,7 @@ export class BuilderStore implements Undoable {
     else this.#insert(slot);
   }
 
-  /** Finds the builders of a loaded table; false when an account appears twice. */
+  /** Rebuilds the index of a loaded table. Returns false if an account appears twice. */
   rebuild(): boolean {
     const account = new Uint32Array(ID_WORDS);
     for (let slot = 1; slot < this.table.count; slot++) {
@@ -204,7 +205,7 @@ export class BuilderStore implements Undoable {
     if (!this.#before.has(slot)) this.#before.set(slot, this.#copyOf(slot));
   }
 
-  /** The record, or zeroes where its slot was taken back. */
+  /** A copy of the record, or zeroes if the slot's creation was rolled back. */
   #copyOf(slot: number): Uint32Array {
     if (slot >= this.table.count) return new Uint32Array(RECORD_WORDS);
     return this.table.words(slot).slice(recordOffset(slot), recordOffset(slot) + RECORD_WORDS);
@@ -227,7 +228,7 @@ export class BuilderStore implements Undoable {
   }
 }
 
-/** What a record without an account holds in its place. */
+/** The account id of a free record. */
 const FREE = ZERO_HASH as string as AccountId;
 
 function describeRecord(words: Uint32Array, bondMin: bigint): Builder {
@@ -245,7 +246,7 @@ function describeRecord(words: Uint32Array, bondMin: bigint): Builder {
   };
 }
 
-/** Heights of all failures but the one that boxes, oldest first. */
+/** The words that hold the heights of earlier failures, oldest first. The failure that suspends the builder is not stored. */
 const FAILURE_WORDS = 2 * (BUILDER_FAILURES_MAX - 1);
 assert(BUILDER.failures + FAILURE_WORDS === BUILDER.boxedUntil, "the record has room for the failures that are remembered");
 

@@ -22,7 +22,7 @@ const BUGS: readonly MarketsMutant[] = [
     name: "quotes-enter-in-the-order-of-the-block",
     rule: "X22",
     file: BLOCK,
-    find: "    inOrderOfEntry(entering, { records, height: this.#place.height });\n",
+    find: "    inOrderOfEntry(entering, { records, height: this.#context.height });\n",
     replace: "",
     what: "New orders enter the book as the block has them, so whoever orders it sells first places.",
   },
@@ -38,8 +38,8 @@ const BUGS: readonly MarketsMutant[] = [
     name: "open-takers-first",
     rule: "X21",
     file: TRADING,
-    find: "    this.#meetInTheMiddle(sealed);\n    for (const takers of [sealed, open]) {",
-    replace: "    this.#meetInTheMiddle(sealed);\n    for (const takers of [open, sealed]) {",
+    find: "    this.#crossAtMid(sealed);\n    for (const takers of [sealed, open]) {",
+    replace: "    this.#crossAtMid(sealed);\n    for (const takers of [open, sealed]) {",
     what: "Open takers take before sealed ones, so whoever sees a price first is served first.",
   },
   {
@@ -161,7 +161,7 @@ const BUGS: readonly MarketsMutant[] = [
     file: ACCOUNTS,
     find: "    const subaccount = this.#party.findOwn(this.#numberOf(at));\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    const payee",
     replace:
-      "    this.#party.judge(this.#numberOf(at), { right: AGENT_RIGHTS.trade, market: ALL_MARKETS, nowMs: 0 });\n    const { subaccount } = this.#party;\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    const payee",
+      "    this.#party.authorize(this.#numberOf(at), { right: AGENT_RIGHTS.trade, market: ALL_MARKETS, nowMs: 0 });\n    const { subaccount } = this.#party;\n    if (subaccount === 0) return CODES.subaccountNotFound;\n    const payee",
     what: "An agent withdraws the money of whom it serves.",
   },
   {

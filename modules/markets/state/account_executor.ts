@@ -1,5 +1,6 @@
-/** Subaccounts, their money and their agents (X1, X4, X9, X10, X12). Money comes from the ledger's accounts into one vault and goes back from there; agents never move any. Each operation
- *  checks everything before it changes anything, in the order of the codes. */
+/** Executes the operations on subaccounts, their funds and their agents (X1, X4, X9, X10, X12). Deposits move from the ledger's accounts
+ *  into one vault, and withdrawals move back. Agents never move funds. Each operation checks everything before it changes anything, in
+ *  the order of the codes. */
 
 import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
@@ -31,7 +32,7 @@ export class AccountExecutor {
   readonly #words: Uint32Array;
   readonly #party: MarketParty;
   readonly #feeAsset: number;
-  /** X12: what a subaccount costs, and the account that takes it. */
+  /** X12: the cost of opening a subaccount. */
   readonly #cost = new Uint32Array(AMOUNT_WORDS);
   readonly #isDeposit: boolean;
   readonly #vaultKey = accountKey(MARKETS_ACCOUNT, 0);
@@ -89,7 +90,7 @@ export class AccountExecutor {
     return ok;
   }
 
-  /** X1, X4. */
+  /** X1, X4: moves funds from the sender's account into the vault and credits a subaccount. */
   deposit(at: number): number {
     const { assets, holdings, limits } = this.#state;
     const grains = readInteger(this.#words, at + FIELD.last);
@@ -137,7 +138,7 @@ export class AccountExecutor {
     return ok;
   }
 
-  /** X10: the owner's part. */
+  /** X10: the owner sets an agent's rights. */
   setAgent(at: number): number {
     const words = this.#words;
     const { agents, subaccounts, markets, limits } = this.#state;
@@ -163,7 +164,7 @@ export class AccountExecutor {
     return ok;
   }
 
-  /** X10: the agent's part. Whoever leaves loses its rights. */
+  /** X10: an agent names the subaccount that it serves. It loses its rights in the previous one. */
   serve(at: number): number {
     const words = this.#words;
     const { agents, subaccounts } = this.#state;
@@ -195,7 +196,7 @@ export class AccountExecutor {
     subaccounts.set(subaccount, SUBACCOUNT.agents, subaccounts.get(subaccount, SUBACCOUNT.agents) - 1);
   }
 
-  /** Does the agent serve the sender's subaccount of this number? */
+  /** Whether the agent serves the sender's subaccount with this number. */
   #isServed(agent: number, number: number): boolean {
     const { agents } = this.#state;
     return (
@@ -207,7 +208,7 @@ export class AccountExecutor {
     return (this.#words[at] as number) >>> 16;
   }
 
-  /** Slot of the sender's account in an asset of the ledger; 0: it is not open. */
+  /** The slot of the sender's ledger account in an asset; 0 if it is not open. */
   #accountOf(asset: number): number {
     copyWords(this.#key, ACCOUNT.id, this.#words, PAYLOAD.sender, ID_WORDS);
     this.#key[ACCOUNT.asset] = asset;

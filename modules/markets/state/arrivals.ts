@@ -1,4 +1,5 @@
-/** Takers in the order in which a block accepted them, sealed ones apart (X21). What is taken back was never accepted. */
+/** The taker orders of a block in the order of their acceptance, with sealed and open ones in separate lists (X21). A rollback removes an
+ *  order from its list. */
 
 import { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";

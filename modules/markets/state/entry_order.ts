@@ -1,5 +1,5 @@
-/** X22: in which order new orders enter the book. The larger first; of equal ones, whose turn it is by subaccount and height: a number that nobody who orders a block can
- *  choose. So standing first at a price costs showing more than others, and no place in a block helps. */
+/** X22: the order in which new orders enter the book. Larger orders come first. Ties are broken by a hash of subaccount and height, which
+ *  a proposer cannot choose. So priority at a price depends on size, and not on the position in the block. */
 
 import type { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
@@ -18,7 +18,8 @@ export function inOrderOfEntry(list: NodeList, { records, height }: { readonly r
   slots.set(sortedBy(byTurn, (slot) => SIZE_MAX - records.get(slot, ORDER.size)));
 }
 
-/** A radix sort: equal keys keep their order, and digits that all keys share cost nothing. Comparisons would cost more than all the rest of entering. May write to `given`. */
+/** A stable radix sort that skips digits which all keys share. A comparison sort would cost more than all the rest of order entry. It may
+ *  overwrite `given`. */
 function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Array {
   const { length } = given;
   let [slots, keys] = [given, new Int32Array(length)];
@@ -48,10 +49,10 @@ function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Ar
   return slots;
 }
 
-/** By digit, where its next slot goes; of one pass at a time. */
+/** For the current pass, the next output position of each digit. */
 const starts = new Uint32Array(DIGITS + 1);
 
-/** A one-to-one mixture of 32 bits, another one for each height (the finalizer of MurmurHash3). */
+/** A permutation of 32-bit numbers that differs for each height (the finalizer of MurmurHash3). */
 export function turnOf(subaccount: number, height: number): number {
   let mixed = subaccount ^ Math.imul(height, 0x9e3779b1);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);

@@ -1,4 +1,4 @@
-/** Events of the block under way (X58), as words in the layout of types/markets/market_event.ts. */
+/** Collects the events of the current block (X58), as words in the layout of types/markets/market_event.ts. */
 
 import { copyWords, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { RecordTable } from "../../../ledger/tables/record_table.ts";
@@ -7,7 +7,7 @@ import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../../types/markets/
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 
-/** One trade; orders by their slots, fees in grains. */
+/** One trade. Orders are given by their slots, and fees in grains. */
 export interface Fill {
   readonly market: number;
   readonly price: number;
@@ -28,7 +28,7 @@ export class EventLog {
     this.#orders = orders;
   }
 
-  /** What happened so far, in an array of its own; the log is empty afterwards. */
+  /** Returns a copy of the events so far and empties the log. */
   take(): Uint8Array {
     const bytes = new Uint8Array(this.#words.buffer, 0, this.#count * EVENT.words * 4).slice();
     this.#words.fill(0, 0, this.#count * EVENT.words);
@@ -50,7 +50,7 @@ export class EventLog {
     words[at + EVENT.seller] = seller[sellerAt + ORDER.subaccount] as number;
     copyWords(words, at + EVENT.buyerId, buyer, buyerAt + ORDER.id, 2);
     copyWords(words, at + EVENT.sellerId, seller, sellerAt + ORDER.id, 2);
-    // Below zero the high word is the complement, as in any two's complement.
+    // A negative fee is written in two's complement.
     writeInteger(words, at + EVENT.buyerFee, fill.buyerFee);
     writeInteger(words, at + EVENT.sellerFee, fill.sellerFee);
     words[at + EVENT.buyerLeft] = buyer[buyerAt + ORDER.size] as number;

@@ -1,4 +1,4 @@
-/** Fees by what a subaccount has traded lately (X27). */
+/** Fee tiers by a subaccount's recent trading volume (X27). */
 
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
@@ -15,7 +15,7 @@ export class FeeSchedule {
     this.ppmMax = Math.max(...levels.flatMap(({ takerPpm, makerPpm }) => [takerPpm, makerPpm]));
   }
 
-  /** `volume` in grains, of which `unit` make one unit. */
+  /** The tier for a `volume` in grains. `unit` is the number of grains in one unit. */
   levelOf(volume: number, unit: number): FeeLevel {
     const levels = this.#levels;
     let index = levels.length - 1;
@@ -24,7 +24,7 @@ export class FeeSchedule {
   }
 }
 
-/** Of a value in grains. Fees and what makers are paid are both rounded down. */
+/** The fee on a value in grains. Fees and maker rebates are both rounded down. */
 export function feeOf(value: number, ppm: number): number {
   return ppm >= 0 ? mulDivFloor(value, ppm, PPM) : -mulDivFloor(value, -ppm, PPM);
 }

@@ -1,4 +1,5 @@
-/** X60: the markets as they were after one height, for proofs against its root while execution goes on (types/markets/market_proof.ts). */
+/** X60: a view of the markets after one height, for proofs against that height's root while execution continues
+ *  (types/markets/market_proof.ts). */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
@@ -24,13 +25,13 @@ import type { MarketsState } from "./markets_state.ts";
 
 export interface FrozenMarkets {
   readonly height: Height;
-  /** Records that are held for proofs. */
+  /** The number of records that are held for proofs. */
   readonly count: number;
-  /** From the root of the list of heights up to the state's. */
+  /** The Merkle path from the root of the history up to the state root. */
   readonly historySiblings: readonly Uint8Array[];
-  /** With all of its holdings; undefined: it was not open. */
+  /** Proves a subaccount with all of its holdings. Undefined: it was not open at that height. */
   proveSubaccount(id: SubaccountId): SubaccountProof | undefined;
-  /** Undefined: it was not open then, or is not any more. */
+  /** Undefined: the order was not open at that height, or is no longer open. */
   proveOrder(name: SubaccountId & { readonly id: number }): OrderProof | undefined;
 }
 
@@ -45,7 +46,7 @@ export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: 
   const above = siblingsIn(inState, STATE_FIELDS.markets, hashPair);
   const ledUpFrom = (field: number): readonly Uint8Array[] => [...siblingsIn(tables, field, hashPair), ...above];
 
-  /** In the slot that it has now, if it had that then; 0: it had not. */
+  /** Returns the subaccount's current slot if it had the same slot at the frozen height, and 0 otherwise. */
   function findSubaccount({ owner, number }: SubaccountId): number {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(owner));
@@ -83,7 +84,9 @@ export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: 
       let next = subaccounts.record(slot)[SUBACCOUNT.holding] as number;
       for (; next !== 0; next = holdings.record(next)[HOLDING.next] as number) own.push(leafOf(holdings, next, HOLDINGS_DEPTH));
       return {
-        ...{ subaccount: leafOf(subaccounts, slot, SUBACCOUNTS_DEPTH), subaccountCount: subaccounts.count, holdings: own },
+        subaccount: leafOf(subaccounts, slot, SUBACCOUNTS_DEPTH),
+        subaccountCount: subaccounts.count,
+        holdings: own,
         holdingCount: holdings.count,
         subaccountsSiblings: ledUpFrom(MARKET_FIELDS.subaccounts),
         holdingsSiblings: ledUpFrom(MARKET_FIELDS.holdings),
@@ -92,14 +95,14 @@ export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: 
   };
 }
 
-/** Up to the depth of its list. */
+/** A record with its siblings up to the full depth of its list. */
 function leafOf(table: FrozenTable, slot: number, depth: number): ProvenLeaf {
   const near = table.siblings(slot);
   const siblings = [...near, ...ZERO_ROOTS.slice(near.length, depth)];
   return { slot, record: new Uint8Array(table.record(slot).buffer), siblings };
 }
 
-/** Of a container of eight fields. */
+/** The Merkle path of one field in a container of eight. */
 function siblingsIn(fields: readonly Uint8Array[], index: number, hashPair: HashPair): readonly Uint8Array[] {
   const siblings: Uint8Array[] = [];
   let level = fields;

@@ -1,4 +1,4 @@
-/** What a chain may choose for its markets (X8), in its genesis or later for all validators alike. */
+/** Validates and hashes the parameters of the markets (X8), whether they come from genesis or from a later activation. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -18,15 +18,15 @@ export const MARKETS_GENESIS_ADVICE = {
 
 export type MarketsError = keyof typeof MARKETS_GENESIS_ADVICE;
 
-/** As for deposits: no number of subaccounts outgrows an account's 128 bits. */
+/** Bounded like the account deposit, so that the fees of all subaccounts cannot overflow an account's 128 bits. */
 const SUBACCOUNT_FEE_MAX = 2n ** 64n - 1n;
 
-/** Stands in the state, so that nodes with other parameters have other roots from the first height with markets on. */
+/** This hash is part of the state, so nodes with different parameters have different roots from the first height with markets. */
 export function hashMarketParameters(parameters: MarketParameters): string {
   return toHex(sha256(marketParametersCodec.encode(parameters)));
 }
 
-/** Why markets cannot have these parameters, whoever the venue is; undefined: they can. */
+/** Returns what is wrong with the parameters, or undefined. The caller checks the venue's account. */
 export function findMarketsError({ subaccountFee, orderUnitsMin, bandPpm, feeLevels }: MarketParameters): MarketsError | undefined {
   if (subaccountFee === 0n || subaccountFee > SUBACCOUNT_FEE_MAX) return "marketsFee";
   // X17: otherwise a quote without money would rest with size 0, and use up the trades of a block.
@@ -36,7 +36,7 @@ export function findMarketsError({ subaccountFee, orderUnitsMin, bandPpm, feeLev
     ({ fromUnits }, index) => fromUnits > (feeLevels[index - 1]?.fromUnits ?? -1) && fromUnits < GRAINS_MAX,
   );
   const areRates = feeLevels.every(({ takerPpm, makerPpm }) => takerPpm >= 0 && takerPpm < PPM && makerPpm > -PPM && makerPpm < PPM);
-  // X27: what any maker gets is paid from what any taker pays.
+  // X27: the lowest taker fee must cover the highest maker rebate.
   const isCovered = Math.min(...feeLevels.map(({ takerPpm }) => takerPpm)) + Math.min(...feeLevels.map(({ makerPpm }) => makerPpm)) >= 0;
   return feeLevels[0]?.fromUnits === 0 && isAscending && areRates && isCovered ? undefined : "marketsFeeLevels";
 }

@@ -1,5 +1,6 @@
-/** What subaccounts have of each asset (X9): free, and reserved for open orders; and how much they have traded lately (X27). Each holding names the next one of its
- *  subaccount, so that an owner can prove all of them. Never asks whether money is there: callers have checked, and the checks after each block watch. */
+/** A subaccount's balance in each asset (X9), split into free and reserved, and its recent trading volume (X27). The holdings of a
+ *  subaccount form a linked list, so that its owner can prove all of them. Callers check funds; market_checks.ts verifies the result
+ *  after each block. */
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
@@ -21,14 +22,14 @@ export class HoldingStore {
     this.#subaccounts = subaccounts;
   }
 
-  /** 0: the subaccount never had any of it. */
+  /** The slot of a holding; 0 if the subaccount never held the asset. */
   find(subaccount: number, asset: number): number {
     this.#key[HOLDING.subaccount] = subaccount;
     this.#key[HOLDING.asset] = asset;
     return this.records.find(this.#key);
   }
 
-  /** The holding, opened where there is none. */
+  /** Returns the slot of a holding, and creates the holding if there is none. */
   open(subaccount: number, asset: number): number {
     const found = this.find(subaccount, asset);
     if (found !== 0) return found;
@@ -54,7 +55,7 @@ export class HoldingStore {
     return this.records.getInteger(slot, HOLDING.reserved);
   }
 
-  /** Adds to what is free and to what is reserved; below zero: takes away. */
+  /** Adds to the free and the reserved balance. Negative amounts subtract. */
   change(slot: number, free: number, reserved: number): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
@@ -62,7 +63,7 @@ export class HoldingStore {
     if (reserved !== 0) writeInteger(words, at + HOLDING.reserved, readInteger(words, at + HOLDING.reserved) + reserved);
   }
 
-  /** X27: traded in this period of 30 days or in the one before, whichever is more. */
+  /** X27: the larger of the volumes of this 30-day period and the previous one. */
   volumeIn(slot: number, period: number): number {
     const words = this.records.table.words(slot);
     const at = recordOffset(slot);

@@ -1,4 +1,5 @@
-/** Arithmetic of the markets (X1 to X3): whole numbers in doubles, exact because balances, values and sums stay below 2^52. Pure. */
+/** The arithmetic of the markets (X1 to X3). It uses integers in doubles, which is exact because balances, values and sums stay below
+ *  2^52. */
 
 import { writeAmount } from "../../../ledger/bank/amounts.ts";
 

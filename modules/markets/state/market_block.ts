@@ -1,5 +1,6 @@
-/** What comes before and after the transactions of a block (X21): orders whose time is over leave; then the book learns what changed, market after market trades, the checks look at
- *  all that changed, and what ended is freed. The book is rebuilt from the records on restore, so it is never part of the state. */
+/** The steps before and after the transactions of a block (X21). Before them, expired orders are cancelled. After them, the book is
+ *  updated, each market matches its orders, the invariants are checked, and ended records are freed. The book is not part of the state: a
+ *  restore rebuilds it from the records. */
 
 import { ExpiryQueue } from "../../../ledger/bank/expiry_queue.ts";
 import type { BlockContext } from "../../../ledger/modules/hooks.ts";
@@ -16,13 +17,13 @@ import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
 
-/** Where a word of a record stands in what a table keeps of it, counted from the record's place there. */
+/** The first word of a record that a table keeps in its `before` copy. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 
 export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
 interface Work extends MarketWork {
-  /** Opened in this block, or in another state than before it. */
+  /** Whether this block opened the market or changed its state. */
   isChanged: boolean;
 }
 
@@ -31,12 +32,13 @@ export class MarketBlock {
   readonly #state: MarketsState;
   readonly #log: EventLog;
   readonly #trading: MarketTrading;
-  /** Orders by their time, and subaccounts by the height of their silence. Times here may be earlier than the records': those count. */
-  readonly #timed = new ExpiryQueue();
-  readonly #silent = new ExpiryQueue();
+  /** Orders by expiry time, and subaccounts by their `cancelAfter` height. An entry may be earlier than its record, and then the record
+   *  counts. */
+  readonly #expiries = new ExpiryQueue();
+  readonly #cancelAfters = new ExpiryQueue();
   /** By market. */
   readonly #work: Work[] = [];
-  #place: MarketBlockContext = { height: 0, timeMs: 0 };
+  #context: MarketBlockContext = { height: 0, timeMs: 0 };
 
   constructor(state: MarketsState) {
     this.book = state.book;
@@ -46,30 +48,31 @@ export class MarketBlock {
     this.#rebuild();
   }
 
-  /** Before the first transaction: cancels what room is not enough for (X11), and what is due (X18, X26). */
-  begin(place: MarketBlockContext): void {
-    this.#place = place;
+  /** Runs before the first transaction. It evicts orders if the table is crowded (X11) and cancels those that are due (X18, X26). */
+  begin(context: MarketBlockContext): void {
+    this.#context = context;
     const { orders, subaccounts, limits } = this.#state;
     let left = limits.expiriesMax - this.#makeRoom();
-    const isTimeOver = (slot: number): boolean =>
-      this.#isDue(this.#timed, slot, orders.records.getInteger(slot, ORDER.tillMs)) &&
+    const isExpired = (slot: number): boolean =>
+      this.#isDue(this.#expiries, slot, orders.records.getInteger(slot, ORDER.tillMs)) &&
       orders.records.get(slot, ORDER.status) === STATUS.open;
-    for (let slot = this.#timed.due(place.timeMs); slot !== 0 && left > 0; slot = this.#timed.due(place.timeMs)) {
-      if (!isTimeOver(slot)) continue;
+    for (let slot = this.#expiries.due(context.timeMs); slot !== 0 && left > 0; slot = this.#expiries.due(context.timeMs)) {
+      if (!isExpired(slot)) continue;
       orders.end(slot, GONE_REASONS.time);
       left--;
     }
-    const isSilent = (slot: number): boolean => this.#isDue(this.#silent, slot, subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter));
-    for (let slot = this.#silent.due(place.height - 1); slot !== 0 && left > 0; slot = this.#silent.due(place.height - 1)) {
-      if (!isSilent(slot)) continue;
+    const isCancelDue = (slot: number): boolean =>
+      this.#isDue(this.#cancelAfters, slot, subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter));
+    for (let slot = this.#cancelAfters.due(context.height - 1); slot !== 0 && left > 0; slot = this.#cancelAfters.due(context.height - 1)) {
+      if (!isCancelDue(slot)) continue;
       left -= orders.lists.countOf(slot);
       for (let order = orders.lists.firstOf(slot); order !== 0; order = orders.lists.firstOf(slot)) orders.end(order, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
     }
   }
 
-  /** X11: while the chain is crowded, orders to sell end in the market that has most of them beyond its orders to buy, those first that would trade last. An order to
-   *  buy holds money of known worth; what one to sell is worth shows only where others buy. Returns how many ended. */
+  /** X11: while the order table is crowded, evicts sell orders from the market with the largest surplus of sell over buy orders, worst
+   *  price first. Buy orders are spared because they reserve funds of known value. Returns the number of evicted orders. */
   #makeRoom(): number {
     const { orders, markets, limits } = this.#state;
     const tooMany = orders.records.count - limits.ordersCrowded;
@@ -94,12 +97,12 @@ export class MarketBlock {
   /** Runs after the last transaction. */
   finish(): void {
     const { markets } = this.#state;
-    this.#learnMarkets();
-    this.#learnOrders();
-    this.#learnTakers();
-    this.#trading.beginBlock(this.#place);
-    for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#place.height + turn) % markets.count));
-    this.#learnEnds();
+    this.#collectMarkets();
+    this.#collectOrders();
+    this.#collectTakers();
+    this.#trading.beginBlock(this.#context);
+    for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#context.height + turn) % markets.count));
+    this.#queueDeadlines();
     checkMarkets(this.#state);
     this.#release();
   }
@@ -121,13 +124,13 @@ export class MarketBlock {
     if (ended.count + entering.count + sealed.count + open.count === 0) return;
     const { records } = this.#state.orders;
     for (const slot of ended.items.subarray(0, ended.count).sort()) this.#log.gone(slot, records.get(slot, ORDER.reason));
-    inOrderOfEntry(entering, { records, height: this.#place.height });
+    inOrderOfEntry(entering, { records, height: this.#context.height });
     this.#trading.run(market, work);
     this.#trading.assertNotCrossed(market);
     for (const list of [ended, entering, sealed, open]) list.count = 0;
   }
 
-  #learnMarkets(): void {
+  #collectMarkets(): void {
     const { dirty, before = NOTHING } = this.#state.markets.table;
     for (let index = 0; index < dirty.count; index++) {
       const market = dirty.items[index] as number;
@@ -138,8 +141,8 @@ export class MarketBlock {
     }
   }
 
-  /** Orders that are not as they were before the block leave the book; those that are to rest again, or for the first time, wait for their market's turn. */
-  #learnOrders(): void {
+  /** Removes changed orders from the book. New and replaced orders are queued until their market is matched. */
+  #collectOrders(): void {
     const { records } = this.#state.orders;
     const { dirty, before = NOTHING } = records.table;
     for (let index = 0; index < dirty.count; index++) {
@@ -165,8 +168,8 @@ export class MarketBlock {
     }
   }
 
-  /** X22: who cancelled a taker in the same block has no taker. */
-  #learnTakers(): void {
+  /** X22: queues the takers for their markets, except those that were cancelled in the same block. */
+  #collectTakers(): void {
     const { arrivals, orders } = this.#state;
     for (const lane of ["sealed", "open"] as const) {
       const { items, count } = arrivals[lane];
@@ -179,11 +182,11 @@ export class MarketBlock {
     arrivals.clear();
   }
 
-  /** Times and heights that were set in this block. */
-  #learnEnds(): void {
+  /** Queues the expiry times and `cancelAfter` heights that this block set. */
+  #queueDeadlines(): void {
     const { orders, subaccounts } = this.#state;
-    this.#queueAll(this.#timed, { records: orders.records, word: ORDER.tillMs });
-    this.#queueAll(this.#silent, { records: subaccounts, word: SUBACCOUNT.cancelAfter });
+    this.#queueAll(this.#expiries, { records: orders.records, word: ORDER.tillMs });
+    this.#queueAll(this.#cancelAfters, { records: subaccounts, word: SUBACCOUNT.cancelAfter });
   }
 
   #queueAll(queue: ExpiryQueue, { records, word }: { readonly records: MarketsState["subaccounts"]; readonly word: number }): void {
@@ -196,7 +199,7 @@ export class MarketBlock {
     }
   }
 
-  /** Takes the first slot out of a queue. Is its time really over? If it has another one by now, it waits for that. */
+  /** Pops the first slot of a queue and returns whether it is really due. If its record has another deadline by now, it is queued again. */
   #isDue(queue: ExpiryQueue, slot: number, end: number): boolean {
     const { firstTimeMs } = queue;
     queue.remove(slot);
@@ -204,7 +207,7 @@ export class MarketBlock {
     return end === firstTimeMs;
   }
 
-  /** X5: what ended is free. Holdings of a closed subaccount go with it only here, so that a closing costs little where it is taken back. */
+  /** X5: frees ended records. The holdings of a closed subaccount end only here, so that rolling back a closing is cheap. */
   #release(): void {
     const { subaccounts, holdings, orders, agents } = this.#state;
     const { dirty, count } = subaccounts.table;
@@ -224,7 +227,7 @@ export class MarketBlock {
     return this.#work[market] as Work;
   }
 
-  /** The book and the queues, from the records alone. */
+  /** Rebuilds the book and the queues from the records. */
   #rebuild(): void {
     const { records } = this.#state.orders;
     const resting = new NodeList();
@@ -234,7 +237,7 @@ export class MarketBlock {
       resting.push(slot);
       places[slot] = records.getInteger(slot, ORDER.place);
       const tillMs = records.getInteger(slot, ORDER.tillMs);
-      if (tillMs !== 0) this.#timed.insert(slot, tillMs);
+      if (tillMs !== 0) this.#expiries.insert(slot, tillMs);
     }
     const byPlace = (left: number, right: number): number => (places[left] as number) - (places[right] as number);
     for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) {
@@ -244,7 +247,7 @@ export class MarketBlock {
     const { subaccounts } = this.#state;
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
       const cancelAfter = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
-      if (cancelAfter !== 0) this.#silent.insert(slot, cancelAfter);
+      if (cancelAfter !== 0) this.#cancelAfters.insert(slot, cancelAfter);
     }
   }
 }

@@ -1,6 +1,6 @@
-/** MC1, MC2, MC3: what must hold after every block, over what changed. A flaw is a mistake of ours and stops the ledger, as in L1.
- *  MC1 in each asset, what holdings gained was deposited, and what they lost was withdrawn. MC2 what is reserved is what open orders need. MC3 no balance is below 0.
- *  Reads records alone, so a mistake in book or matching cannot hide here. */
+/** The invariants that are checked over the changed records after every block. A violation is a bug and halts the ledger, as in L1. MC1:
+ *  in each asset, holdings change by exactly the deposits and withdrawals. MC2: reserved balances equal what open orders need. MC3: no
+ *  balance is negative. The checks read only records, so they are independent of the book and the matching. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
@@ -21,7 +21,7 @@ export function checkMarkets(state: MarketsState): void {
   eachChanged(holdings, (slot, now, at, before, then) => {
     const free = readInteger(now, at + HOLDING.free);
     const reserved = readInteger(now, at + HOLDING.reserved);
-    // Below zero an integer is written as one of 2^63 and more.
+    // A negative integer is stored as one of 2^63 or more.
     assert(free < GRAINS_MAX && reserved < GRAINS_MAX, "MC3: no balance is below 0");
     const reservedMore = reserved - readInteger(before, then + HOLDING.reserved);
     assert(reservedMore === (needs.get(slot) ?? 0), "MC2: what is reserved is what open orders need");
@@ -39,12 +39,12 @@ export function checkMarkets(state: MarketsState): void {
   for (const gained of gains.values()) assert(gained === 0, "MC1: holdings change by what was deposited and withdrawn");
 }
 
-/** By holding: how much more its open orders need than before the block. */
+/** By holding, how much more its open orders need than before the block. */
 function neededMore({ orders }: MarketsState): Map<number, number> {
   const needs = new Map<number, number>();
   const { table } = orders.records;
   const { dirty, before = NOTHING } = table;
-  // Orders of one trader follow each other, so sums are kept for the last two holdings before they go into the map.
+  // The orders of one trader are usually adjacent, so the sums of the last two holdings are cached before they go into the map.
   const [holdings, sums] = [new Uint32Array(2), new Float64Array(2)];
   const settle = (side: number): void => {
     const holding = holdings[side] as number;
@@ -74,7 +74,8 @@ function needIn(orders: MarketsState["orders"], market: number, words: Uint32Arr
   return orders.need(market, words[at + ORDER.flags] as number, words[at + ORDER.price] as number, words[at + ORDER.size] as number);
 }
 
-/** Calls `look` for each record that was written since the last root, with its words now and as they were; of those only the last BEFORE_WORDS are there. */
+/** Calls `look` for each record that was written since the last root, with its current and its previous words. Only the last BEFORE_WORDS
+ *  of the previous ones are available. */
 function eachChanged(
   table: RecordTable,
   look: (slot: number, now: Uint32Array, at: number, before: Uint32Array, then: number) => void,

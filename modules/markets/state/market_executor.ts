@@ -1,4 +1,4 @@
-/** Hands each operation on markets to whoever carries it out, while transactions run (X7). What all kinds share is judged here: fields that a kind does not use are zero. */
+/** Dispatches the operations on markets to their executors (X7). It first checks what all kinds share: unused fields must be zero. */
 
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { OperationHandler } from "../../../ledger/modules/hooks.ts";
@@ -14,7 +14,7 @@ import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
 import { VenueExecutor } from "./venue_executor.ts";
 
-/** Words that a kind uses, and those of them of which it uses only the first byte. */
+/** The words that a kind uses. Of the word `byte`, it uses only the first byte. */
 interface Usage {
   readonly hasSubaccount: boolean;
   readonly words: readonly number[];
@@ -86,13 +86,13 @@ export class MarketExecutor implements OperationHandler {
     this.#venue = new VenueExecutor({ ledger, state, words: reader.words });
   }
 
-  /** Call before anything of a block or a simulation runs. */
-  setContext(place: MarketBlockContext): void {
-    this.#accounts.beginBlock(place);
-    this.#orders.beginBlock(place);
+  /** Call before anything of a block or a dry run is executed. */
+  setContext(context: MarketBlockContext): void {
+    this.#accounts.beginBlock(context);
+    this.#orders.beginBlock(context);
   }
 
-  /** Call when another transaction begins, and when something was taken back: nothing that was looked up before is true any more. */
+  /** Drops cached lookups. Call when a transaction begins and after a rollback. */
   forget(): void {
     this.#party.forget();
     this.#orders.forget();
@@ -108,7 +108,7 @@ export class MarketExecutor implements OperationHandler {
     return slot === 0 ? 0n : 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits)) * view.getBigUint64(at + 4 * last, true);
   }
 
-  /** Executes the operation at this word of the reader; its kind is one of the markets', and its flags are good. */
+  /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (hasReservedBits(this.#words, at, kind)) return OPERATION_CODES.reservedField;
     if (kind === KINDS.quote) return this.#orders.quote(at);

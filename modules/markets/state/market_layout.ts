@@ -1,6 +1,6 @@
-/** Layout of the markets' 128-byte records, in 32-bit little-endian words, as in ledger/tables/record_layout.ts; a field of two words is an integer below 2^53. X5: `status` and
- *  `nextFree` stand at the same place in every table whose records are freed. A free record is zero but for `nextFree`, the one that was freed before it; of a
- *  subaccount, owner and number stay until the record is taken again. */
+/** The layout of the markets' 128-byte records, in 32-bit little-endian words, as in ledger/tables/record_layout.ts. A field of two words
+ *  is an integer below 2^53. X5: a free record is zero except for `nextFree`. A free subaccount also keeps its owner and number until its
+ *  slot is reused. */
 
 import { POOLED, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 
@@ -10,7 +10,7 @@ export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, ...POO
 /** The slot is the market's number: there is no other key. */
 export const MARKET = { base: 0, quote: 1, lot: 2, tickValue: 4, state: 8, ...POOLED, keyWords: 0 } as const;
 
-/** Key: owner and number. `holding`: slot of the first one. `agents`: how many have rights. */
+/** Key: owner and number. `holding` is the slot of its first holding. `agents` counts the agents that have rights. */
 export const SUBACCOUNT = {
   owner: 0,
   number: 8,
@@ -22,7 +22,8 @@ export const SUBACCOUNT = {
   keyWords: 9,
 } as const;
 
-/** Key: slot of the subaccount, and asset. `next`: the subaccount's next holding. `period`: of 30 days, the one that `volume` was traded in. */
+/** Key: slot of the subaccount, and asset. `next` is the subaccount's next holding. `period` is the 30-day period that `volume` was
+ *  traded in. */
 export const HOLDING = {
   subaccount: 0,
   asset: 1,
@@ -36,7 +37,8 @@ export const HOLDING = {
   keyWords: 2,
 } as const;
 
-/** Key: slot of the subaccount, and id. `size`: lots that are open. `base`, `quote`: slots of the holdings that it pays from and into. `reason`: why it ended. */
+/** Key: slot of the subaccount, and id. `size` is the number of open lots. `base` and `quote` are the slots of the two holdings. `reason`
+ *  says why the order ended. */
 export const ORDER = {
   subaccount: 0,
   id: 1,
@@ -53,22 +55,23 @@ export const ORDER = {
   keyWords: 3,
 } as const;
 
-/** Key: id of the agent. `market`: ALL_MARKETS or one. */
+/** Key: id of the agent. `market` is one market or ALL_MARKETS. */
 export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, tillMs: 20, ...POOLED, keyWords: 8 } as const;
 
 export const STATUS = {
   /** An `open` order rests in the book. */
   ...RECORD_STATUS,
-  /** Orders that this block accepted, until they meet the book: to rest only, or to take as well. Never in the state after a block. */
+  /** Orders that this block accepted and that have not been matched yet. An `entering` order can only rest; a `taking` one may also
+   *  trade. Neither status remains after a block. */
   entering: 3,
   taking: 4,
 } as const;
 
-/** Flags of an order: options as they were signed (X14), and whether it belongs to a quote. */
+/** An order's flags hold the options as signed (X14), and this bit if the order belongs to a quote. */
 export const ORDER_FLAG_QUOTE = 256;
 
-/** The record beside the tables. `parameters`: their hash. `place`: the next one in the books. The others are the records that were freed last; assets and
- *  markets stay for ever. */
+/** The meta record. `parameters` is the hash of the parameters, and `place` is the next time priority. The other words are the heads of
+ *  the free lists. Assets and markets are never freed. */
 export const MARKETS_META = {
   parameters: 0,
   place: 16,

@@ -1,4 +1,4 @@
-/** Answers questions about the markets (types/markets/markets.ts, X61) from the records and the book. Changes nothing. */
+/** Answers queries about the markets (types/markets/markets.ts, X61) from the records and the book. It changes nothing. */
 
 import { idText, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";

@@ -38,7 +38,7 @@ export class MarketsState {
   readonly orders: OrderStore;
   readonly agents: RecordStore;
   readonly arrivals: Arrivals;
-  /** X6: as it was before the block, while transactions run. */
+  /** X6: while transactions run, the book stays as it was before the block. */
   readonly book = new OrderBook();
 
   constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
@@ -113,7 +113,7 @@ export class MarketsState {
     return true;
   }
 
-  /** Builds what stands beside loaded tables; false when they are not sound. */
+  /** Rebuilds the indexes of loaded tables. Returns false if the tables are inconsistent. */
   rebuild(): boolean {
     const { assets, markets, subaccounts, holdings, orders, agents } = this;
     return [assets, markets, subaccounts, holdings.records, agents].every((store) => store.rebuild()) && orders.rebuild();

@@ -1,24 +1,24 @@
-/** X6: which orders wait at which price, and in which order. Derived from the order records and never hashed. It stands still while transactions run, and
- *  afterwards learns what changed: so nothing that is taken back ever touches it. Knows of each price how much waits there, so that looking at a book costs the
- *  same however many orders it has. */
+/** X6: the resting orders by price and time priority. The book is derived from the order records and is never hashed. It is updated only
+ *  after the transactions of a block, so a rollback never touches it. It keeps a total for each price level, so reading a level takes
+ *  constant time. */
 
 import { grow } from "./order_lists.ts";
 import { PriceTrees } from "./price_trees.ts";
 
-/** All that wait at one price, as one number in the arrays below; 0: none. */
+/** The index of a price level in the arrays below; 0 is none. */
 type Level = number;
 
 export class OrderBook {
   readonly #trees = new PriceTrees();
-  /** By market and side (2 · market + 1 for sales): root of its prices, whose values are levels; how many orders wait there; and its best price. */
+  /** By market and side (2 · market + 1 for sell): the root of the price tree, the number of resting orders, and the best price. */
   readonly #roots: number[] = [];
   readonly #counts: number[] = [];
   readonly #best: number[] = [];
-  /** By order: neighbours in line, and its level. Lines are rings, so that the first one knows the last. */
+  /** By order: its neighbours in the queue, and its level. Queues are circular, so the first order links to the last. */
   #next = new Uint32Array(1_024);
   #previous = new Uint32Array(1_024);
   #levels = new Uint32Array(1_024);
-  /** By level: the first in line (of a free one: the next free level), orders, lots in all, price and side. */
+  /** By level: the first order (or the next free level), the number of orders, the total size, the price and the side. */
   #first = new Uint32Array(256);
   #orders = new Uint32Array(256);
   #lots = new Float64Array(256);
@@ -27,38 +27,38 @@ export class OrderBook {
   #levelCount = 1;
   #freeLevel: Level = 0;
 
-  /** Best price of a side: highest to buy, lowest to sell; 0: nobody waits there. */
+  /** The highest bid or the lowest ask; 0 if the side is empty. */
   best(market: number, isSell: boolean): number {
     return this.#best[sideOf(market, isSell)] ?? 0;
   }
 
-  /** The next worse price than one at which somebody waits; 0: there is none. */
+  /** The next worse price after one that has orders; 0 if there is none. */
   worse(market: number, isSell: boolean, price: number): number {
     return this.#trees.next(this.#rootOf(market, isSell), price, isSell);
   }
 
-  /** First order in line at a price; 0: nobody waits there. */
+  /** The first order at a price; 0 if there is none. */
   first(market: number, isSell: boolean, price: number): number {
     return this.#first[this.#levelAt(market, isSell, price)] as number;
   }
 
-  /** The order behind this one in line; the last one is followed by the first. */
+  /** The next order in the queue. The last order is followed by the first. */
   behind(order: number): number {
     return this.#next[order] as number;
   }
 
-  /** What waits at a price. */
+  /** The totals of a price level. */
   totalAt(market: number, isSell: boolean, price: number): { readonly size: number; readonly orders: number } {
     const level = this.#levelAt(market, isSell, price);
     return { size: this.#lots[level] as number, orders: this.#orders[level] as number };
   }
 
-  /** Orders of a side. */
+  /** The number of resting orders on a side. */
   countOf(market: number, isSell: boolean): number {
     return this.#counts[sideOf(market, isSell)] ?? 0;
   }
 
-  /** The order of a side that would trade last; 0: nobody waits there. */
+  /** The order of a side that would trade last; 0 if the side is empty. */
   last(market: number, isSell: boolean): number {
     const root = this.#rootOf(market, isSell);
     const worst = isSell ? this.#trees.highest(root) : this.#trees.lowest(root);
@@ -75,7 +75,7 @@ export class OrderBook {
     return better === 0 ? 0 : this.#lastAt(root, better);
   }
 
-  /** To the end of the line. */
+  /** Appends an order to the queue of its price. */
   add(order: number, market: number, isSell: boolean, price: number, size: number): void {
     if (order >= this.#next.length) {
       this.#next = grow(this.#next, order);
@@ -106,13 +106,13 @@ export class OrderBook {
     this.#counts[side] = (this.#counts[side] as number) + 1;
   }
 
-  /** Less of the order waits. */
+  /** Reduces the resting size of an order. */
   reduce(order: number, size: number): void {
     const level = this.#levels[order] as Level;
     this.#lots[level] = (this.#lots[level] as number) - size;
   }
 
-  /** `size`: lots with which it stood in the book last. */
+  /** Removes an order. `size` is its last size in the book, in lots. */
   remove(order: number, size: number): void {
     const level = this.#levels[order] as Level;
     const side = this.#sides[level] as number;
@@ -146,7 +146,7 @@ export class OrderBook {
     return this.#previous[this.#first[this.#trees.get(root, price)] as number] as number;
   }
 
-  /** An empty one. */
+  /** Allocates an empty level. */
   #takeLevel(side: number, price: number): Level {
     let level = this.#freeLevel;
     if (level !== 0) this.#freeLevel = this.#first[level] as number;

@@ -1,5 +1,6 @@
-/** Operations on orders, while transactions run (X14 to X20): place, cancel, cancelAll, cancelAfter, quote. Each checks everything before it changes anything, in the order of the
- *  codes. Accepts orders and moves money between free and reserved; the book is asked for its best prices (X11) and does not change. */
+/** Executes place, cancel, cancelAll, cancelAfter and quote (X14 to X20). Each checks everything before it changes anything, in the order
+ *  of the codes. They change order records and move funds between free and reserved. They read the book's best prices (X11) and never
+ *  change the book. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
@@ -19,16 +20,17 @@ import type { MarketParty } from "./party.ts";
 const { ok } = OPERATION_CODES;
 const MODES: readonly number[] = [0, ORDER_OPTIONS.immediateOrCancel, ORDER_OPTIONS.fillOrKill, ORDER_OPTIONS.postOnly];
 
-/** A market's terms, with the holdings of the subaccount that trades there; 0: it has none. */
+/** A market's terms and the slots of the trading subaccount's holdings; a slot is 0 if there is no holding. */
 interface Terms {
   market: number;
   subaccount: number;
   state: number;
   lot: number;
   tickValue: number;
-  /** Least value of a new order, in grains. */
+  /** The minimum value of a new order, in grains. */
   valueMin: number;
-  /** X11: a sell order counts at this price at most; 0: at its own, since nobody sells. (A low buy order would keep others from selling, and costs nothing.) */
+  /** X11: a sell order is valued at no more than this price, the best ask; 0 if there is no ask. The best bid is not used, because a
+   *  cheap low bid would then block sellers. */
   sellPriceMax: number;
   base: number;
   quote: number;
@@ -42,8 +44,9 @@ export class OrderExecutor {
   readonly #party: MarketParty;
   readonly #terms: Terms = { market: 0, subaccount: 0, state: 0, lot: 0, tickValue: 0, valueMin: 0, sellPriceMax: 0, base: 0, quote: 0 };
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
-  #place: MarketBlockContext = { height: 0, timeMs: 0 };
-  /** X11: orders that `cancelAll` may still look through in this block where it may be taken back, and how many it has by subaccount where it may leave some. */
+  #context: MarketBlockContext = { height: 0, timeMs: 0 };
+  /** X11: this block's remaining budget of orders that `cancelAll` may scan where it could be rolled back, and by subaccount, the orders
+   *  scanned by a `cancelAll` that leaves some open. */
   #undoableCancels = 0;
   readonly #looks = new Map<number, number>();
 
@@ -60,9 +63,9 @@ export class OrderExecutor {
     this.#party = options.party;
   }
 
-  /** Call before anything of a block or a simulation runs. */
-  beginBlock(place: MarketBlockContext): void {
-    this.#place = place;
+  /** Call before anything of a block or a dry run is executed. */
+  beginBlock(context: MarketBlockContext): void {
+    this.#context = context;
     this.#undoableCancels = this.#state.limits.undoableCancelsMax;
     this.#looks.clear();
   }
@@ -72,7 +75,7 @@ export class OrderExecutor {
     this.#terms.market = 0;
   }
 
-  /** X14, X15. */
+  /** X14, X15: places an order. */
   place(at: number): number {
     const words = this.#words;
     const options = words[at + FIELD.options] as number;
@@ -85,7 +88,7 @@ export class OrderExecutor {
     if (tillMs > Number.MAX_SAFE_INTEGER || id >= ORDER_ID_MAX) return CODES.integerTooLarge;
     if (price === 0 || price >= PRICE_MAX) return CODES.priceOutOfRange;
     if (size === 0) return CODES.sizeZero;
-    if (tillMs !== 0 && tillMs <= this.#place.timeMs) return CODES.endPassed;
+    if (tillMs !== 0 && tillMs <= this.#context.timeMs) return CODES.endPassed;
     const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
     const terms = this.#terms;
@@ -105,7 +108,7 @@ export class OrderExecutor {
     return ok;
   }
 
-  /** X16: may name the size that must still be open. */
+  /** X16: cancels an order, optionally only if a given size is still open. */
   cancel(at: number): number {
     const words = this.#words;
     const id = readInteger(words, at + FIELD.last);
@@ -142,7 +145,8 @@ export class OrderExecutor {
     return ok;
   }
 
-  /** X11: what is cancelled for good was placed and paid for. What is taken back, or only looked at, could come again and again. */
+  /** X11: a permanent cancel is paid for by the fee of placing the order. A scan that is rolled back or cancels nothing could be repeated
+   *  without limit, so it has a budget. */
   #canLookThrough(subaccount: number, isWhole: boolean): boolean {
     const { orders, limits } = this.#state;
     const count = orders.lists.countOf(subaccount);
@@ -157,17 +161,17 @@ export class OrderExecutor {
     return true;
   }
 
-  /** X18. */
+  /** X18: sets or clears the subaccount's dead man's switch. */
   cancelAfter(at: number): number {
     const height = readInteger(this.#words, at + FIELD.last);
-    if (height !== 0 && height < this.#place.height) return CODES.endPassed;
+    if (height !== 0 && height < this.#context.height) return CODES.endPassed;
     const denied = this.#validateParty(at, AGENT_RIGHTS.trade, ALL_MARKETS);
     if (denied !== ok) return denied;
     this.#state.subaccounts.setInteger(this.#party.subaccount, SUBACCOUNT.cancelAfter, height);
     return ok;
   }
 
-  /** X17. */
+  /** X17: replaces both orders of a quote layer. */
   quote(at: number): number {
     const words = this.#words;
     const layer = words[at + FIELD.options] as number;
@@ -181,7 +185,7 @@ export class OrderExecutor {
     if (bidSize !== 0 && (bid === 0 || bid >= PRICE_MAX)) return CODES.priceOutOfRange;
     if (askSize !== 0 && (ask === 0 || ask >= PRICE_MAX)) return CODES.priceOutOfRange;
     if (bidSize !== 0 && askSize !== 0 && bid >= ask) return CODES.quoteCrossed;
-    if (tillMs !== 0 && tillMs <= this.#place.timeMs) return CODES.endPassed;
+    if (tillMs !== 0 && tillMs <= this.#context.timeMs) return CODES.endPassed;
     const denied = this.#validateMarket(at, AGENT_RIGHTS.trade);
     if (denied !== ok) return denied;
     const { orders, subaccounts } = this.#state;
@@ -202,7 +206,7 @@ export class OrderExecutor {
     return ok;
   }
 
-  /** One side of a layer, of which `slot` is the order that is open; 0: there is none. */
+  /** Sets one side of a quote layer. `slot` is its open order; 0 if there is none. */
   #setSide(
     slot: number,
     side: { readonly id: number; readonly flags: number; readonly price: number; readonly size: number; readonly tillMs: number },
@@ -233,7 +237,7 @@ export class OrderExecutor {
     orders.records.set(slot, ORDER.status, STATUS.entering);
   }
 
-  /** Lots that so much money is enough for. */
+  /** The number of lots that these funds cover. */
   #sizeFor(grains: number, flags: number, price: number): number {
     const { lot, tickValue } = this.#terms;
     if ((flags & ORDER_OPTIONS.sell) !== 0) return Math.floor(grains / lot);
@@ -258,10 +262,10 @@ export class OrderExecutor {
   }
 
   #validateParty(at: number, right: number, market: number): number {
-    return this.#party.judge((this.#words[at] as number) >>> 16, { right, market, nowMs: this.#place.timeMs });
+    return this.#party.authorize((this.#words[at] as number) >>> 16, { right, market, nowMs: this.#context.timeMs });
   }
 
-  /** Market, subaccount and rights; leaves the terms behind. */
+  /** Validates market, subaccount and rights, and loads the market's terms. */
   #validateMarket(at: number, right: number): number {
     const { markets, assets, holdings, parameters, book } = this.#state;
     const market = this.#words[at + FIELD.subject] as number;
@@ -292,21 +296,21 @@ export class OrderExecutor {
     return bid === ok || ask === ok ? bid + ask : Math.min(bid, ask);
   }
 
-  /** X11: a sell order far above the market reserves next to nothing, so its own price does not count. */
+  /** X11: a sell order far above the market reserves almost nothing, so it is not valued at its own price. */
   #isTooSmall(flags: number, price: number, size: number): boolean {
     const { tickValue, valueMin, sellPriceMax } = this.#terms;
     const isCapped = (flags & ORDER_OPTIONS.sell) !== 0 && sellPriceMax !== 0;
     return (isCapped ? Math.min(price, sellPriceMax) : price) * size * tickValue < valueMin;
   }
 
-  /** X2, X11, by the order's own price. What does not fit a double exactly is far beyond both bounds. */
+  /** X2, X11: validates the size at the order's own price. A product that is inexact in a double is far beyond both bounds. */
   #validateSize(flags: number, price: number, size: number): number {
     const { market, tickValue, valueMin } = this.#terms;
     if (price * size * tickValue < valueMin) return CODES.orderTooSmall;
     return this.#state.orders.need(market, flags, price, size) >= GRAINS_MAX ? CODES.orderTooLarge : ok;
   }
 
-  /** X11: for so many more orders, and the holdings that they may need. */
+  /** X11: checks that there is capacity for `more` orders and the holdings that they may need. */
   #validateCapacity(more: number): number {
     const { orders, holdings, limits } = this.#state;
     if (more === 0) return ok;

@@ -1,5 +1,5 @@
-/** Which open orders a subaccount has: linked lists in typed arrays beside the order table. Changes at once, also when something is taken back; never hashed, and the order
- *  within a list means nothing. */
+/** The open orders of each subaccount, as linked lists in typed arrays beside the order table. The lists are updated at once, also by a
+ *  rollback. They are never hashed, and their order has no meaning. */
 
 import type { RecordTable } from "../../../ledger/tables/record_table.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
@@ -28,7 +28,7 @@ export class OrderLists implements Undoable {
     return this.#counts[subaccount] ?? 0;
   }
 
-  /** The first open order of the subaccount; 0: it has none. */
+  /** The first open order of the subaccount; 0 if it has none. */
   firstOf(subaccount: number): number {
     return this.#first[subaccount] ?? 0;
   }
@@ -87,7 +87,7 @@ export class OrderLists implements Undoable {
   }
 }
 
-/** At least twice as long, and long enough for `index`. */
+/** Returns a copy that is at least twice as long and contains `index`. */
 export function grow(array: Uint32Array<ArrayBuffer>, index: number): Uint32Array<ArrayBuffer> {
   const larger = new Uint32Array(2 ** (32 - Math.clz32(Math.max(index, array.length))));
   larger.set(array);

@@ -1,5 +1,5 @@
-/** Orders from their acceptance to their end: found by subaccount and id, with the money that each may need reserved in the holding that it pays from (X11, X27).
- *  Knows no book: where an order stands in line is the business of the block. */
+/** The order records, indexed by subaccount and id. Each order reserves what it may have to pay in the holding that it pays from (X11,
+ *  X27). This store does not know the book. */
 
 import { writeInteger } from "../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../ledger/tables/record_store.ts";
@@ -47,7 +47,7 @@ export class OrderStore {
     this.#feePpmMax = feePpmMax;
   }
 
-  /** The open order with this id; 0: there is none. */
+  /** The slot of the open order with this id; 0 if there is none. */
   find(subaccount: number, id: number): number {
     this.#key[ORDER.subaccount] = subaccount;
     writeInteger(this.#key, ORDER.id, id);
@@ -74,7 +74,7 @@ export class OrderStore {
     return slot;
   }
 
-  /** Another price and size. `more`: grains that they need beyond what is reserved; below zero: less. */
+  /** Changes an order's price and size. `more` is the number of grains to reserve in addition, and may be negative. */
   replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
@@ -83,7 +83,7 @@ export class OrderStore {
     this.#reserve(slot, more);
   }
 
-  /** The order is over; what was reserved for it is free. */
+  /** Ends an order and releases its reserved funds. */
   end(slot: number, reason: number): void {
     this.#reserve(slot, -this.needOf(slot));
     this.lists.unlink(slot);
@@ -115,7 +115,7 @@ export class OrderStore {
     return words[at + (isSell ? ORDER.base : ORDER.quote)] as number;
   }
 
-  /** Finds the open orders of a loaded table. */
+  /** Rebuilds the index and the lists of a loaded table. */
   rebuild(): boolean {
     if (!this.records.rebuild()) return false;
     for (let slot = 1; slot < this.records.table.count; slot++) {

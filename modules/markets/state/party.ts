@@ -1,5 +1,5 @@
-/** Whose subaccount an operation concerns (X9, X10): one of the sender's own, or the one that the sender serves, as far as its rights go. Remembers the answer within a transaction,
- *  because the operations of one mostly concern the same subaccount. */
+/** Resolves the subaccount that an operation acts on (X9, X10): one of the sender's own, or the one that the sender serves as an agent,
+ *  within its rights. The result is cached within a transaction, whose operations usually share a subaccount. */
 
 import { copyWords } from "../../../ledger/bank/amounts.ts";
 import { ID_WORDS } from "../../../ledger/tables/record_layout.ts";
@@ -17,18 +17,18 @@ export class MarketParty {
   readonly #state: MarketsState;
   readonly #words: Uint32Array;
   readonly #key = new Uint32Array(SUBACCOUNT.keyWords);
-  /** Slot of the sender's record as an agent; 0: it serves nobody. */
+  /** The slot of the sender's agent record; 0 if it is no agent. */
   #agent = UNKNOWN;
   #number = UNKNOWN;
   #found = 0;
 
-  /** `words`: of the transaction that is executed. */
+  /** `words` holds the transaction that is being executed. */
   constructor(state: MarketsState, words: Uint32Array) {
     this.#state = state;
     this.#words = words;
   }
 
-  /** Slot of the subaccount that the last `judge` was about. */
+  /** The slot of the subaccount that the last `authorize` resolved. */
   get subaccount(): number {
     return this.#found;
   }
@@ -39,7 +39,7 @@ export class MarketParty {
     this.#number = UNKNOWN;
   }
 
-  /** The sender's own subaccount of this number; 0: there is none. Leaves its key for `addOwn`. */
+  /** The slot of the sender's own subaccount with this number; 0 if there is none. Leaves its key for `addOwn`. */
   findOwn(number: number): number {
     return this.#find(this.#words, PAYLOAD.sender, number);
   }
@@ -49,8 +49,9 @@ export class MarketParty {
     return this.#state.subaccounts.add(this.#key);
   }
 
-  /** May the sender do this there? `right`: of AGENT_RIGHTS, where who may trade may cancel. */
-  judge(number: number, { right, market, nowMs }: { readonly right: number; readonly market: number; readonly nowMs: number }): number {
+  /** Checks that the sender has `right` (one of AGENT_RIGHTS) in this subaccount and market. The right to trade includes the right to
+   *  cancel. */
+  authorize(number: number, { right, market, nowMs }: { readonly right: number; readonly market: number; readonly nowMs: number }): number {
     const { agents } = this.#state;
     if (this.#agent === UNKNOWN) this.#agent = agents.find(this.#senderId());
     if (this.#number !== number) {

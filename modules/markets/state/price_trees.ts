@@ -1,28 +1,28 @@
-/** X6: prices at which orders wait, for all sides of all books in one pair of typed arrays. A tree has six steps of 5 bits each; a node says with one bit for each of its 32 children
- *  whether it is there. So finding the best price, or the next one, costs the same whatever the book holds. */
+/** X6: the prices that have resting orders, for all sides of all books, in one pair of typed arrays. Each side is a radix tree with six
+ *  levels of 5 bits, and each node has a bitmap of its 32 children. So finding the best or the next price takes constant time. */
 
 const STEP_BITS = 5;
 const CHILDREN = 2 ** STEP_BITS;
 const DEPTH = 6;
-/** Shift of the first step; prices are below 2^30. */
+/** The shift of the top level; prices are below 2^30. */
 const TOP_SHIFT = STEP_BITS * (DEPTH - 1);
 
 export class PriceTrees {
   /** Node 0 is none. */
   #bits = new Uint32Array(64);
-  /** Of the last step: what the owner keeps for a price, never 0. */
+  /** The children of each node. At the last level they are the values stored for the prices, which are never 0. */
   #children = new Uint32Array(64 * CHILDREN);
   #count = 1;
-  /** Nodes that are free, each naming the next in its first child. */
+  /** The head of the free list. A free node's first child is the next free node. */
   #free = 0;
   readonly #path = new Uint32Array(DEPTH);
 
-  /** An empty tree; returns its root. */
+  /** Creates an empty tree and returns its root. */
   create(): number {
     return this.#take();
   }
 
-  /** 0: nothing waits at this price. */
+  /** The value stored for a price; 0 if there is none. */
   get(root: number, price: number): number {
     let node = root;
     for (let shift = TOP_SHIFT; shift >= 0; shift -= STEP_BITS) {
@@ -60,7 +60,7 @@ export class PriceTrees {
     }
   }
 
-  /** 0: the tree is empty. No order has the price 0. */
+  /** The lowest price; 0 if the tree is empty. No order has the price 0. */
   lowest(root: number): number {
     return this.#bits[root] === 0 ? 0 : this.#descend({ node: root, price: 0, steps: DEPTH, isUp: true });
   }
@@ -87,7 +87,7 @@ export class PriceTrees {
     return 0;
   }
 
-  /** From a node, the outermost price below it. `price`: the bits that lead to the node. */
+  /** Returns the lowest or highest price under a node. `price` holds the bits that lead to the node. */
   #descend(from: { readonly node: number; readonly price: number; readonly steps: number; readonly isUp: boolean }): number {
     let { node, price } = from;
     for (let step = 0; step < from.steps; step++) {

@@ -1,5 +1,5 @@
-/** What happens in one market after the last transaction of a block: new orders enter the book, sealed takers meet in the middle, takers take (X21, X23 to X27). Works on the order
- *  records and the book; every step says in the log what it did. */
+/** Matches one market after the last transaction of a block (X21, X23 to X27): new orders enter the book, sealed takers cross at the mid
+ *  price, and the remaining takers trade against the book. Every step updates the order records and the book, and logs its events. */
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { NodeList } from "../../../ledger/tables/hash_batch.ts";
@@ -19,7 +19,7 @@ import type { OrderBook } from "./order_book.ts";
 
 const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
 
-/** Orders of one market, each list in the order in which it is dealt with. */
+/** The orders of one market, each list in the order in which it is processed. */
 export interface MarketWork {
   readonly ended: NodeList;
   readonly entering: NodeList;
@@ -33,18 +33,18 @@ export class MarketTrading {
   readonly #log: EventLog;
   #height = 0;
   #timeMs = 0;
-  /** X27: of 30 days. */
+  /** X27: the current 30-day period. */
   #period = 0;
-  /** X26: trades that this block, and this market, still have room for. */
+  /** X26: the number of trades that this block and this market still allow. */
   #room = 0;
   #marketRoom = 0;
-  /** X26: resting orders at which fillOrKill orders of this block may still look in vain. */
+  /** X26: this block's remaining budget of resting orders that failing fillOrKill orders may scan. */
   #vainLooks = 0;
   #market = 0;
   #lot = 0;
   #tickValue = 0;
   #unit = 0;
-  /** What the trades of this market have brought the venue. */
+  /** The venue's net fees from this market's trades. */
   #earned = 0;
 
   constructor(state: MarketsState, { book, log }: { readonly book: OrderBook; readonly log: EventLog }) {
@@ -79,14 +79,14 @@ export class MarketTrading {
     const { assets } = this.#state;
     const quote = markets.get(market, MARKET.quote);
     this.#unit = assets.getInteger(assets.find(Uint32Array.of(quote)), MARKET_ASSET.unit);
-    this.#meetInTheMiddle(sealed);
+    this.#crossAtMid(sealed);
     for (const takers of [sealed, open]) {
       for (let index = 0; index < takers.count; index++) this.#take(takers.items[index] as number);
     }
     this.#payVenue(quote);
   }
 
-  /** The order stands in the book from now on, behind all that stand there. */
+  /** Adds an order to the book, behind all others at its price. */
   #rest(order: number): void {
     const { meta, orders } = this.#state;
     const words = orders.records.prepare(order);
@@ -106,7 +106,7 @@ export class MarketTrading {
     assert(bid === 0 || ask === 0 || bid < ask, "MC3: no book is crossed");
   }
 
-  /** X22, X17: a new order that only rests. */
+  /** X22, X17: enters a new order that may only rest. */
   #enter(order: number, state: number): void {
     if (state === MARKET_STATES.cancelsOnly) return this.#drop(order, GONE_REASONS.marketClosed);
     const { orders } = this.#state;
@@ -124,8 +124,8 @@ export class MarketTrading {
     this.#rest(order);
   }
 
-  /** X24. */
-  #meetInTheMiddle(sealed: NodeList): void {
+  /** X24: crosses the sealed takers with each other at the mid price. */
+  #crossAtMid(sealed: NodeList): void {
     const bid = this.#book.best(this.#market, false);
     const ask = this.#book.best(this.#market, true);
     if (bid === 0 || ask - bid < 2) return;
@@ -182,7 +182,7 @@ export class MarketTrading {
     }
   }
 
-  /** X14, X26: why a fillOrKill cannot have all that it wants; undefined: it can. */
+  /** X14, X26: returns why a fillOrKill order cannot be filled completely, or undefined if it can. */
   #whyNotFilled(order: number): number | undefined {
     const { fillOrKillOrdersMax, fillOrKillOrdersMin } = this.#state.limits;
     const looksMax = this.#vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
@@ -193,7 +193,8 @@ export class MarketTrading {
     return trades !== undefined || isCutShort ? GONE_REASONS.room : GONE_REASONS.unfilled;
   }
 
-  /** How many trades would fill the order completely, and at how many resting orders one has to look to know. `trades` undefined: there is too little among so many. */
+  /** Returns how many trades would fill the order, and how many resting orders were scanned. `trades` is undefined if the first
+   *  `looksMax` orders are not enough. */
   #tradesToFill(order: number, looksMax: number): { readonly trades: number | undefined; readonly looks: number } {
     const { records } = this.#state.orders;
     const isSell = this.#isSell(order);
@@ -224,7 +225,7 @@ export class MarketTrading {
     return { trades: undefined, looks };
   }
 
-  /** X25: the worst price for a taker that meets this one first. */
+  /** X25: the worst price at which a taker may trade if `first` is the first price that it meets. */
   #bandFrom(first: number, isSell: boolean): number {
     const { bandPpm } = this.#state.parameters;
     return isSell ? mulDivCeil(first, PPM - bandPpm, PPM) : mulDivFloor(first, PPM + bandPpm, PPM);
@@ -253,7 +254,7 @@ export class MarketTrading {
     return true;
   }
 
-  /** As much as both want. */
+  /** Trades the smaller of the two open sizes. */
   #trade({ buyer, seller, price, taker }: Pick<Fill, "buyer" | "seller" | "price" | "taker">): void {
     const { orders, holdings } = this.#state;
     const { records } = orders;
@@ -299,13 +300,14 @@ export class MarketTrading {
     this.#state.orders.end(order, 0);
   }
 
-  /** Ends an order that is in no book. */
+  /** Ends an order that is not in the book. */
   #drop(order: number, reason: number): void {
     this.#log.gone(order, reason);
     this.#state.orders.end(order, reason);
   }
 
-  /** X26: false when there were as many trades as there may be. What is only cancelled does not count: it was placed and paid for, and happens once. */
+  /** X26: counts a trade, and returns false if the limit was reached. Cancels do not count, because each order was paid for and is
+   *  cancelled only once. */
   #useRoom(): boolean {
     if (this.#room === 0 || this.#marketRoom === 0) return false;
     this.#room--;
@@ -313,7 +315,7 @@ export class MarketTrading {
     return true;
   }
 
-  /** X27: what takers paid and makers did not get. */
+  /** X27: credits the venue with the taker fees less the maker rebates. */
   #payVenue(quote: number): void {
     if (this.#earned === 0) return;
     assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
@@ -331,5 +333,5 @@ export class MarketTrading {
   }
 }
 
-/** May somebody who sells (or buys) with this limit trade at the price? */
+/** Whether an order with this limit may trade at the price. */
 const isWithin = (isSell: boolean, price: number, limit: number): boolean => (isSell ? price >= limit : price <= limit);

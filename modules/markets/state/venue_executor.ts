@@ -1,4 +1,5 @@
-/** What the venue does (X13): admits assets, opens markets, sets their state. It can stop trading and list rubbish, and touches no money, order or fee. */
+/** Executes the venue's operations (X13): admitting assets, opening markets and setting their state. The venue can halt trading and list
+ *  any asset, but it cannot touch funds, orders or fees. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";

@@ -10,12 +10,12 @@ import { assert } from "../../../types/assert.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { MembersParameters } from "../../../types/members/members.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { createSwitchMarks } from "../../compat/members_switch.ts";
 import { members as api } from "../api.ts";
 import { createMembers } from "./member_block.ts";
 import { returnInheritedBonds } from "./member_bonds.ts";
 import { MemberStore } from "./member_store.ts";
 import { REQUESTS_OFF, reportHandler, requestHandler } from "./member_transactions.ts";
-import { createSwitchMarks } from "./members_switch.ts";
 
 type Context = LegacyContext<MembersParameters>;
 

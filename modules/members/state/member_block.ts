@@ -1,4 +1,5 @@
-/** What each block does to the members around its transactions: seats that begin and end, bonds that come free, members that are gone (E13, E14). */
+/** The steps before and after the transactions of a block (E13, E14): members become active or inactive, unbonded funds are paid out, and
+ *  members that have left are removed. */
 
 import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { ExecutableBlock, ValidatorSetUpdate } from "../../../types/application.ts";
@@ -14,7 +15,7 @@ import type { MemberStore } from "./member_store.ts";
 export interface Members {
   readonly executor: MemberExecutor;
   readonly slashing: MemberSlashing;
-  /** Before and after the transactions of a block. */
+  /** `begin` runs before the transactions of a block, and `end` after them. */
   readonly begin: (block: ExecutableBlock) => void;
   readonly end: (block: ExecutableBlock) => void;
 }
@@ -31,8 +32,8 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
   const slashing = new MemberSlashing(store, bonds, rules);
   const executor = new MemberExecutor(store, { bonds, slashing }, rules);
 
-  /** The voices that brought a member to its seat, or took it away, have done their part. */
-  function reseat(seated: readonly AccountId[]): void {
+  /** Marks the members of the new validator set as active. A member whose status changes loses the admission votes about it. */
+  function applySelection(seated: readonly AccountId[]): void {
     const changed = store.all.flatMap((member): Member[] => {
       const isSeated = seated.includes(member.id);
       if (isSeated === member.isSeated) return [];
@@ -42,7 +43,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
     for (const member of changed) store.put(member);
   }
 
-  function advance(seats: ValidatorSetUpdate, timeMs: number): void {
+  function releaseBonds(seats: ValidatorSetUpdate, timeMs: number): void {
     const weights = new Map<AccountId, number>();
     for (const seat of activeValidatorsIn(seats))
       weights.set(validatorIndexOf(seat).member, Math.max(seat.weight, weights.get(validatorIndexOf(seat).member) ?? 0));
@@ -65,16 +66,17 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
     },
     end({ epoch, timeMs }) {
       if (epoch === undefined) return;
-      if (epoch.seated !== undefined) reseat(epoch.seated);
-      welcome(store, epoch.seats);
-      advance(epoch.seats, timeMs);
+      if (epoch.seated !== undefined) applySelection(epoch.seated);
+      clearMarks(store, epoch.seats);
+      releaseBonds(epoch.seats, timeMs);
       store.write(epoch.digest);
     },
   };
 }
 
-/** E22: who has asked for its seat again, and sits with good keys, is a member like any other. E23: a new machine does not answer for the old one's turns. */
-function welcome(store: MemberStore, { before, after }: ValidatorSetUpdate): void {
+/** E22: clears the slashing mark of a member that is active again with new keys. E23: a new machine does not inherit the missed turns of
+ *  the old one. */
+function clearMarks(store: MemberStore, { before, after }: ValidatorSetUpdate): void {
   for (const seat of after.set.validators) {
     const member = store.get(validatorIndexOf(seat).member);
     if (member === undefined) continue;

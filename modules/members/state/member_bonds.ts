@@ -1,4 +1,4 @@
-/** The money of members (E14, E22): bonds, their way back, and fines. All of it lies in MEMBER_BOND_ACCOUNT; the table says whose it is. */
+/** Bonding, unbonding and fines (E14, E22). All bonded funds are in MEMBER_BOND_ACCOUNT, and the member table records who owns them. */
 
 import { AMOUNT_WORDS, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey, ensureAccount } from "../../../ledger/genesis_state.ts";
@@ -30,7 +30,7 @@ export class MemberBonds {
     this.#parts = parts;
   }
 
-  /** The first members bond the least amount, where their owners have it. */
+  /** Bonds the minimum for each genesis member whose owner can afford it. */
   begin(): void {
     const { store, state, parameters, chain } = this.#parts;
     if (parameters.bondMin === undefined) return;
@@ -39,7 +39,7 @@ export class MemberBonds {
     for (const member of store.all) this.bond(member, parameters.bondMin);
   }
 
-  /** E14; with sealing all weigh the same. */
+  /** E14: the voting weight of a bond. On a chain with sealing, all members have the same weight. */
   weightOf(bond: bigint): number {
     const { parameters, chain } = this.#parts;
     if (parameters.bondMin === undefined) return 1;
@@ -59,7 +59,7 @@ export class MemberBonds {
     return CODES.ok;
   }
 
-  /** What is unbonding already waits anew with it. */
+  /** Starts to unbond an amount. The waiting time starts again for what is already unbonding. */
   unbond(member: Member, amount: bigint): number {
     if (amount === 0n) return CODES.amountZero;
     if (this.#parts.parameters.bondMin === undefined) return MEMBER_CODES.otherAdmission;
@@ -69,7 +69,8 @@ export class MemberBonds {
     return CODES.ok;
   }
 
-  /** After each block. `activeWeight`: the most that it has in the present set or the next. An owner whose account is closed or full is paid when that is over. */
+  /** Runs after each block and pays out what has finished unbonding. `activeWeight` is the member's highest weight in the current and the
+   *  next set. If the owner's account is closed or would overflow, the payment waits. */
   release(member: Member, { activeWeight, timeMs }: { readonly activeWeight: number; readonly timeMs: number }): void {
     const { unbonding: amount, payableMs, weight, owner } = member;
     if (amount === 0n) return;
@@ -80,7 +81,7 @@ export class MemberBonds {
     }
   }
 
-  /** E22. Returns the fine. If the fee account has no room for it, it is lost all the same. */
+  /** E22: takes the fine and returns it. The member loses it even if the fee account would overflow. */
   fine(member: Member): bigint {
     const shareOf = (amount: bigint): bigint => (amount * BigInt(this.#parts.parameters.finePercent) + 99n) / 100n;
     const [ofBond, ofUnbonding] = [shareOf(member.bond), shareOf(member.unbonding)];

@@ -1,5 +1,5 @@
-/** What members ask for (E13, E14), once the fee is paid. Each request checks everything before it changes anything, in the order of the codes (L5). Nothing
- *  here changes the present set: it says what the next cut will find. */
+/** Executes the requests of members (E13, E14) after their fee is paid. Each request checks everything before it changes anything, in the
+ *  order of the codes (L5). A request never changes the current validator set, only the input of the next selection. */
 
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { fromHex } from "../../../types/bytes.ts";
@@ -64,9 +64,9 @@ export class MemberExecutor {
     }
   }
 
-  /** E14: are these of more than two thirds of the seats? */
-  areQuorum(voices: readonly AdmissionVote[]): boolean {
-    const counted = voices.filter(({ member }) => this.#members.get(member)?.isSeated === true);
+  /** E14: whether these votes come from more than two thirds of the active validators. */
+  areQuorum(votes: readonly AdmissionVote[]): boolean {
+    const counted = votes.filter(({ member }) => this.#members.get(member)?.isSeated === true);
     return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
   }
 
@@ -83,7 +83,7 @@ export class MemberExecutor {
     if (error !== CODES.ok) return error;
     if (known === undefined && !this.#makeRoom(timeMs)) return MEMBER_CODES.memberTableFull;
     const member = known ?? this.#newMember(sender, keys, timeMs);
-    // Voices are for the keys that were shown, too.
+    // Admission votes were cast for the earlier keys, so they are dropped.
     return this.#ask({ ...member, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
   }
 
@@ -93,13 +93,14 @@ export class MemberExecutor {
     return this.#ask(member, change, timeMs);
   }
 
-  /** E22: not from jail. E23: whoever has lost its seat by absence is asked for an answer again. */
+  /** Records a request to become active with these keys. E22: a jailed member cannot ask. E23: a member that was removed for absence must
+   *  prove its readiness again. */
   #ask(member: Member, { keys, store }: KeyChange, timeMs: number): number {
     if (member.convictedMs > 0 && timeMs < member.convictedMs + this.#rules.parameters.jailMs) return MEMBER_CODES.memberJailed;
     return this.#change(member, { keys, store, requestedMs: TimestampMs.of(timeMs), ...(member.isSeated ? {} : PRESENT) });
   }
 
-  /** E14. */
+  /** E14: records an admission vote for or against a member. */
   #approve(own: Member, { member: id, isExpulsion }: OperationOf<"approve">, timeMs: number): number {
     const about = this.#members.get(id);
     if (about === undefined) return MEMBER_CODES.memberNotFound;
@@ -124,7 +125,8 @@ export class MemberExecutor {
     return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? MEMBER_CODES.keyInUse : CODES.ok;
   }
 
-  /** A full table forgets the oldest of those without seat, voice or money, so strangers keep nobody out for long. */
+  /** When the table is full, evicts the oldest member that is inactive and has neither votes nor funds, so that spam cannot keep
+   *  candidates out for long. */
   #makeRoom(timeMs: number): boolean {
     if (this.#members.count < MEMBERS_MAX) return true;
     const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
@@ -133,7 +135,7 @@ export class MemberExecutor {
         : bond + unbonding > 0n;
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
-    // A seat without a member could never be taken away.
+    // A validator without a member record could never be removed from the set.
     const oldest = waiting.find(({ id }) => !this.#slashing.isInSet(id));
     if (oldest !== undefined) this.#members.remove(oldest.id);
     return oldest !== undefined;
@@ -145,9 +147,19 @@ export class MemberExecutor {
 
   #newMember(id: AccountId, keys: Omit<Validator, "weight" | "seat">, timeMs: number): Member {
     return {
-      ...{ ...FIRST_STANDING, sinceMs: timeMs, weight: this.#bonds.weightOf(0n) },
-      ...{ id, owner: id, keys, store: ANY_STORE, address: "", isSeated: false },
-      ...{ requestedMs: TimestampMs.of(timeMs), leavingMs: TimestampMs.of(0), admitting: [], expelling: [] },
+      ...FIRST_STANDING,
+      sinceMs: timeMs,
+      weight: this.#bonds.weightOf(0n),
+      id,
+      owner: id,
+      keys,
+      store: ANY_STORE,
+      address: "",
+      isSeated: false,
+      requestedMs: TimestampMs.of(timeMs),
+      leavingMs: TimestampMs.of(0),
+      admitting: [],
+      expelling: [],
     };
   }
 }

@@ -1,4 +1,5 @@
-/** How validators have behaved: evidence (E21), conviction (E22) and absence (E23). Marks members in the table; their seats go with the next cut (E15). */
+/** Slashing and downtime: evidence (E21), fines (E22) and absence (E23). It marks members in the table, and the next validator set
+ *  selection removes them (E15). */
 
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
@@ -16,7 +17,7 @@ import { type Validator, type ValidatorSetContext, validatorIndexOf } from "../.
 import type { MemberBonds } from "./member_bonds.ts";
 import type { MemberStore } from "./member_store.ts";
 
-/** E23. */
+/** E23: a validator that misses this many turns as proposer may be marked absent. */
 const LOST_TURNS_MAX = 8;
 
 export const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
@@ -58,20 +59,20 @@ export class MemberSlashing {
     this.#noteTurns(block);
   }
 
-  /** Has it a seat in this block's set, or in the one that waits? */
+  /** Whether the member is in the validator set of this block or in the next set. */
   isInSet(id: AccountId): boolean {
     return this.#block !== undefined && activeValidatorsIn(this.#block.seats).some((seat) => validatorIndexOf(seat).member === id);
   }
 
-  /** Would it count at this time, if all its signatures hold? Cheap, and changes nothing. */
+  /** Whether the report would count at this time if its signatures are valid. It is cheap and changes nothing. */
   isNew(report: Report, timeMs: number): boolean {
     const { content } = report;
     return (content.type === "back" ? this.#returning(report, timeMs) : this.#chargeOf(content, timeMs)) !== undefined;
   }
 
-  /** False: it has changed nothing. */
+  /** Returns false if the report does not count, and then changes nothing. */
   execute(report: Report): boolean {
-    assert(this.#block !== undefined, "reports are executed in blocks that bring news of epochs");
+    assert(this.#block !== undefined, "reports are executed in blocks that carry an epoch update");
     if (report.content.type === "accusation") return this.#convict(report.content, this.#block);
     const member = this.#returning(report, this.#block.timeMs);
     if (member !== undefined) this.#store.put({ ...member, ...PRESENT });
@@ -107,7 +108,7 @@ export class MemberSlashing {
     const store = this.#store;
     const { member } = validatorIndexOf(accused);
     const named = store.get(member);
-    // Who came into the table after that epoch only has the name of a member that has left.
+    // A member that registered after that epoch only shares the id of one that has left.
     const offender = named !== undefined && (liable.endMs === 0 || named.sinceMs <= liable.endMs) ? named : undefined;
     const fine = offender === undefined ? 0n : this.#bonds.fine(offender);
     const { epoch, view } = offenceOf(accusation.evidence);
@@ -133,17 +134,18 @@ export class MemberSlashing {
     store.sets = [...ended.filter((set) => this.#isLiable(set, timeMs)), { hash: after.hash, firstView: 0, endMs: 0 }];
   }
 
-  /** E23: views are the turns of the seats in rotation, and those between a block and its parent were lost. The table changes only where one was. */
+  /** E23: validators propose in rotation, and the views between a block and its parent are missed turns. The table changes only if a turn
+   *  was missed or a validator recovers. */
   #noteTurns({ height, timeMs, seats: { before, view, parentView, proposer } }: CheckedBlock): void {
     const { validators } = before.set;
-    for (const [place, validator] of validators.entries()) {
+    for (const [index, validator] of validators.entries()) {
       const member = this.#store.get(validatorIndexOf(validator).member);
       if (member === undefined) continue;
-      if (place === proposer) {
+      if (index === proposer) {
         if (member.lostTurns > 0) this.#store.put({ ...member, ...PRESENT });
         continue;
       }
-      const roundOf = (some: number): number => Math.floor((some - place) / validators.length);
+      const roundOf = (some: number): number => Math.floor((some - index) / validators.length);
       const lostTurns = Math.min(LOST_TURNS_MAX, member.lostTurns + roundOf(view - 1) - roundOf(parentView));
       const lostHeight = member.lostTurns === 0 ? height : member.lostHeight;
       const isAbsent = lostTurns === LOST_TURNS_MAX && height >= lostHeight + this.#rules.parameters.absenceHeights;
@@ -153,7 +155,7 @@ export class MemberSlashing {
   }
 }
 
-/** Of the present set and of the one that waits. */
+/** The validators of the current set and of the next one. */
 export const activeValidatorsIn = ({ after, next }: ValidatorSetUpdate): readonly Validator[] => [
   ...after.set.validators,
   ...(next?.set.validators ?? []),

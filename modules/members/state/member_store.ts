@@ -1,5 +1,5 @@
-/** Members (E13): who may have a seat. Small and rarely changed, so they are kept as they are read; the state names the hash of their encoding in its meta
- *  record. Moves no money and decides nothing: which members sit follows from this table elsewhere (E15). */
+/** The member table (E13): the candidates for the validator set. It is small and rarely changes, so it is kept as objects, and the meta
+ *  record holds the hash of its encoding. The engine selects the validator set from it (E15). */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { MetaRecord } from "../../../ledger/tables/meta_record.ts";
@@ -24,7 +24,7 @@ export class MemberStore implements CandidateTable {
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
   #convictions: readonly SlashRecord[] = [];
-  /** Made anew after a change. */
+  /** Caches, cleared by every change. */
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
 
@@ -46,7 +46,7 @@ export class MemberStore implements CandidateTable {
     return this.#byId.get(id);
   }
 
-  /** The member that this account speaks for. */
+  /** The member that this account owns. */
   ownedBy(owner: AccountId): Member | undefined {
     return this.all.find((member) => member.owner === owner);
   }
@@ -79,7 +79,7 @@ export class MemberStore implements CandidateTable {
     this.#forget();
   }
 
-  /** E22: has one of these keys ended? */
+  /** E22: whether one of these keys was slashed. */
   isConvicted(keys: SigningKeys): boolean {
     return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
   }
@@ -89,7 +89,7 @@ export class MemberStore implements CandidateTable {
     return digest.some((byte) => byte !== 0) ? digest : undefined;
   }
 
-  /** Puts the table and what the block brought of epochs into the state. */
+  /** Writes the hash of the table and the engine's epoch digest to the meta record. */
   write(epochDigest: Uint8Array): void {
     this.#root ??= sha256(this.encode());
     this.#meta.words.set(new Uint32Array(epochDigest.slice().buffer), META.epochs);

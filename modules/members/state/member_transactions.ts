@@ -79,7 +79,7 @@ function parseReport(given: Uint8Array, chainId: ChainId): ParseResult {
   const decoded = reportCodec.decode(bytes);
   if (!decoded.ok || decoded.value.chainId !== chainId) return NO_REPORT;
   const report = decoded.value;
-  // It counts or not by the table of members, never by height.
+  // A report has no expiry height: the member table decides whether it still counts.
   const expiryHeight = Height.of(Number.MAX_SAFE_INTEGER);
   return {
     ok: true,

@@ -7,8 +7,8 @@ import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.
 import { STATES } from "../../../test/support/modules.ts";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
-import type { MembersSwitch } from "../state/members_switch.ts";
-import { seatNewsOf } from "./member_rows.ts";
+import { seatNewsOf } from "../../members/test/member_rows.ts";
+import type { MembersSwitch } from "../members_switch.ts";
 
 const genesis = testGenesis({});
 const SUITES = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };

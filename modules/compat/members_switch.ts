@@ -1,10 +1,11 @@
-/** E38: members for a chain that began without. From the switch on the state holds a mark of what was configured, so a node with another height or other
- *  figures has another root at once, and not only on the day when a figure first counts. It tells mistakes apart, and guards against no attack. */
+/** E38: the mark that `members.fromHeight` leaves in the state. It covers the configured height and parameters, so a node that is
+ *  configured differently diverges at that height, and not only when a parameter first matters. It detects mistakes and is no defence
+ *  against an attacker. */
 
-import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
-import { asciiBytes } from "../../../types/bytes.ts";
-import type { Genesis } from "../../../types/genesis.ts";
-import type { MembersParameters } from "../../../types/members/members.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { asciiBytes } from "../../types/bytes.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { MembersParameters } from "../../types/members/members.ts";
 
 export interface MembersSwitch {
   /** The first height with members. */
@@ -12,13 +13,14 @@ export interface MembersSwitch {
   readonly parameters: MembersParameters;
 }
 
-/** One word, never 0. */
+/** The mark is one word, and never 0. */
 export function markOfSwitch(genesis: Genesis, { fromHeight, parameters }: MembersSwitch): number {
   const hash = sha256(asciiBytes(`${chainIdOf({ ...genesis, members: parameters })}/${fromHeight}`));
   return new DataView(hash.buffer, hash.byteOffset).getUint32(0) || 1;
 }
 
-/** What the state holds after each height; 0 without a switch, and before it. */
+/** Returns the mark that the state holds after each height. It is 0 before the switch, and on a chain that has members from genesis or
+ *  never. */
 export function createSwitchMarks(genesis: Genesis, configured: MembersSwitch | undefined): (height: number) => number {
   if (configured === undefined || configured.fromHeight === 0) return () => 0;
   const mark = markOfSwitch(genesis, configured);
