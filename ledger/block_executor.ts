@@ -44,6 +44,7 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
+    dispatch.queries.missingModules = () => this.upgrades.missing;
     dispatch.queries.dryRun = (simulation) => this.#groups.simulate(simulation);
   }
 

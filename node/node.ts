@@ -4,6 +4,7 @@
  *  Each part gets what it needs when it is made. Two pairs need each other, and a queue that is made first stands between them: the parts that
  *  submit inputs and the driver that steps them (`driver/input_queue.ts`), the network and the parts that take what it brings (`network/arrivals.ts`). */
 
+import { startUpgradeCheck, type UpgradeCheck } from "./machine/upgrade_watch.ts";
 import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
 import { isAdoptable, type LoadedHistory, type OwnChain } from "../engine/replica/state_sync/interface.ts";
 import { followStoredSets } from "../engine/replica/state_sync/stored_sets.ts";
@@ -101,6 +102,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const { log } = options;
   const machine = await buildMachine(config, options, cleanups);
   const { identity, replica, signer } = machine;
+  const checkUpgrade = startUpgradeCheck(machine.application.application, log);
   const ending = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
   const inputs = createInputQueue(INPUT_QUEUE_LIMITS);
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
@@ -124,6 +126,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
     cleanups,
     machine,
     ending,
+    checkUpgrade,
     inputs,
     history,
     now: createClock(systemClockSource),
@@ -150,6 +153,7 @@ interface Base extends Records {
   readonly cleanups: Cleanup[];
   readonly machine: Machine;
   readonly ending: Shutdown;
+  readonly checkUpgrade: UpgradeCheck;
   /** Every part submits here; the driver takes from it. */
   readonly inputs: InputQueue;
   readonly history: NodeHistory;
@@ -312,6 +316,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       machine.modules.onFinal();
       follow?.();
       builder?.agent.onFinal(blocks);
+      base.checkUpgrade(blocks.at(-1)?.header.height ?? 0, ending.end);
     },
     onProposed: (bid) => built.noteProposed(bid, performance.now()),
     onBuildable: (opportunity) => builder?.agent.onBuildable(opportunity),

@@ -10,6 +10,7 @@ import type { MemberRequest, SignedSeatAnswer } from "./members/member_request.t
 import type { SlashRecord } from "./members/member_table.ts";
 import type { Member } from "./members/members.ts";
 import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
+import type { MissingModules } from "./modules/missing_modules.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
 import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
@@ -262,6 +263,8 @@ export interface Queries {
   dryRun(simulation: Simulation): readonly SimulatedGroup[];
   /** The table is valid until the next `restore` of the application. */
   candidates(): CandidateTable;
+  /** UP7: what this program lacks to execute a height that the state has scheduled. The engine executes no block from there on. */
+  missingModules(): MissingModules | undefined;
 }
 
 export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
@@ -272,6 +275,7 @@ export const EMPTY_QUERIES: Queries = {
   builder: () => undefined,
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
+  missingModules: () => undefined,
 };
 
 /** Builds `Application.query` from the answers that an application has at the time of the call. */

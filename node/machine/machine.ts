@@ -36,6 +36,7 @@ import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.t
 import { createMeters, type Meters } from "./meters.ts";
 import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
 import { createSealingOptions } from "./sealing_setup.ts";
+import { createFailureLog } from "./upgrade_watch.ts";
 
 export interface MachineOptions {
   readonly modules: readonly NodeModuleEntry[];
@@ -128,6 +129,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   modules.startDue();
   // Not before: what a start executes again would look like a burst.
   application.listen(meters.execution);
+  application.listen(createFailureLog(log));
   const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });

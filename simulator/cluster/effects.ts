@@ -1,6 +1,8 @@
 /** Performs the effects of one simulated validator's machine: signs, sends, serves clients. The counterpart of node/driver/effects.ts and
  *  node/ingress/transaction_ingress.ts, with signature checks that take no time. */
 
+import type { Application } from "../../types/application.ts";
+import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
@@ -39,6 +41,7 @@ export interface EffectsParts {
   readonly latest: LatestMessages;
   readonly requests: Requests;
   readonly replica: Replica;
+  readonly application: Pick<Application, "query"> | undefined;
   readonly store: Pick<Store, "locate" | "boundary">;
   /** Of the live key, where this validator holds one. */
   readonly secretShare: () => Uint8Array | undefined;
@@ -176,6 +179,12 @@ export function createEffects(parts: EffectsParts): Effects {
     return key === undefined ? NO_KEY : UNKNOWN_KEY;
   }
 
+  /** UP7: as in node/machine/upgrade_watch.ts. */
+  function stopIfModulesAreMissing(executedHeight: number): void {
+    const missing = parts.application?.query("missingModules");
+    if (missing !== undefined && missing.height <= executedHeight + 1) throw new MissingModulesError(missing);
+  }
+
   function onAdmitted(hash: TransactionHash, verdict: Refusal | undefined): void {
     const refusal = verdict?.code === "duplicate" ? undefined : verdict;
     for (const client of waiting.get(hash) ?? [])
@@ -230,8 +239,10 @@ export function createEffects(parts: EffectsParts): Effects {
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "ordered":
         case "opened":
-        case "finalized":
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
+        case "finalized":
+          host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
+          return stopIfModulesAreMissing(effect.blocks.at(-1)?.header.height ?? 0);
         case "snapshotDue":
           return parts.saveSnapshot(effect.snapshot);
         case "diverged":

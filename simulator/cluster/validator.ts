@@ -222,6 +222,7 @@ class Validator implements SimulatedValidator {
       latest: this.#latest,
       requests: this.#requests,
       replica,
+      application: this.application,
       store,
       secretShare: () => this.keygen?.secretShare,
       saveSnapshot: (snapshot) => {
@@ -350,7 +351,7 @@ class Validator implements SimulatedValidator {
     this.#host.onSave(this.index, durable, "after");
     if (this.life !== life || this.replica === undefined) return;
     this.#whenRunning(() => {
-      this.#perform(effects);
+      this.#guard(() => this.#perform(effects));
       this.#pump();
     });
   }

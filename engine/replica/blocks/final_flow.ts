@@ -56,6 +56,8 @@ export function drainFinalQueue(context: Context): void {
   const executed: FinalizedBlock[] = [];
   for (let next = context.blocks.finalQueue[0]; next !== undefined && !context.blocks.hasDiverged; next = context.blocks.finalQueue[0]) {
     if (next.header.height > context.blocks.execution.final.height) {
+      // UP7: the block waits for another release. The driver ends the process.
+      if (next.header.height === context.application.query("missingModules")?.height) break;
       const finalized = executeQueued(context, next);
       if (finalized === undefined) break;
       executed.push(finalized);

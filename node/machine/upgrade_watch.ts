@@ -1,0 +1,48 @@
+/** Tells the operator what declared modules need of them: a version that a plan names and this node lacks (UP7), and handlers that
+ *  have failed (MK8). */
+
+import type { Application } from "../../types/application.ts";
+import { CommandFailure } from "../command/failure.ts";
+import type { ExecutionListener } from "../modules/service.ts";
+import type { Logger } from "../operator/logger.ts";
+
+/** Any sender can make a faulty handler fail, so each handler gets one line in this much block time. */
+export const FAILURE_LOG_INTERVAL_MS = 10_000;
+
+/** Call it after each run of executed blocks. It calls `end` if the next block needs a version that the node lacks. */
+export type UpgradeCheck = (executedHeight: number, end: (error: Error) => void) => void;
+
+/** Warns once for each plan that needs a missing version. Throws CommandFailure "usage" if the next block needs it already. */
+export function startUpgradeCheck(application: Pick<Application, "query" | "height">, log: Pick<Logger, "warn">): UpgradeCheck {
+  let warned: string | undefined;
+  const check: UpgradeCheck = (executedHeight, end) => {
+    const missing = application.query("missingModules");
+    if (missing !== undefined && missing.height <= executedHeight + 1) return end(new CommandFailure("usage", missing.message));
+    if (missing !== undefined && missing.message !== warned) log.warn({ stopsBeforeHeight: missing.height }, `this node will stop: ${missing.message}`);
+    warned = missing?.message;
+  };
+  check(application.height, (error) => {
+    throw error;
+  });
+  return check;
+}
+
+export function createFailureLog(log: Pick<Logger, "warn">): ExecutionListener {
+  /** By module and handler, of which the declarations have a fixed number. */
+  const logged = new Map<string, { readonly timeMs: number; skipped: number }>();
+  return {
+    onExecuted({ height, timeMs }, { moduleFailures = [] }) {
+      for (const { module, handler, transaction, message } of moduleFailures) {
+        const name = `${module}.${handler}`;
+        const last = logged.get(name);
+        // Only a plan, which takes a quorum, makes `activate` fail.
+        if (last !== undefined && handler !== "activate" && timeMs < last.timeMs + FAILURE_LOG_INTERVAL_MS) {
+          last.skipped++;
+          continue;
+        }
+        logged.set(name, { timeMs, skipped: 0 });
+        log.warn({ height, transaction, stack: message, skipped: last?.skipped ?? 0 }, `${name} failed and was rolled back`);
+      }
+    },
+  };
+}
