@@ -18,7 +18,7 @@ import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
-import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader } from "./context.ts";
+import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
 
 type Tables = Named<TableDeclaration>;
@@ -47,12 +47,25 @@ export interface OperationContext<T extends Tables = Tables, E extends Named<Fie
   readonly sender: AccountId;
 }
 
+/** The readers of all tables of a declaration. */
+export type TableReaders<A extends ModuleApi> = {
+  readonly [K in keyof A["tables"]]: TableReader<ValuesOf<A["tables"][K]["key"]>, ValuesOf<A["tables"][K]["value"]>>;
+};
+
+export interface PreviousVersion<P extends ModuleApi> {
+  /** 0 on a chain that starts with this version. */
+  readonly fromVersion: number;
+  /** The tables of the previous version; none on a chain that starts with this one. */
+  readonly previous: Partial<TableReaders<P>>;
+}
+
 export interface ApplicationHandlers<
   T extends Tables = Tables,
   O extends Named<Fields> = Named<Fields>,
   E extends Named<Fields> = Named<Fields>,
   Errors extends Named<string> = Named<string>,
   Q extends Named<QueryDeclaration> = Named<QueryDeclaration>,
+  P extends ModuleApi = ModuleApi,
 > {
   /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
   readonly execute: {
@@ -63,12 +76,12 @@ export interface ApplicationHandlers<
     readonly [K in keyof Q]: (input: Values<Q[K]["input"]>, context: QueryContext<T>) => InferShape<Q[K]["output"]> | undefined;
   };
   /** Runs once, when this version becomes active: to write first entries, or to migrate the tables of the previous version. */
-  readonly activate?: (context: HookContext<T, E> & Migration) => void;
+  readonly activate?: (context: HookContext<T, E> & PreviousVersion<P>) => void;
   readonly beginBlock?: (context: HookContext<T, E>) => void;
   readonly endBlock?: (context: HookContext<T, E>) => void;
 }
 
-export interface ApplicationDeclaration<Name, T, O, E, Errors, Q> {
+export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   /** The name under which the client, the commands and the routes show the application. */
   readonly name: Name;
   /** 255 when left out. */
@@ -76,7 +89,7 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q> {
   /** 1 when left out. */
   readonly version?: number;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
-  readonly previous?: DefinedApplication;
+  readonly previous?: P;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
   readonly operations: O;
@@ -104,8 +117,9 @@ export function defineApplication<
   E extends Named<Fields> = None,
   Errors extends Named<string> = None,
   Q extends Named<QueryDeclaration> = None,
+  P extends DefinedApplication = DefinedApplication,
 >(
-  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q>>,
+  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P>>,
 ): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...sections } = definition;

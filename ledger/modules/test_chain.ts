@@ -19,8 +19,8 @@ import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 import { createLedger, type Ledger } from "../ledger.ts";
-import { applicationState, type DefinedApplication, isApplication, mapValues, versionsOf } from "./application.ts";
-import type { ActiveModule, TableReader, ValuesOf } from "./interface.ts";
+import { applicationState, type DefinedApplication, isApplication, mapValues, type TableReaders, versionsOf } from "./application.ts";
+import type { ActiveModule, ValuesOf } from "./interface.ts";
 
 export interface TestChain<A extends ModuleApi = ModuleApi> {
   /** The operations of the account with this name. Each runs in a new block, and returns "ok" or the name of its error. If a handler
@@ -29,7 +29,7 @@ export interface TestChain<A extends ModuleApi = ModuleApi> {
   /** The id of the account with this name. Each of up to 256 names starts with 1,000,000 units of the fee asset. */
   account(name: string): AccountId;
   balanceOf(name: string): bigint;
-  readonly tables: { readonly [K in keyof A["tables"]]: TableReader<ValuesOf<A["tables"][K]["key"]>, ValuesOf<A["tables"][K]["value"]>> };
+  readonly tables: TableReaders<A>;
   readonly queries: {
     readonly [K in keyof A["queries"]]: (input: Values<A["queries"][K]["input"]>) => InferShape<A["queries"][K]["output"]> | undefined;
   };
