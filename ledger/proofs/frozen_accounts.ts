@@ -18,6 +18,8 @@ export interface FrozenAccounts {
   /** The records that are held for proofs, those of modules included. */
   readonly count: number;
   readonly root: StateRoot;
+  /** X59: the Merkle path from the root of the receipt history to `root`. */
+  readonly historySiblings: readonly Uint8Array[];
   /** What the `freeze` hook of the module with this name captured. Undefined: the module was not active. */
   service(name: string): unknown;
   /** Undefined: the chain had had no upgrade plan. */
@@ -37,7 +39,7 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
   const table = accounts.table.freeze();
   const { hashPair } = state;
   const services = new Map(state.modules.map(({ api, store }) => [api.name, store.freeze?.()]));
-  const { senders, pendings, assets } = state.fields;
+  const { senders, pendings, assets, meta, builders, markets } = state.fields;
   // The account table is the container's first field, so its siblings are all to the right.
   const stateSiblings = [senders, hashPair(pendings, assets), rootOfMetaSide(state.fields, hashPair)];
 
@@ -60,6 +62,7 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
     height: Height.of(state.meta.height),
     count: [...services.values(), ...state.tree.tables].reduce((sum, frozen) => sum + (frozen?.count ?? 0), table.count),
     root,
+    historySiblings: [markets, hashPair(meta, builders), hashPair(hashPair(state.fields.accounts, senders), hashPair(pendings, assets))],
     service: (name) => services.get(name),
     modules: freezeModules(state),
     prove({ account, asset }) {

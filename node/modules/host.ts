@@ -35,11 +35,7 @@ export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: 
 
   function startDue(): void {
     for (const [hosted, context] of waiting) {
-      if (
-        hosted.api.legacy === undefined &&
-        !isActiveOrPlanned(hosted.api, (context.ledger as unknown as { readonly modules: ModulesReader }).modules)
-      )
-        continue;
+      if (hosted.api.legacy === undefined && !isActiveOrPlanned(hosted.api, context.ledger.modules)) continue;
       waiting.delete(hosted);
       hosted.service = hosted.node.start?.(context);
     }

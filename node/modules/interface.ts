@@ -12,8 +12,7 @@ import type { ModuleService, ServiceContext } from "./service.ts";
 
 /** What a module's `node` part exports as `node`. */
 export interface NodeModule<Service extends ModuleService = ModuleService> {
-  /** NM1: called once, as soon as the module is active or a pending plan names it. A module with a `legacy` placement is started with the node,
-   *  and returns undefined on a chain that never has it. */
+  /** NM1: called once, as soon as the module is active or a pending plan names it. A module with a `legacy` placement is started with the node. */
   start?(context: ServiceContext): Service | undefined;
   /** The first words of its file names in the data directory, for the metric `store_bytes`. */
   readonly fileKinds?: readonly string[];

@@ -9,7 +9,7 @@ import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { addressesOf, hostOptions, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
-const inquiriesOf = (plan?: object) => [{ name: "markets", ...markets.inquiry({ plan }) }];
+const inquiriesOf = (configuredPlan?: object) => [{ name: "markets", ...markets.inquiry({ configuredPlan }) }];
 
 const HOUR_MS = 3_600_000;
 

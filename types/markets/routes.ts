@@ -246,7 +246,7 @@ export const marketEventRoute = defineRoute({
 export const receiptProofRoute = defineRoute({
   method: "GET",
   path: "/v1/transactions/:hash/proof",
-  summary: "The proof of a transaction's result, on a chain with markets",
+  summary: "The proof of a transaction's result, on a chain with markets or with any module of an upgrade plan",
   parameters: { hash: hashParameter },
   advice: "send the hash that submit returned",
   response: certifiedProof.named("MarketProof"),

@@ -14,7 +14,7 @@ import { marketRoutes, NO_HISTORY } from "./routes.ts";
 import { type MarketsService, startMarkets } from "./service.ts";
 
 const othersOf = ({ core, service }: ModuleView<MarketsService>) =>
-  otherPlansOf({ marketsPlan: service?.plan, peers: core.peers, replica: core.replica });
+  otherPlansOf({ marketsPlan: service?.configuredPlan, peers: core.peers, replica: core.replica });
 
 export const node: NodeModule<MarketsService> = {
   start: startMarkets,
@@ -23,11 +23,11 @@ export const node: NodeModule<MarketsService> = {
   routes: (view) => [...marketRoutes(view), ...proofRoutes(view)],
   status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
   addMetrics({ gauge }, view) {
-    const plan = view.service?.plan;
-    const fromHeight = plan && [[{ parameters: plan.parametersHash }, plan.fromHeight] as const];
-    gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", () => fromHeight, [
-      "parameters",
-    ]);
+    const fromHeight = () => {
+      const plan = view.service?.plan;
+      return plan && [[{ parameters: plan.parametersHash }, plan.fromHeight] as const];
+    };
+    gauge("markets_from_height", "From which height on there are markets, by the hash of their parameters.", fromHeight, ["parameters"]);
     const others = () => othersOf(view).map(({ validator }) => [{ validator: String(validator) }, 1] as const);
     gauge("other_markets", "1 for each validator that is configured with other markets.", others, ["validator"]);
   },
@@ -43,7 +43,7 @@ export const node: NodeModule<MarketsService> = {
   inquiry: (service) => ({
     protocol: "/sealstone/markets/1",
     responseBytes: MARKETS_PLAN_BYTES,
-    response: encodeMarketsPlan(service?.plan),
+    response: encodeMarketsPlan(service?.configuredPlan),
     read: decodeMarketsPlan,
   }),
 };

@@ -1,16 +1,17 @@
 /** X60: serves an event, a receipt or an open order with its Merkle path to a state root that the validators certified. */
 
+import type { CertifiedState } from "../../../node/modules/service.ts";
 import type { NodeCore } from "../../../node/rpc/core.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
-import type { ServedRoute } from "../../../node/rpc/http/serve.ts";
+import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
 import { type EventPosition, parseEventPosition } from "../../../types/rpc/values.ts";
 import { typedEventJson } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
-import { type MarketsView, NO_HISTORY, servingMarkets } from "./routes.ts";
-import type { CurrentMarkets } from "./service.ts";
+import { type MarketsView, NO_HISTORY, NO_MARKETS, servingMarkets } from "./routes.ts";
+import type { CurrentMarkets, ReceiptHistory } from "./service.ts";
 
 const NOT_YET = busy("no certified header names a state that has this yet");
 
@@ -18,12 +19,15 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
     serveMarkets(marketEventRoute, ({ place }, markets) => proveEvent(parseEventPosition(place), markets)),
-    serveMarkets(receiptProofRoute, ({ hash }, markets) => proveReceipt(hash, view.core, markets)),
+    serve(receiptProofRoute, ({ hash }) => {
+      const receipts = view.service?.receipts;
+      return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts);
+    }),
     serveMarkets(orderProofRoute, ({ id: owner, number, order: id }, markets) => proveOrder({ owner, number, id }, markets)),
   ];
 }
 
-const withHeader = (proof: Uint8Array, { header, certificate }: NonNullable<CurrentMarkets["certified"]>) => ({
+const withHeader = (proof: Uint8Array, { header, certificate }: CertifiedState) => ({
   proof,
   header,
   certificate,
@@ -40,7 +44,7 @@ function proveEvent(place: EventPosition, { history, certified }: CurrentMarkets
   return { event: typedEventJson(event), ...withHeader(marketEventProofCodec.encode({ ...proof, stateSiblings }), certified) };
 }
 
-function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certified }: CurrentMarkets) {
+function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certified }: ReceiptHistory) {
   if (history === undefined) return failureResponse(NO_HISTORY);
   const status = core.transaction(hash);
   const stored = status.status === "final" ? core.blockAt(status.height) : undefined;
@@ -60,7 +64,7 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certifie
 }
 
 function proveOrder(name: OrderName, { reader, certified }: CurrentMarkets) {
-  const proof = certified?.frozen.proveOrder(name);
+  const proof = certified?.markets.proveOrder(name);
   if (certified !== undefined && proof !== undefined) return withHeader(orderProofCodec.encode(proof), certified);
   if (reader.openOrders(name).some(({ id }) => id === name.id)) return failureResponse(NOT_YET);
   return failureResponse(notFound("no such order is open", "the end of an order is proven by its last event"));

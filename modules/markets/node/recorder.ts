@@ -112,12 +112,12 @@ export function createMarketRecorder(options: {
     },
     note({ height, timeMs }, { events: blockEvents }, reader) {
       // Blocks that are replayed at a start may be recorded already.
-      if (blockEvents === undefined || reader === undefined || height <= events.height || waiting.has(height)) {
+      if (blockEvents === undefined || height <= events.height || waiting.has(height)) {
         edges.delete(height);
         return;
       }
       const { bytes, eventsRoot, receiptsRoot } = blockEvents;
-      const names = newNames(bytes, reader);
+      const names = reader === undefined ? [] : newNames(bytes, reader);
       const block = { height, timeMs, events: bytes, eventsRoot, receiptsRoot, names, trades: tradesIn(bytes) };
       waiting.set(height, block);
       waitingBytes += bytesOf(block);

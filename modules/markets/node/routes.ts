@@ -25,7 +25,7 @@ import type { CurrentMarkets, MarketsService } from "./service.ts";
 const LATEST_HEIGHTS_MAX = 64;
 const LATEST_FILLS_MAX = 1_000;
 
-const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
+export const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
 const NO_SUBACCOUNT = notFound("there is no such subaccount", "open it first, or name its owner and number");
 const NO_AGENT = notFound("this account is nobody's agent", "it becomes one by the operation agentServe");
 const NO_MARKET = notFound("there is no such market", "see /v1/markets");
@@ -103,7 +103,7 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
     serveMarkets(subaccountRoute, ({ id: owner, number }, { reader, certified }, height) => {
       const subaccount = reader.subaccount({ owner, number });
       if (subaccount === undefined) return failureResponse(NO_SUBACCOUNT);
-      const proof = certified?.frozen.proveSubaccount({ owner, number });
+      const proof = certified?.markets.proveSubaccount({ owner, number });
       const proven = certified &&
         proof && { proof: subaccountProofCodec.encode(proof), header: certified.header, certificate: certified.certificate };
       return { height, ...subaccount, orders: reader.openOrders({ owner, number }), ...(proven ?? NOT_PROVEN) };

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Activation } from "../../../ledger/modules/legacy.ts";
+import type { ModulesReader } from "../../../ledger/modules/reader.ts";
 import { messageOf } from "../../../node/command/failure.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
@@ -12,6 +13,7 @@ import { marketParametersCodec } from "../../../types/genesis.ts";
 import type { ChainId, Height } from "../../../types/ids.ts";
 import type { MarketParameters, MarketsReader } from "../../../types/markets/markets.ts";
 import type { MarketsPlan } from "../../../types/markets/markets_plan.ts";
+import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
@@ -24,49 +26,98 @@ import { createMarketRecorder } from "./recorder.ts";
 const WAITING_BYTES_MAX = 2 ** 26;
 
 export interface MarketsService extends ModuleService {
-  readonly plan: MarketsPlan;
-  /** Undefined below the height from which the chain has markets. */
+  /** X8: what genesis or the configuration says. Validators compare it, because nothing else makes their configurations agree. */
+  readonly configuredPlan: MarketsPlan | undefined;
+  /** The same, or what an upgrade plan says. Undefined: as far as is known, the chain never has markets. */
+  readonly plan: MarketsPlan | undefined;
+  /** Undefined while the chain has no markets. */
   readonly current: CurrentMarkets | undefined;
+  /** Undefined while the chain has no receipt history (X59). It begins with the markets, or with the first module of an upgrade plan. */
+  readonly receipts: ReceiptHistory | undefined;
 }
 
-export interface CurrentMarkets {
-  /** The state after the last executed block. */
-  readonly reader: MarketsReader;
-  /** The state that proofs are made against. Undefined: no header has named one with markets since the start. */
-  readonly certified: (Omit<CertifiedState, "frozen"> & { readonly frozen: FrozenMarkets }) | undefined;
+export interface ReceiptHistory {
   /** Undefined: this node keeps none. */
   readonly history: MarketHistory | undefined;
+  readonly certified: CertifiedState | undefined;
+}
+
+export interface CurrentMarkets extends ReceiptHistory {
+  /** The state after the last executed block. */
+  readonly reader: MarketsReader;
+  /** Undefined: no header has named a state with markets since the start. */
+  readonly certified: (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
 
 type Switch = Activation<MarketParameters> | undefined;
 
-/** Returns undefined on a chain that has no markets, neither now nor later. */
-export function startMarkets(context: ServiceContext): MarketsService | undefined {
+const planOf = ({ fromHeight, parameters }: NonNullable<Switch>): MarketsPlan => ({
+  fromHeight,
+  parametersHash: hashMarketParameters(parameters),
+});
+
+/** The files are opened as soon as the chain has a receipt history or is about to get one. Events and receipts share one Merkle tree, so the
+ *  receipts of a chain without markets are recorded here too. */
+export function startMarkets(context: ServiceContext): MarketsService {
   const { genesis, ledger, log } = context;
   const configured = context.configured as Switch;
-  const parameters = genesis.markets ?? configured?.parameters;
-  if (parameters === undefined) return undefined;
-  const plan = { fromHeight: configured?.fromHeight ?? 0, parametersHash: hashMarketParameters(parameters) };
+  const activation = configured ?? (genesis.markets && { fromHeight: 0, parameters: genesis.markets });
+  const configuredPlan = activation && planOf(activation);
   if (configured !== undefined)
-    log.info({ fromHeight: plan.fromHeight, parameters: plan.parametersHash }, "this chain gets markets; all nodes must say the same");
-  const kept = context.keepsHistory ? openHistory(context, historyChainId(context.chainId, configured)) : undefined;
+    log.info(
+      { fromHeight: configured.fromHeight, parameters: configuredPlan?.parametersHash },
+      "this chain gets markets; all nodes must say the same",
+    );
+  let isSettled = !context.keepsHistory;
+  let kept: ReturnType<typeof openHistory>;
+
+  function openIfDue(): typeof kept {
+    if (isSettled) return kept;
+    isSettled = activation !== undefined || ledger.historyEdge() !== undefined || ledger.modules.upgrades.pending !== undefined;
+    if (isSettled) kept = openHistory(context, historyChainId(context.chainId, configured));
+    return kept;
+  }
+
+  openIfDue();
   return {
-    ...kept?.calls,
-    plan,
+    beforeBlock: (height) => openIfDue()?.recorder.prepare(height, ledger.historyEdge),
+    onExecuted: (block, result) => kept?.recorder.note(block, result, marketsOf(ledger)),
+    beforeSnapshot: () => kept?.recorder.flush(),
+    onFinal: () => kept?.index.noteFinal(),
+    stop() {
+      isSettled = true;
+      kept?.index.stop();
+      kept?.recorder.stop();
+    },
+    configuredPlan,
+    get plan() {
+      return configuredPlan ?? upgradePlanOf(ledger.modules);
+    },
     get bytes() {
       return kept?.bytes() ?? 0;
+    },
+    get receipts() {
+      return ledger.historyEdge() && { history: openIfDue()?.history, certified: context.certified() };
     },
     get current() {
       const reader = marketsOf(ledger);
       const state = context.certified();
-      const frozen = state && frozenMarketsOf(state.frozen);
-      return reader && { reader, certified: state && frozen && { ...state, frozen }, history: kept?.history };
+      const markets = state && frozenMarketsOf(state.frozen);
+      return reader && { reader, certified: state && markets && { ...state, markets }, history: openIfDue()?.history };
     },
   };
 }
 
+/** The markets that an upgrade plan has activated, or that the pending one will. */
+function upgradePlanOf({ active, upgrades: { pending } }: ModulesReader): MarketsPlan | undefined {
+  const planned = (pending?.modules ?? []).map((each) => ({ planned: each, fromHeight: pending?.height ?? 0 }));
+  const found = [...active, ...planned].find((each) => each.planned.id === api.id);
+  const decoded = found && marketParametersCodec.decode(found.planned.parameters);
+  return found && decoded?.ok === true ? planOf({ fromHeight: found.fromHeight, parameters: decoded.value }) : undefined;
+}
+
 /** Returns undefined if the files cannot be made: a validator works without the history. */
-function openHistory({ dataDirectory: directory, ledger, store, log }: ServiceContext, chainId: ChainId) {
+function openHistory({ dataDirectory: directory, store, log }: ServiceContext, chainId: ChainId) {
   const oldestHeight = () => store.oldestHeight;
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
   try {
@@ -77,17 +128,7 @@ function openHistory({ dataDirectory: directory, ledger, store, log }: ServiceCo
     const places = HistoryRanges.open({ name: "orders", placesMax: EVENTS_MAX, ...shared });
     const recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: WAITING_BYTES_MAX });
     const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
-    const calls: ModuleService = {
-      beforeBlock: (height) => recorder.prepare(height, ledger.historyEdge),
-      onExecuted: (block, result) => recorder.note(block, result, marketsOf(ledger)),
-      beforeSnapshot: recorder.flush,
-      onFinal: index.noteFinal,
-      stop() {
-        index.stop();
-        recorder.stop();
-      },
-    };
-    return { calls, history: createMarketHistory({ events, recorder, index }), bytes: () => events.bytes + places.bytes };
+    return { recorder, index, history: createMarketHistory({ events, recorder, index }), bytes: () => events.bytes + places.bytes };
   } catch (error) {
     log.warn({ reason: messageOf(error) }, "no history of the markets is kept: its files cannot be made");
     return undefined;

@@ -27,8 +27,6 @@ export interface FrozenMarkets {
   readonly height: Height;
   /** The number of records that are held for proofs. */
   readonly count: number;
-  /** The Merkle path from the root of the history up to the state root. */
-  readonly historySiblings: readonly Uint8Array[];
   /** Proves a subaccount with all of its holdings. Undefined: it was not open at that height. */
   proveSubaccount(id: SubaccountId): SubaccountProof | undefined;
   /** Undefined: the order was not open at that height, or is no longer open. */
@@ -60,7 +58,6 @@ export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: 
 
   return {
     height: Height.of(meta.height),
-    historySiblings: siblingsIn(inState, STATE_FIELDS.history, hashPair),
     count: subaccounts.count + holdings.count + orders.count,
     proveOrder(name) {
       const subaccount = findSubaccount(name);

@@ -75,16 +75,18 @@ export class TradedNode {
   core(): CurrentMarkets {
     const { ledger } = this.world;
     const reader = marketsOf(ledger);
-    const frozen = frozenMarketsOf(ledger.freezeAccounts());
-    if (reader === undefined || frozen === undefined) throw new Error("the chain has markets");
+    const frozen = ledger.freezeAccounts();
+    const markets = frozenMarketsOf(frozen);
+    if (reader === undefined || markets === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
-    return { reader, certified: { frozen, header: blockHeaderCodec.encode(named), certificate }, history: this.history };
+    return { reader, certified: { frozen, markets, header: blockHeaderCodec.encode(named), certificate }, history: this.history };
   }
 
   /** As `appOf` takes them. */
   services(change: Partial<CurrentMarkets> = {}) {
-    return { markets: { current: { ...this.core(), ...change } } };
+    const current = { ...this.core(), ...change };
+    return { markets: { current, receipts: current } };
   }
 
   stop(): void {

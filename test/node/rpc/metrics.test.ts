@@ -63,7 +63,7 @@ t.test("X8: GET /metrics and /v1/status: name a validator with other markets", a
   const connected = { peer: "other" as PeerKey, validator: ValidatorIndex.of(2), builder: undefined, isLinked: true, addresses: [] };
   const peers = [{ ...connected, score: 0, roundTripMs: 1, clockAheadMs: 0, queuedBytes: 0, status: undefined, markets }];
   t.match(await scrape({ peers }), /^sealstone_other_markets\{validator="2"\} 1$/m);
-  t.notMatch(await scrape({ peers, services: { markets: { plan: markets } } }), /^sealstone_other_markets/m);
+  t.notMatch(await scrape({ peers, services: { markets: { configuredPlan: markets } } }), /^sealstone_other_markets/m);
   t.match(await (await appOf({ peers }).request("/v1/status")).json(), { markets: null, otherMarkets: [{ validator: 2, markets }] });
 });
 
