@@ -9,6 +9,7 @@ import type { AccountId, Height } from "../../types/ids.ts";
 import type { EventPosition } from "../../types/rpc/values.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
+import { declarationsOf } from "../modules/declarations.ts";
 import type { HostedModule, TopicEvent } from "../modules/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
@@ -129,7 +130,7 @@ function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: Exec
       byAccount = new Map();
       for (const [index, receipt] of receipts.entries()) {
         const content = contents?.(index);
-        for (const account of content === undefined ? [] : accountsOf(content)) {
+        for (const account of content === undefined ? [] : accountsOf(content, declarationsOf(core.declared))) {
           const known = byAccount.get(account);
           if (known === undefined) byAccount.set(account, [receipt]);
           else known.push(receipt);

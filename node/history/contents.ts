@@ -14,8 +14,11 @@ import type { Block } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { hasAccountField } from "../../types/markets/market_operation.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { isLongKind } from "../../types/modules/long_operation.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import type { KeyId, Opening, SealingSuite } from "../../types/sealing/sealing.ts";
+import { shownOperations } from "../../types/transactions/operation_json.ts";
 import { OPERATION_BYTES, type Operation, operationFromSsz, operationType } from "../../types/transactions/transaction.ts";
 
 export interface ExecutedBlock {
@@ -90,11 +93,17 @@ function openContent(bytes: Uint8Array | undefined): TransactionContent | undefi
   return { sender: accountAt(bytes, PAYLOAD_AT + 32), operations: bytes.subarray(OPERATIONS_AT) };
 }
 
-/** The sender first, then whom its operations name, each once. */
-export function accountsOf({ sender, operations }: TransactionContent): ReadonlySet<AccountId> {
+/** The sender first, then whom its operations name, each once. `apis`: by which long operations are decoded. */
+export function accountsOf({ sender, operations }: TransactionContent, apis?: readonly ModuleApi[]): ReadonlySet<AccountId> {
   const accounts = new Set([sender]);
+  let hasLong = false;
   for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {
-    if (hasAccountField(operations[at] as number)) accounts.add(accountAt(operations, at + ACCOUNT_AT));
+    const kind = operations[at] as number;
+    if (apis !== undefined && isLongKind(kind)) hasLong = true;
+    else if (hasAccountField(kind)) accounts.add(accountAt(operations, at + ACCOUNT_AT));
+  }
+  for (const { fields, accounts: named } of hasLong && operations ? shownOperations(slotsOf(operations), apis) : []) {
+    if (fields.slots !== undefined) for (const account of named) accounts.add(account);
   }
   accounts.delete(ZERO_HASH as string as AccountId);
   return accounts;

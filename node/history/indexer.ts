@@ -5,6 +5,7 @@ import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
 import { Height } from "../../types/ids.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
@@ -31,6 +32,8 @@ export function startHistory(options: {
   readonly directory: string;
   readonly store: Pick<Store, "finality" | "blockAt" | "operation" | "oldestHeight">;
   readonly contents: ReadContents;
+  /** By which long operations are decoded, to find the accounts that they name. */
+  readonly declarations?: () => readonly ModuleApi[] | undefined;
   readonly log: Pick<Logger, "warn">;
 }): HistoryIndexer {
   const { directory, store, log } = options;
@@ -52,9 +55,10 @@ export function startHistory(options: {
 
   function readSome(current: Reading): void {
     const end = Math.min(current.count, current.next + PIECE_TRANSACTIONS);
+    const apis = options.declarations?.();
     for (; current.next < end; current.next++) {
       const content = current.contents(current.next);
-      if (content !== undefined) history.note({ height: current.height, index: current.next }, accountsOf(content));
+      if (content !== undefined) history.note({ height: current.height, index: current.next }, accountsOf(content, apis));
     }
     if (end < current.count) return;
     const finality = store.finality(current.height);

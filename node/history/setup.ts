@@ -4,6 +4,7 @@ import { messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
+import { declarationsOf } from "../modules/declarations.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createContents, type ReadContents } from "./contents.ts";
 import { type HistoryIndexer, startHistory } from "./indexer.ts";
@@ -16,7 +17,7 @@ export interface NodeHistory {
 
 export function startNodeHistory(options: {
   readonly config: Pick<NodeConfig, "dataDirectory" | "rpc">;
-  readonly machine: Pick<Machine, "identity" | "keygen" | "store">;
+  readonly machine: Pick<Machine, "application" | "identity" | "keygen" | "store">;
   readonly log: Logger;
 }): NodeHistory {
   const { config, machine, log } = options;
@@ -31,8 +32,9 @@ export function startNodeHistory(options: {
   });
   if (!config.rpc.history) return { contents, indexer: undefined };
   const { store } = machine;
+  const declarations = () => declarationsOf(machine.application.ledger?.modules);
   try {
-    return { contents, indexer: startHistory({ directory: config.dataDirectory, store, contents, log }) };
+    return { contents, indexer: startHistory({ directory: config.dataDirectory, store, contents, declarations, log }) };
   } catch (error) {
     // A validator does without.
     log.warn({ reason: messageOf(error) }, "no history of accounts is kept: its file cannot be made");

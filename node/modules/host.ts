@@ -2,12 +2,14 @@
 
 import type { ModulesReader } from "../../ledger/modules/reader.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { KERNEL_ID } from "../../types/modules/upgrade_plan.ts";
+import { kernelNode } from "../rpc/modules/index.ts";
 import type { NodeModuleEntry } from "./entry.ts";
 import type { HostedModule, NodeModule } from "./interface.ts";
 import type { ModuleService, ServiceContext } from "./service.ts";
 
 export interface NodePart {
-  readonly api: ModuleApi;
+  readonly api: Pick<ModuleApi, "id" | "name" | "legacy">;
   readonly node: NodeModule;
 }
 
@@ -18,11 +20,13 @@ export interface ModuleHost extends Required<ModuleService> {
   startDue(): void;
 }
 
+const KERNEL_PART: NodePart = { api: { id: KERNEL_ID, name: "kernel", legacy: undefined }, node: kernelNode as NodeModule };
+
 /** NM2: imports every node part now, because a block that activates a module cannot wait for an import. Where the list has several versions of a
- *  module, the last node part serves them all. */
+ *  module, the last node part serves them all. The kernel's part comes last, so that the path of a declared query hides no other route. */
 export async function loadNodeParts(entries: readonly NodeModuleEntry[]): Promise<readonly NodePart[]> {
   const loaded = await Promise.all(entries.flatMap(({ api, node }) => node?.().then((part) => ({ api, node: part.node })) ?? []));
-  return [...new Map(loaded.map((part) => [part.api.name, part])).values()];
+  return [...new Map(loaded.map((part) => [part.api.name, part])).values(), KERNEL_PART];
 }
 
 /** `contextOf` is undefined where the application is no ledger. No part is started then. */
@@ -62,6 +66,7 @@ export function createModuleHost(parts: readonly NodePart[], contextOf: ((name: 
   };
 }
 
-function isActiveOrPlanned({ id }: ModuleApi, { active, upgrades }: ModulesReader): boolean {
+function isActiveOrPlanned({ id }: NodePart["api"], { active, upgrades }: ModulesReader): boolean {
+  if (id === KERNEL_ID) return true;
   return active.some(({ api }) => api.id === id) || upgrades.pending?.modules.some((planned) => planned.id === id) === true;
 }

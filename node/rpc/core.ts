@@ -2,6 +2,7 @@
 
 import type { FinalityEntry, OperationEntry, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
+import type { ModulesReader } from "../../ledger/modules/reader.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { PeerInfo } from "../../p2p/interface.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -92,6 +93,8 @@ export interface NodeCore {
   readonly contents: ReadContents | undefined;
   /** Undefined if this node keeps no history of accounts. */
   readonly history: Pick<HistoryIndexer, "find" | "height"> | undefined;
+  /** Declared modules and upgrade plans; undefined where the application is no ledger. */
+  readonly declared: ModulesReader | undefined;
   describeCode(code: number): string;
   /** Does this result say that a sealed transaction paid and had no content that could run? */
   isFailedContent(code: number): boolean;

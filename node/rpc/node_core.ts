@@ -96,6 +96,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
       return parts.epochs && epochsCoreOf(parts.epochs, parts);
     },
     ...{ contents: parts.contents, history: parts.history, builder: parts.builder },
+    get declared() {
+      return application.ledger?.modules;
+    },
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,
     sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),

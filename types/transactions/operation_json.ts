@@ -19,8 +19,6 @@ export interface ShownOperation {
   readonly fields: Infer<typeof operationFields>;
   /** Whom it names. */
   readonly accounts: readonly AccountId[];
-  /** The id of its module, if it is a well-formed long operation. */
-  readonly module?: number | undefined;
 }
 
 /** The operations of a transaction, read as far as they are asked for. A long operation that one of `apis` decodes is one item; otherwise each slot is.
@@ -41,14 +39,13 @@ export function* shownOperations(
     const long = isLong ? decodeLongOperation(run) : undefined;
     const described = long && apis && describeLongOperation(long, apis);
     if (described === undefined) {
-      for (const slot of run)
-        yield { position: position++, fields: describeOperation(slot), accounts: [slot.account], module: long?.module };
+      for (const slot of run) yield { position: position++, fields: describeOperation(slot), accounts: [slot.account] };
       continue;
     }
     const { accounts, ...named } = described;
     const unused = { index: 0, asset: 0, account: NOBODY, amount: 0n, reference: 0 };
     const fields = { ...named, flags: run.at(-1)?.flags ?? flags, ...unused, slots: run.length };
-    yield { position, fields, accounts, module: long?.module };
+    yield { position, fields, accounts };
     position += run.length;
   }
 }

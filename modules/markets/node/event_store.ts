@@ -4,9 +4,9 @@
  *  X59: each height has an entry in a list that the state root covers. The file keeps inner nodes of that list's Merkle tree, so that a proof reads
  *  few rows and can pass heights from before the file began. */
 
-import { rmSync } from "node:fs";
-import { DatabaseSync, type StatementSync } from "node:sqlite";
-import { isSqliteUnavailable, sqliteSettings } from "../../../storage/indexes/sqlite.ts";
+import type { DatabaseSync, StatementSync } from "node:sqlite";
+import { inTransaction, openChainDatabase, USED_BYTES_SQL } from "../../../storage/indexes/chain_database.ts";
+import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height, TimestampMs } from "../../../types/ids.ts";
@@ -86,25 +86,7 @@ export class MarketEvents {
 
   /** Deletes and recreates a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
   static open({ file, chainId }: { readonly file: string; readonly chainId: ChainId }): MarketEvents {
-    let database: DatabaseSync | undefined;
-    try {
-      database = new DatabaseSync(file);
-      database.exec(SETTINGS);
-      const marks = database.prepare("SELECT version, chain FROM marks").get();
-      if (marks?.version === VERSION && marks.chain === chainId) return new MarketEvents(database);
-    } catch (error) {
-      // A new file has no marks, and a damaged one is recreated. The events cannot be derived again, so a full disk must not delete them.
-      if (!(error instanceof Error) || isSqliteUnavailable(error)) {
-        database?.close();
-        throw error;
-      }
-    }
-    database?.close();
-    for (const end of ["", "-wal", "-shm"]) rmSync(`${file}${end}`, { force: true });
-    const fresh = new DatabaseSync(file);
-    fresh.exec(SCHEMA);
-    fresh.prepare("INSERT INTO marks VALUES (?, ?, 1, 0)").run(VERSION, chainId);
-    return new MarketEvents(fresh);
+    return new MarketEvents(openChainDatabase({ file, chainId, version: VERSION, settings: SETTINGS, schema: SCHEMA }));
   }
 
   /** All heights from here to `height` are in it. */
@@ -124,8 +106,7 @@ export class MarketEvents {
   /** Appends blocks, in order. After a gap, only the heights that follow it are known. */
   write(blocks: readonly WrittenBlock[]): void {
     let [first, height] = [this.#first, this.#height];
-    this.#database.exec("BEGIN");
-    try {
+    inTransaction(this.#database, () => {
       for (const block of blocks) {
         assert(block.height > height, "heights are written in order");
         if (block.height !== height + 1) first = block.height;
@@ -133,12 +114,7 @@ export class MarketEvents {
         this.#insert(block);
       }
       this.#statements.setMarks.run(first, height);
-      this.#database.exec("COMMIT");
-    } catch (error) {
-      // On a full disk, SQLite may have rolled back already.
-      if (this.#database.isTransaction) this.#database.exec("ROLLBACK");
-      throw error;
-    }
+    });
     [this.#first, this.#height] = [first, height];
   }
 
@@ -223,9 +199,7 @@ function prepareStatements(database: DatabaseSync) {
     addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
       high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
       trades = trades + excluded.trades`),
-    measure: prepare(
-      "SELECT (page_count - freelist_count) * page_size AS bytes FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()",
-    ),
+    measure: prepare(USED_BYTES_SQL),
     setMarks: prepare("UPDATE marks SET first = ?, height = ?"),
     findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
     findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),

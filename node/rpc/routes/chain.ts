@@ -14,6 +14,7 @@ import { genesisToJson } from "../../config/genesis_file.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
 import { failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { nameResults } from "../modules/results.ts";
 import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
 
 /** Blocks decoded before the event loop gets its turn. */
@@ -74,11 +75,11 @@ function listedBlockOf(summary: BlockSummary, core: NodeCore): ListedBlock {
 
 function blockOf({ blockHash, block, operation }: StoredBlock, core: NodeCore): ResponseOf<typeof blockRoute> {
   const { sealedCount } = block.header;
-  const withNames = (receipt: TransactionReceipt) => ({
-    ...receipt,
-    codeName: core.describeCode(receipt.code),
-    operationCodeNames: receipt.operationCodes.map((each) => core.describeCode(each)),
-  });
+  const contents = operation && core.contents?.({ block, operation });
+  const withNames = (receipt: TransactionReceipt, index: number) => {
+    const { codeName, operationCodeNames } = nameResults(core, receipt, () => contents?.(index));
+    return { ...receipt, codeName, operationCodeNames };
+  };
   return {
     ...block.header,
     hash: blockHash,
@@ -86,8 +87,12 @@ function blockOf({ blockHash, block, operation }: StoredBlock, core: NodeCore): 
     transactions: operation?.receipts.map(({ hash }) => hash) ?? block.transactions.map(hashTransaction),
     stateRoot: operation?.stateRoot,
     openings: operation?.openings,
-    receipts: operation?.receipts.map((receipt, index) => ({ ...withNames(receipt), ...lanePositionOf({ sealedCount, index }) })),
-    bundleReceipts: operation?.bundleReceipts.map((receipt, position) => ({ ...withNames(receipt), lane: "bundle", position })),
+    receipts: operation?.receipts.map((receipt, index) => ({ ...withNames(receipt, index), ...lanePositionOf({ sealedCount, index }) })),
+    bundleReceipts: operation?.bundleReceipts.map((receipt, position) => ({
+      ...withNames(receipt, block.transactions.length + position),
+      lane: "bundle",
+      position,
+    })),
   };
 }
 

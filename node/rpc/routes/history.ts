@@ -2,15 +2,18 @@
 
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionLocation } from "../../../storage/interface.ts";
+import type { TransactionReceipt } from "../../../types/application.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { type executedOperation, historyRoute, type transactionContents } from "../../../types/rpc/transactions.ts";
 import type { Infer } from "../../../types/schema/index.ts";
 import { shownOperations } from "../../../types/transactions/operation_json.ts";
 import { OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
 import { slotsOf, type TransactionContent } from "../../history/contents.ts";
+import { declarationsOf } from "../../modules/declarations.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { nameResults } from "../modules/results.ts";
 
 /** Operations shown of one transaction, which may have 1,024. */
 export const HISTORY_OPERATIONS_MAX = 64;
@@ -55,8 +58,8 @@ export function contentsOf(
   const { header, transactions } = stored.block;
   const content = core.contents?.({ block: stored.block, operation: stored.operation })(index);
   const lane = index < header.sealedCount ? "sealed" : index < transactions.length ? "open" : "bundle";
-  const { code, operationCodes, hash } = receipt;
-  const operations = content && operationsOf(core, { content, account, codes: operationCodes });
+  const { code, hash } = receipt;
+  const operations = content && operationsOf(core, { content, account, receipt });
   return {
     height,
     index,
@@ -73,16 +76,17 @@ export function contentsOf(
 
 function operationsOf(
   core: NodeCore,
-  given: { readonly content: TransactionContent; readonly account: AccountId | undefined; readonly codes: readonly number[] },
+  given: { readonly content: TransactionContent; readonly account: AccountId | undefined; readonly receipt: TransactionReceipt },
 ) {
-  const { content, account, codes } = given;
+  const { content, account, receipt } = given;
   const { operations: bytes, sender } = content;
   if (bytes === undefined) return undefined;
   const shown: Infer<typeof executedOperation>[] = [];
-  for (const { position, fields, accounts } of shownOperations(slotsOf(bytes), undefined)) {
+  const { operationCodeNames, adviceAt } = nameResults(core, receipt, () => content);
+  for (const { position, fields, accounts } of shownOperations(slotsOf(bytes), declarationsOf(core.declared))) {
     if (account !== undefined && sender !== account && !accounts.includes(account)) continue;
-    const code = codes[position];
-    shown.push({ position, ...fields, code: code ?? null, codeName: code === undefined ? null : core.describeCode(code) });
+    const [code = null, codeName = null] = [receipt.operationCodes[position], operationCodeNames[position]];
+    shown.push({ position, ...fields, code, codeName, advice: adviceAt(position) });
     if (shown.length === HISTORY_OPERATIONS_MAX) break;
   }
   return shown;

@@ -12,6 +12,7 @@ import type { NodeCore, TransactionStatus } from "../core.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { contentsAt, nameResults } from "../modules/results.ts";
 import { transactionFromJson } from "./transaction_json.ts";
 
 /** JSON is at most this much longer than the encoding: every byte as two digits, names and punctuation of each operation. */
@@ -102,9 +103,8 @@ function statusOf(hash: TransactionHash, status: TransactionStatus, core: NodeCo
     case "final": {
       const { place, ...rest } = status;
       const { lane, position, builder, paid } = place;
-      const codeName = core.describeCode(status.code);
-      const operationCodeNames = status.operationCodes.map((each) => core.describeCode(each));
-      return { hash, ...rest, codeName, operationCodeNames, lane, position, builder: builder ?? null, paid };
+      const { codeName, operationCodeNames, advice } = nameResults(core, status, () => contentsAt(core, status.height)?.(status.index));
+      return { hash, ...rest, codeName, operationCodeNames, lane, position, builder: builder ?? null, paid, advice };
     }
   }
 }

@@ -1,0 +1,155 @@
+/** Records the events of declared modules, behind execution: executing a block only queues its events, and a timer writes them. All are written before
+ *  a snapshot is taken, so the blocks that are replayed after a crash bring whatever it lost. */
+
+import { sha256 } from "../../crypto/hashes.ts";
+import type { EventPosition, EventsOfBlock, ModuleEvents } from "../../storage/module_events.ts";
+import { assert } from "../../types/assert.ts";
+import type { Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
+import type { Layout, ModuleApi } from "../../types/modules/declaration.ts";
+import type { ModuleEvent } from "../../types/modules/event.ts";
+import { indexedFieldsOf } from "../../types/rpc/module_routes.ts";
+import { encodeUtf8 } from "../../types/schema/utf8.ts";
+import { messageOf } from "../command/failure.ts";
+import type { Logger } from "../operator/logger.ts";
+import { createBackgroundWork } from "./background.ts";
+
+export interface EventSelection {
+  readonly module: number;
+  /** Undefined: all events of the module. */
+  readonly event?: Layout | undefined;
+  /** An indexed field of the event, and its value. */
+  readonly filter?: { readonly field: string; readonly value: unknown } | undefined;
+}
+
+interface EventJson {
+  readonly name: string;
+  readonly transaction: TransactionHash | null;
+  readonly fields: unknown;
+}
+
+export interface ModuleEventHistory {
+  /** All events from this height to `height` can be found. */
+  readonly first: Height;
+  readonly height: Height;
+  /** Newest first. */
+  find(
+    selection: EventSelection,
+    range: Parameters<ModuleEvents["find"]>[1],
+  ): (EventPosition & EventJson & { readonly timeMs: TimestampMs })[];
+}
+
+export interface ExecutedEvents {
+  readonly height: Height;
+  readonly timeMs: TimestampMs;
+  readonly events: readonly ModuleEvent[];
+}
+
+export interface ModuleEventRecorder extends ModuleEventHistory {
+  /** On disk. */
+  readonly bytes: number;
+  /** Called for every executed block while a module is active, in order. */
+  note(block: ExecutedEvents): void;
+  /** Writes everything that is queued. */
+  flush(): void;
+  stop(): void;
+}
+
+/** Once so many events and blocks are queued, execution writes them itself. If that fails they are dropped, and the history resumes after a gap. */
+const QUEUED_MAX = 65_536;
+/** Events and blocks in one write of the timer. A block is never split. */
+const WRITTEN_AT_ONCE = 256;
+const KEY_BYTES = 16;
+
+export function createModuleEventRecorder(options: {
+  /** Called with the first block, so that a chain without declared modules gets no file. May throw; it is called again. */
+  readonly open: () => ModuleEvents;
+  /** Every version that this node has. */
+  readonly known: readonly ModuleApi[];
+  /** Events below the store's oldest block are deleted. */
+  readonly oldestHeight: () => Height;
+  readonly log: Pick<Logger, "warn">;
+}): ModuleEventRecorder {
+  const { known, log } = options;
+  let opened: ModuleEvents | undefined;
+  const file = (): ModuleEvents => (opened ??= options.open());
+  const queue: ExecutedEvents[] = [];
+  let queued = 0;
+
+  /** Returns false if the queue is empty afterwards. */
+  function write(countMax: number): boolean {
+    let [blocks, count] = [0, 0];
+    for (; blocks < queue.length && count < countMax; blocks++) count += 1 + (queue[blocks]?.events.length ?? 0);
+    if (blocks === 0) return false;
+    // Blocks that are replayed after a start may be in the file already.
+    const fresh = queue.slice(0, blocks).filter(({ height }) => height > file().height);
+    file().write(fresh.map((block) => ({ ...block, events: block.events.map((event) => rowOf(event, known)) })));
+    queue.splice(0, blocks);
+    queued -= count;
+    return queue.length > 0;
+  }
+
+  const complain = (reason: string): void => log.warn({ height: queue[0]?.height, reason }, "the events of modules cannot be written");
+  const work = createBackgroundWork({
+    proceed: () => write(WRITTEN_AT_ONCE) || file().forgetSome(options.oldestHeight()),
+    onFailure: complain,
+  });
+
+  function flush(): void {
+    try {
+      write(Number.POSITIVE_INFINITY);
+    } catch (error) {
+      complain(messageOf(error));
+    }
+  }
+
+  return {
+    get first() {
+      return file().first;
+    },
+    get height() {
+      return file().height;
+    },
+    get bytes() {
+      return opened?.bytes ?? 0;
+    },
+    find: (selection, range) =>
+      file()
+        .find(keyOf(selection), range)
+        .map(({ text, ...position }) => ({ ...position, ...(JSON.parse(text) as EventJson) })),
+    note(block) {
+      queue.push(block);
+      queued += 1 + block.events.length;
+      work.noteMore();
+      if (queued < QUEUED_MAX) return;
+      flush();
+      [queue.length, queued] = [0, 0];
+    },
+    flush,
+    stop() {
+      work.stop();
+      flush();
+      opened?.close();
+    },
+  };
+}
+
+function rowOf(
+  { module, version, event: number, transaction, payload }: ModuleEvent,
+  known: readonly ModuleApi[],
+): EventsOfBlock["events"][number] {
+  const api = known.find((each) => each.id === module && each.version === version);
+  const event = Object.values(api?.events ?? {})[number];
+  assert(event !== undefined, "a module emits only the events that it declares");
+  // A handler in the word form may emit bytes that no value encodes. The event is kept, without fields.
+  const values = event.decode(payload, 0);
+  const json: EventJson = { name: event.name, transaction: transaction ?? null, fields: values ? event.schema.write(values) : null };
+  const filters = values === undefined ? [] : Object.keys(indexedFieldsOf(event)).map((field) => ({ field, value: values[field] }));
+  const selections = [{ module }, { module, event }, ...filters.map((filter) => ({ module, event, filter }))];
+  return { text: JSON.stringify(json), keys: selections.map(keyOf) };
+}
+
+/** The key has names and the value's text, so that it stays the same when a later version moves or widens the field. */
+function keyOf({ module, event, filter }: EventSelection): Uint8Array {
+  const value = filter && event?.fields[filter.field]?.format(filter.value);
+  return sha256(encodeUtf8(JSON.stringify([module, event?.name, filter?.field, value]))).slice(0, KEY_BYTES);
+}

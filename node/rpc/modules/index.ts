@@ -1,0 +1,45 @@
+/** The node part that all declared modules share: their routes, and the history of their events. The node hosts it like a module's own part. */
+
+import { join } from "node:path";
+import { MODULE_EVENTS_FILE, ModuleEvents } from "../../../storage/module_events.ts";
+import { createModuleEventRecorder } from "../../history/module_events.ts";
+import type { NodeModule } from "../../modules/interface.ts";
+import type { ServiceContext } from "../../modules/service.ts";
+import type { ModulesCore } from "./core.ts";
+import { moduleRoutes } from "./routes.ts";
+import { ROUTES_WITHOUT_LEDGER } from "./upgrades.ts";
+
+/** Anybody can ask a query, so its failures are logged at most this often. */
+const QUERY_LOG_MS = 10_000;
+
+export const kernelNode: NodeModule<ModulesCore> = {
+  databases: [MODULE_EVENTS_FILE],
+  start,
+  routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
+};
+
+function start({ chainId, ledger, certified, dataDirectory, keepsHistory, store, log }: ServiceContext): ModulesCore {
+  const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
+  const { known } = ledger.modules;
+  const events = keepsHistory ? createModuleEventRecorder({ open, known, oldestHeight: () => store.oldestHeight, log }) : undefined;
+  let quietUntilMs = 0;
+  return {
+    chainId,
+    ledger,
+    certified,
+    events,
+    onQueryFailure(failure) {
+      if (performance.now() < quietUntilMs) return;
+      quietUntilMs = performance.now() + QUERY_LOG_MS;
+      log.warn(failure, "a query of a module failed");
+    },
+    onExecuted({ height, timeMs }, { moduleEvents = [] }) {
+      if (ledger.modules.active.some(({ api }) => api.legacy === undefined)) events?.note({ height, timeMs, events: moduleEvents });
+    },
+    beforeSnapshot: () => events?.flush(),
+    get bytes() {
+      return events?.bytes ?? 0;
+    },
+    stop: () => events?.stop(),
+  };
+}

@@ -1,0 +1,119 @@
+/** The routes of every declared module that this node has: tables, proofs, queries and events. No module has a line here. */
+
+import type { ActiveModule } from "../../../ledger/modules/reader.ts";
+import { Height } from "../../../types/ids.ts";
+import type { Layout, ModuleApi, QueryApi, TableApi } from "../../../types/modules/declaration.ts";
+import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { badRequest, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ModulesCore } from "./core.ts";
+import { upgradeRoutes } from "./upgrades.ts";
+
+/** One version of a module. Its handlers run only while it is the active one. */
+interface Served extends ModulesCore {
+  readonly api: ModuleApi;
+  active(): ActiveModule;
+}
+
+/** Mount these last: a query's own path must not hide a route of the node. */
+export function moduleRoutes(core: ModulesCore): ServedRoute[] {
+  // Legacy modules have routes of their own.
+  const declared = core.ledger.modules.known.filter(({ legacy }) => legacy === undefined);
+  return [...upgradeRoutes(core), ...declared.flatMap((api) => routesOfVersion(api, core))];
+}
+
+function routesOfVersion(api: ModuleApi, core: ModulesCore): ServedRoute[] {
+  const findActive = () => core.ledger.modules.active.find((each) => each.api.id === api.id);
+  const served: Served = { ...core, api, active: () => findActive() as ActiveModule };
+  const routes = [
+    ...Object.values(api.tables).flatMap((table) => tableRoutes(served, table)),
+    ...Object.values(api.queries).flatMap((query) => queryRoutes(served, query)),
+    ...[undefined, ...Object.values(api.events)].map((event) => eventsRoute(served, event)),
+  ];
+  return routes.map(({ route, handle }) => ({
+    route,
+    handle(context, next) {
+      const version = findActive()?.api.version;
+      if (version === undefined) return failureResponse(inactive(api));
+      // The active version may have a route of the same path.
+      return version === api.version ? handle(context, next) : next().then(() => context.res);
+    },
+  }));
+}
+
+const inactive = ({ name }: ModuleApi): RpcFailure => ({
+  ...notFound(`the module "${name}" is not active on this chain`, "/v1/modules lists the active modules and the pending plan"),
+  code: "moduleInactive",
+});
+
+const NOT_CERTIFIED: RpcFailure = {
+  status: 503,
+  code: "notCertified",
+  message: "this node has no certified state of the module yet",
+  canRetry: true,
+  advice: "ask again in a moment",
+  retryAfterMs: 200,
+};
+
+function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi): ServedRoute[] {
+  const routes = tableRoutesOf(api, table);
+  const reader = () => active().tables[table.name] as ActiveModule["tables"][string];
+  return [
+    serve(routes.list, ({ after, count }) => {
+      try {
+        const { entries, cursor } = reader().list({ limit: count, cursor: after });
+        return { height: ledger.height, entries, next: cursor ?? null };
+      } catch (error) {
+        if (!(error instanceof TypeError)) throw error;
+        return failureResponse(badRequest("after must be what `next` of an earlier page was", "leave it out for the first page"));
+      }
+    }),
+    serve(routes.get, (key) => ({ height: ledger.height, value: reader().get(key) ?? null })),
+    serve(routes.prove, (key) => {
+      const state = certified();
+      const modules = state?.frozen.modules;
+      if (state === undefined || modules?.apis.some(({ id, version }) => id === api.id && version === api.version) !== true)
+        return failureResponse(NOT_CERTIFIED);
+      const { value = null, proof = null } = modules.prove(api.name, table.name, key) ?? {};
+      return { height: state.frozen.height, value, proof, header: state.header, certificate: state.certificate };
+    }),
+  ];
+}
+
+function queryRoutes({ api, ledger, active, onQueryFailure }: Served, query: QueryApi): ServedRoute[] {
+  const routes = [queryRouteOf(api, query), ...(query.path === undefined ? [] : [queryRouteOf(api, query, query.path)])];
+  const name = `${api.name}.${query.name}`;
+  return routes.map((route) =>
+    serve(route, (input) => {
+      const result = active().query(query.name, input);
+      if (result.ok) return { height: ledger.height, output: result.output ?? null };
+      onQueryFailure({ query: name, message: result.message });
+      const advice = "report it to the module's author; the node's log has the reason";
+      return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
+    }),
+  );
+}
+
+function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {
+  return serve(eventsRouteOf(api, event), ({ height, before, count, ...filters }) => {
+    if (history === undefined)
+      return failureResponse(notFound("this node keeps no events", 'ask a node whose "rpc.history" is on in its configuration'));
+    const [filter, ...more] = Object.entries(filters).map(([name, value]) => ({ field: name.slice(FILTER_PREFIX.length), value }));
+    if (more.length > 0) return failureResponse(badRequest("events are found by one indexed field at a time", "leave the others out"));
+    const { first: fromHeight } = history;
+    if (height !== undefined && height < fromHeight) {
+      const failure = notFound(`this node has the events of modules from height ${fromHeight} on`, "ask a node with a longer history");
+      return failureResponse({ ...failure, code: "pruned" });
+    }
+    const end = { height: height === undefined ? Height.next(history.height) : Height.next(height), index: 0 };
+    const [beforeHeight = end.height, index = 0] = before?.split("-").map(Number) ?? [];
+    const range = {
+      fromHeight: height ?? fromHeight,
+      before: beforeHeight < end.height ? { height: Height.of(beforeHeight), index } : end,
+      count,
+    };
+    const events = history.find({ module: api.id, event, filter }, range);
+    const last = events.length < count ? undefined : events.at(-1);
+    return { fromHeight, height: history.height, events, next: last === undefined ? null : `${last.height}-${last.index}` };
+  });
+}

@@ -1,0 +1,68 @@
+/** `GET /v1/modules` and `POST /v1/upgrades/check`: which modules run, and which are about to. */
+
+import { declarationHashOf } from "../../../crypto/table_proof.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { Height } from "../../../types/ids.ts";
+import type { ModuleApi } from "../../../types/modules/declaration.ts";
+import { declarationToJson } from "../../../types/modules/declaration_json.ts";
+import { PLAN_ADVICE } from "../../../types/modules/result_codes.ts";
+import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
+import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
+import { bodyOf } from "../http/body.ts";
+import { badRequest, failureResponse, notFound } from "../http/errors.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ModulesCore } from "./core.ts";
+
+export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute].map((route) =>
+  serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
+);
+
+export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
+  const list = serve(modulesRoute, () => {
+    const { modules: reader, height } = ledger;
+    const { pending, last, nextSequence, signers } = reader.upgrades;
+    const modules = reader.active.map(({ api, fromHeight, account, planned }) => ({
+      ...versionOf(api),
+      fromHeight: Height.of(fromHeight),
+      account,
+      parameters: parametersOf(planned, api),
+      declaration: declarationToJson(api),
+    }));
+    const plan = pending === undefined ? null : describePlan(pending, reader.known);
+    const lastPlan = last === undefined ? null : { ...describePlan(last.plan, reader.known), isApplied: last.isApplied };
+    return { chainId, height, modules, plan, lastPlan, nextSequence, signers, installed: reader.known.map(versionOf) };
+  });
+  const check = serve(planCheckRoute, async (_, context) => {
+    const body = await bodyOf(context, signedPlanCodec.bytesMax);
+    if (body instanceof Response) return body;
+    const signed = signedPlanCodec.decode(body);
+    if (!signed.ok) return failureResponse(badRequest(`the body is no signed plan (${signed.reason})`, "send the SignedPlan encoding"));
+    const result = ledger.modules.checkPlan(signed.value);
+    return result === "ok" ? { result } : { result, advice: PLAN_ADVICE[result] };
+  });
+  return [list, check];
+}
+
+const versionOf = (api: ModuleApi) => ({ id: api.id, name: api.name, version: api.version, declarationHash: declarationHashOf(api) });
+
+/** A plan with the names and parameters of its modules, as far as `known` has their declarations. */
+export function describePlan({ name, sequence, height, modules }: UpgradePlan, known: readonly ModuleApi[]) {
+  const described = modules.map(({ id, version, declaration, parameters }) => {
+    const api = known.find((each) => each.id === id && declarationHashOf(each) === declaration);
+    return {
+      id,
+      name: (api ?? known.find((each) => each.id === id))?.name ?? null,
+      version,
+      declarationHash: declaration,
+      parameters: parametersOf({ parameters }, api),
+      isInstalled: api !== undefined,
+    };
+  });
+  return { name, sequence, height: Height.of(height), modules: described };
+}
+
+/** In hex where no declaration decodes them, as those of a legacy module. */
+function parametersOf({ parameters }: Pick<PlannedModule, "parameters">, api: ModuleApi | undefined): unknown {
+  const values = api?.parameters.bytes === parameters.length ? api.parameters.decode(parameters, 0) : undefined;
+  return values === undefined ? toHex(parameters) : api?.parameters.schema.write(values);
+}
