@@ -3,7 +3,9 @@
  *  node, only whoever runs this. */
 
 import { type ChainId, parseHash } from "../types/ids.ts";
+import type { ModuleApi } from "../types/modules/declaration.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";
+import { isModuleRead, proveModuleRead } from "./gateway_modules.ts";
 import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
@@ -20,6 +22,8 @@ export interface GatewayOptions {
   readonly checkpoint?: LightClientOptions["checkpoint"];
   /** As a light client takes it. */
   readonly bls?: LightClientOptions["bls"];
+  /** Declared modules whose table proofs the gateway verifies, and whose queries it passes at their own paths too. */
+  readonly modules?: readonly ModuleApi[];
   /** For each request to a node, and its `waitMs` on top; 5 s when left out. */
   readonly deadlineMs?: number;
   /** How old the newest block may be, and the one that proves a balance; 30 s when left out. */
@@ -38,7 +42,7 @@ const [PROOF_DEADLINES, SECOND_OPINION_DEADLINES] = [3, 0.2];
 const BODY_BYTES_MAX = 1024 * 1024;
 const HEADERS = { "access-control-allow-origin": "*", "access-control-expose-headers": "retry-after", "cache-control": "no-store" };
 const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch"];
-const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing; and POST ${SUBMISSIONS.join(", ")}`;
+const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing, /v1/modules; and POST ${SUBMISSIONS.join(", ")}`;
 
 const RETIRED_SET = {
   error: {
@@ -57,7 +61,7 @@ const RATE_LIMITED: JsonObject = {
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
 export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
-  const { nodes, chainId, deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
+  const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const knowledge = createChainKnowledge();
   const search = createNodeSearch(
@@ -70,7 +74,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
     const whileInTime: Fetch = (to, init) =>
       signal?.aborted === true || nowMs() > untilMs ? Promise.reject(new Error("the proof takes too long")) : fetchLike(to, init);
     const rpc = createRpc({ baseUrl: node, deadlineMs, fetch: whileInTime });
-    return proveAnswer(url, json, { light: createNodeLightClient({ ...options, rpc }, knowledge), chainId });
+    const light = createNodeLightClient({ ...options, rpc }, knowledge);
+    return isRead(url) ? proveAnswer(url, json, { light, chainId }) : proveModuleRead({ url, json }, { modules, light });
   }
 
   async function ask(node: string, given: Sent & Asking & { readonly url: URL }): Promise<Attempt> {
@@ -112,7 +117,7 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
       const url = new URL(request.url);
       if (method === "OPTIONS")
         return new Response(null, { status: 204, headers: { ...HEADERS, "access-control-allow-headers": "content-type" } });
-      if (method === "GET" && isRead(url)) return firstGood(url, { body: undefined, signal });
+      if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
         return answerOf(404, { error: { code: "notFound", message: `this gateway answers ${ROUTES}` } });
       const bytes = await readBody(request, BODY_BYTES_MAX).catch(() => "broken" as const);

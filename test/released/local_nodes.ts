@@ -21,7 +21,7 @@ export interface LocalNode extends RunningNode {
   readonly rpc: Rpc;
 }
 
-export async function startLocal(t: Test, configFile: string, parts: Partial<ReplaceableParts> = {}): Promise<LocalNode> {
+export async function startLocal(t: Test, configFile: string, parts: Partial<Parameters<typeof startNode>[1]> = {}): Promise<LocalNode> {
   const options = { passphrase: RELEASED_PASSPHRASE, log: pino({ level: "silent" }), acceptMissingCounter: false, resumeSigning: false };
   const config = { ...(await readConfig(configFile)), signatureWorkers: 0 };
   const closed = Promise.withResolvers<void>();

@@ -1,0 +1,46 @@
+/** The routes of declared modules in the gateway. It passes all of them on, and verifies the table proofs of the modules that it was given. */
+
+import type { ModuleApi, TableApi, Values } from "../types/modules/declaration.ts";
+import { tableRoutesOf } from "../types/rpc/module_routes.ts";
+import type { JsonObject } from "./json.ts";
+import type { NodeLightClient } from "./light_client.ts";
+import { verifyEntry } from "./modules/table_proof.ts";
+
+/** The last two are what a client needs to verify proofs itself. */
+const PASSED = /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|boundaries|certificates\/\d{1,15})$/;
+
+/** True for a route under `/v1/modules`, and for the own path of a query of `modules`. */
+export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): boolean {
+  const given = pathname.split("/");
+  const matches = (path: string | undefined): boolean => {
+    const parts = path?.split("/");
+    return (
+      parts?.length === given.length && parts.every((part, index) => (part.startsWith(":") ? given[index] !== "" : part === given[index]))
+    );
+  };
+  return PASSED.test(pathname) || modules.some(({ queries }) => Object.values(queries).some(({ path }) => matches(path)));
+}
+
+/** What is added as `proven`, or why the response is not passed on. Empty for all but a table proof of one of `modules`. */
+export async function proveModuleRead(
+  { url, json }: { readonly url: URL; readonly json: JsonObject },
+  { modules, light }: { readonly modules: readonly ModuleApi[]; readonly light: NodeLightClient },
+): Promise<JsonObject | string> {
+  const [, , kind, name, section, tableName = "", action] = url.pathname.split("/");
+  const api = kind === "modules" && section === "tables" && action === "proof" ? modules.find((each) => each.name === name) : undefined;
+  const table = api?.tables[tableName];
+  if (api === undefined || table === undefined) return {};
+  const [key, shown] = [keyIn(url, table), tableRoutesOf(api, table).prove.response.read(json)];
+  if (key === undefined || shown === undefined) return "malformed";
+  const verdict = await verifyEntry({ api, table, key }, shown, light);
+  if (!verdict.ok) return verdict.reason === "absenceUnprovable" ? {} : verdict.reason;
+  const textOf = (value: Values | null | undefined): string => JSON.stringify(value ? table.value.schema.write(value) : null);
+  if (textOf(verdict.value) !== textOf(shown.value) || verdict.height !== shown.height) return "otherAnswer";
+  return { value: JSON.parse(textOf(verdict.value)) as unknown, height: verdict.height, timeMs: verdict.header.timeMs };
+}
+
+function keyIn({ searchParams }: URL, { key }: TableApi): Values | undefined {
+  const parse = (name: string): unknown => (searchParams.has(name) ? key.fields[name]?.parse(searchParams.get(name) ?? "") : undefined);
+  const values = Object.fromEntries(Object.keys(key.fields).map((name) => [name, parse(name)]));
+  return key.check(values) === undefined ? values : undefined;
+}
