@@ -5,6 +5,7 @@ import { type HttpAnswer, request } from "../../client/http.ts";
 import {
   type Answer,
   type ChainId,
+  type Checkpoint,
   createLightClient,
   createRpc,
   type LightClient,
@@ -13,7 +14,7 @@ import {
 } from "../../client/index.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
 import type { Schema } from "../../types/schema/index.ts";
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
 
 export interface NodeChoice {
   readonly node: string;
@@ -35,7 +36,7 @@ export const lightClientOf = (rpc: Rpc, chainId: ChainId): LightClient => create
 
 /** What people paste behind the address of a node: one of its own routes. */
 const ROUTE =
-  /\/(v1(\/(accounts|blocks|boundaries|builder|bundles|certificates|events|genesis|markets|members|openapi\.json|sealing|status|transactions|views)(\/.*)?)?|health|ready|metrics|index\.html)\/*$/;
+  /\/(v1(\/(accounts|blocks|boundaries|builder|bundles|certificates|events|genesis|markets|members|modules|openapi\.json|sealing|status|transactions|views)(\/.*)?)?|health|ready|metrics|index\.html)\/*$/;
 
 /** People leave out the protocol, or paste the URL of a route. Any other path is kept, and so are user and password: show only `nameOf` it. */
 export function baseUrlOf(text: string): string {
@@ -95,3 +96,19 @@ export async function fetchJson({ node }: NodeChoice, path: string): Promise<unk
   const said = typeof json === "object" && json !== null && "error" in json ? JSON.stringify(json.error) : `HTTP ${httpStatus}`;
   throw new CommandFailure("usage", `${nameOf(baseUrlOf(node))}/v1/${path}: ${said}`);
 }
+
+/** E25: a user who names no chain trusts the node's genesis, and loses nothing by trusting all validator sets since. */
+export function checkpointOf({
+  chain,
+  checkpoint = chain === undefined ? "genesis" : undefined,
+}: {
+  readonly chain?: string | undefined;
+  readonly checkpoint?: string | undefined;
+}): Checkpoint | "genesis" | undefined {
+  if (checkpoint === undefined || checkpoint === "genesis") return checkpoint;
+  const [, epoch, validatorSetHash, timeMs] = /^(\d{1,15}):([0-9a-f]{64})(?::(\d{1,15}))?$/.exec(checkpoint) ?? [];
+  if (validatorSetHash === undefined) throw usageFailure(`--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
+  return { epoch: Number(epoch), validatorSetHash, timeMs: timeMs === undefined ? undefined : Number(timeMs) };
+}
+
+export const CHECKPOINT = 'EPOCH:HASH[:TIME_MS], as `sealstone checkpoint --client` shows them for a node that you trust, or "genesis"';

@@ -5,6 +5,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
   init: ["init", "init my-application"],
   keys: ["keys --out alice.seed"],
+  module: [
+    "module list",
+    "module names --help",
+    "module names claim --name ada --url https://example.org --seed-file alice.seed --sealed",
+    "module names entries --name ada --prove",
+  ],
   pay: [
     "pay --seed-file alice.seed --to ACCOUNT --amount 500",
     "pay --seed-file alice.seed --to NEW_ACCOUNT --amount 500 --open",
@@ -16,6 +22,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   check: ["store check data"],
   backup: ["store backup data /backups/monday"],
   restore: ["store restore /backups/monday data"],
+  upgrade: ["upgrade show"],
+  sign: ["upgrade sign plan.json --config v0/config.json --out v0.sig.json"],
+  submit: ["upgrade submit v0.sig.json v1.sig.json v2.sig.json --seed-file alice.seed"],
+  show: ["upgrade show", "upgrade show plan.json v0.sig.json v1.sig.json"],
   watch: ["watch", "watch --from 1 --count 100 --json"],
   why: ["why", "why --height 1200"],
 };

@@ -3,7 +3,6 @@
 import type { Command } from "commander";
 import {
   type ChainId,
-  type Checkpoint,
   createLightClient,
   type ExecutedStatus,
   feeFor,
@@ -15,7 +14,16 @@ import {
 } from "../../client/index.ts";
 import { nextEnvelope, parseAccount, readAccount } from "../../node/cli/account.ts";
 import type { Ending } from "../../node/cli/commands.ts";
-import { answered, describeFailure, type NodeChoice, nameOf, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
+import {
+  answered,
+  CHECKPOINT,
+  checkpointOf,
+  describeFailure,
+  type NodeChoice,
+  nameOf,
+  nodeOption,
+  rpcOf,
+} from "../../node/cli/node_option.ts";
 import { exitCodeOfStatus, submitAndReport, warn } from "../../node/cli/outcome.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { integerOf } from "../../node/command/options.ts";
@@ -87,16 +95,6 @@ async function pay(options: PayOptions): Promise<ExecutedStatus> {
   if (!made.ok) throw usageFailure(`the payment cannot be made: ${made.reason}`);
   return submitAndReport(made.transaction, { rpc, node: options.node, words: UNFINISHED });
 }
-
-/** E25: a user who names no chain trusts the node's genesis, and loses nothing by trusting all validator sets since. */
-function checkpointOf({ chain, checkpoint = chain === undefined ? "genesis" : undefined }: PayOptions): Checkpoint | "genesis" | undefined {
-  if (checkpoint === undefined || checkpoint === "genesis") return checkpoint;
-  const [, epoch, validatorSetHash, timeMs] = /^(\d{1,15}):([0-9a-f]{64})(?::(\d{1,15}))?$/.exec(checkpoint) ?? [];
-  if (validatorSetHash === undefined) throw usageFailure(`--checkpoint must be ${CHECKPOINT}, not ${JSON.stringify(checkpoint)}`);
-  return { epoch: Number(epoch), validatorSetHash, timeMs: timeMs === undefined ? undefined : Number(timeMs) };
-}
-
-const CHECKPOINT = 'EPOCH:HASH[:TIME_MS], as `sealstone checkpoint --client` shows them for a node that you trust, or "genesis"';
 
 async function sealingKey(rpc: Rpc, chainId: ChainId, choice: PayOptions) {
   const light = createLightClient({ rpc, chainId, checkpoint: checkpointOf(choice) });

@@ -12,9 +12,11 @@ import { EXAMPLES } from "./examples.ts";
 import { addInit } from "./init.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
+import { addModule } from "./module.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
 import { addStore } from "./store.ts";
+import { addUpgrade } from "./upgrade.ts";
 import { addWatch } from "./watch.ts";
 import { addWhy } from "./why.ts";
 
@@ -45,7 +47,8 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   for (const [index, { name, purpose }] of LARGE_COMMANDS.entries())
     withOptions(program.command(name).description(purpose), options[index] ?? {});
   const ofModules = modules.flatMap(({ add }) => add ?? []);
-  for (const add of [addInit, addCheckpoint, addKeys, addPay, ...ofModules, addQuery, addStore, addWatch, addWhy]) add(program, ending);
+  for (const add of [addInit, addCheckpoint, addKeys, addModule, addPay, ...ofModules, addQuery, addStore, addUpgrade, addWatch, addWhy])
+    add(program, ending);
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);

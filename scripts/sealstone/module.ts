@@ -1,0 +1,99 @@
+/** `sealstone module`: lists the active modules, and runs their operations, reads and queries. It knows no module: flags and help come from the
+ *  declarations that the node serves. */
+
+import { Command } from "commander";
+import { createClient } from "../../client/index.ts";
+import { createRouteCaller } from "../../client/route_caller.ts";
+import { readAccount } from "../../node/cli/account.ts";
+import type { Ending } from "../../node/cli/commands.ts";
+import { answered, baseUrlOf, checkpointOf, type NodeChoice, nameOf, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
+import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
+import { asksForHelp, printResult } from "../../node/command/options.ts";
+import { declarationFromJson } from "../../types/modules/declaration_json.ts";
+import { meantHint } from "../../types/near.ts";
+import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
+import { addMembers, type ModuleSession, printable } from "./module_members.ts";
+
+interface ModuleOptions extends NodeChoice {
+  readonly chain?: string;
+  readonly checkpoint?: string;
+}
+
+export function addModule(program: Command, ending: Ending): void {
+  program
+    .command("module")
+    .description("list the chain's modules; send their operations, read their tables and events, run their queries")
+    .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
+    .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")
+    .option("--chain <id>", "refuse any other chain; without it, proofs rest on the node's word for the chain id")
+    .option(
+      "--checkpoint <epoch:hash[:timeMs]>",
+      'with --chain, on a chain with members that is older than ten days: a set that you trust, or "genesis"',
+    )
+    .addOption(nodeOption())
+    // The flags of a module, and its help, are known only when the node has answered.
+    .allowUnknownOption()
+    .helpOption(false)
+    .action(async ([name, ...words]: readonly string[], options: ModuleOptions, command: Command) => {
+      if (name === undefined || ["--help", "-h", "help"].includes(name) || (name === "list" && asksForHelp(words)))
+        return command.outputHelp();
+      if (name.startsWith("-") || (name === "list" && words.length > 0))
+        throw usageFailure(
+          `${JSON.stringify(nameOf(name === "list" ? (words[0] ?? "") : name))} is not expected here; see sealstone module --help`,
+        );
+      const list = await fetchModules(options);
+      if (name === "list") return printResult({ modules: list.modules.map(summaryOf), plan: list.plan });
+      const session = sessionOf(name, list, options);
+      const parent = new Command(`sealstone module ${name}`).copyInheritedSettings(command).helpOption("-h, --help");
+      addMembers(parent, session, ending);
+      await parent.parseAsync(words.length === 0 ? ["--help"] : words, { from: "user" });
+    });
+}
+
+/** Throws CommandFailure if the node does not answer, or runs another chain than `chain`. */
+export async function fetchModules(options: NodeChoice & { readonly chain?: string | undefined }): Promise<ModulesResponse> {
+  const call = createRouteCaller({ baseUrl: baseUrlOf(options.node), deadlineMs: REQUEST_DEADLINE_MS });
+  const answer = await call(modulesRoute, {});
+  if (!answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound")
+    throw usageFailure(`${nameOf(options.node)} knows no modules: it runs an older release, or a chain whose application is no ledger`);
+  const list = answered(answer, options);
+  if (options.chain !== undefined && options.chain.toLowerCase() !== list.chainId)
+    throw usageFailure(`${nameOf(options.node)} runs chain ${list.chainId}, not ${options.chain}`);
+  return list;
+}
+
+function summaryOf({ name, id, version, fromHeight, parameters, declaration }: ModulesResponse["modules"][number]) {
+  const names = (section: "operations" | "tables" | "queries" | "events") => declaration[section].map((each) => each.name);
+  const offers = { operations: names("operations"), tables: names("tables"), queries: names("queries"), events: names("events") };
+  return { name, id, version, fromHeight, parameters, ...offers };
+}
+
+function sessionOf(name: string, { chainId, modules, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
+  const active = modules.find((each) => each.name === name);
+  if (active === undefined) {
+    const names = modules.map((each) => each.name);
+    const isPlanned = plan?.modules.some((each) => each.name === name) === true;
+    const more = isPlanned ? `a plan activates it at height ${plan.height}` : `active: ${names.join(", ") || "none"}`;
+    throw usageFailure(
+      printable(`the module ${JSON.stringify(nameOf(name))} is not active on this chain${meantHint(name, ["list", ...names])}; ${more}`),
+    );
+  }
+  const read = declarationFromJson(active.declaration);
+  if ("error" in read)
+    throw new CommandFailure("environment", printable(`this release cannot read the node's declaration of "${name}": ${read.error}`));
+  const { api } = read;
+  const connection = {
+    urls: [baseUrlOf(options.node)],
+    chainId,
+    checkpoint: checkpointOf(options),
+    requestDeadlineMs: REQUEST_DEADLINE_MS,
+  };
+  const memberOf = (client: object): unknown => (client as Record<string, unknown>)[api.name];
+  return {
+    api,
+    reader: memberOf(createClient(connection).use(api)) as ModuleSession["reader"],
+    async send(operation, { seedFile, sealed }) {
+      return createClient({ ...connection, account: await readAccount(seedFile) }).send([operation], { sealed });
+    },
+  };
+}

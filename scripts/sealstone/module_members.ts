@@ -1,0 +1,191 @@
+/** The commands of one module: one for each operation, table, query and event, with a flag for each field. */
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { Failure, ModuleOperation, OperationResult, TableClient } from "../../client/index.ts";
+import type { EventMethod, QueryMethod } from "../../client/modules/interface.ts";
+import type { Ending } from "../../node/cli/commands.ts";
+import { warn } from "../../node/cli/outcome.ts";
+import { CommandFailure, EXIT_CODES, type FailureCode, usageFailure } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
+import { indexedFieldsOf, PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
+import { type Field, type Scalar, t } from "../../types/schema/index.ts";
+
+export interface ModuleSession {
+  readonly api: ModuleApi;
+  readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
+  send(operation: ModuleOperation, how: { readonly seedFile?: string; readonly sealed?: true }): Promise<OperationResult>;
+}
+
+/** A field with one of these names gets the flag `--field-NAME`. */
+const TAKEN_EVERYWHERE = ["node", "chain", "checkpoint", "json", "help", "version"];
+
+export function addMembers(parent: Command, session: ModuleSession, ending: Ending): void {
+  const { api, reader } = session;
+  const errors = Object.values(api.errors).map(({ name, advice }) => `\n  ${name}: ${printable(advice)}`);
+  parent
+    .description(`The module "${api.name}", version ${api.version}. Each command also takes --node, --chain and --checkpoint.`)
+    .helpCommand(false);
+  if (errors.length > 0) parent.addHelpText("after", `\nErrors of its operations:${errors.join("")}`);
+  for (const operation of Object.values(api.operations)) addOperation(parent, { session, operation, ending });
+  for (const table of Object.values(api.tables)) addTable(parent, table, reader[table.name] as TableClient);
+  for (const { name, input, output } of Object.values(api.queries)) {
+    const command = parent.command(name).description(`query: (${namesOf(input)}) gives ${namesOf(output)}`);
+    const given = addFields(command, input, { isRequired: true });
+    command.action(async () => {
+      const { height, value = null } = succeeded(await (reader[name] as QueryMethod)(given()));
+      print({ height, output: value });
+    });
+  }
+  if (Object.keys(api.events).length === 0) return;
+  const events = parent.command("events").description(`events, newest first: ${namesOf(api.events)}`);
+  for (const event of Object.values(api.events)) addEvent(events, event, reader.events[event.name] as EventMethod);
+}
+
+function addOperation(
+  parent: Command,
+  given: { readonly session: ModuleSession; readonly operation: Layout; readonly ending: Ending },
+): void {
+  const { session, operation, ending } = given;
+  const command = parent
+    .command(operation.name)
+    .description(`operation: (${namesOf(operation.fields)}); waits until it is final`)
+    .option("--seed-file <file>", "the account that signs and pays the fee (otherwise SEALSTONE_SEED)")
+    .option("--sealed", "nobody can read the operation before its position is final");
+  const input = addFields(command, operation.fields, { isRequired: true });
+  command.action(async (how: Parameters<ModuleSession["send"]>[1]) => {
+    const { hash, height, ...outcome } = executed(await session.send({ api: session.api, name: operation.name, input: input() }, how));
+    print({ hash, height, result: outcome.ok ? "ok" : outcome.reason, advice: outcome.ok ? undefined : outcome.advice });
+    if (outcome.ok) return;
+    warn(printable(`${outcome.reason}: ${outcome.advice}`));
+    ending.exitCode = EXIT_CODES.usage;
+  });
+}
+
+function addTable(parent: Command, { name, key, value }: TableApi, table: TableClient): void {
+  const command = parent
+    .command(name)
+    .description(`table: (${namesOf(key.fields)}) to ${namesOf(value.fields)}; without a key, a page of entries`)
+    .option("--prove", "verify the entry against a state root that the validators certified")
+    .option("--after <cursor>", "`next` of the page before")
+    .addOption(countOption());
+  const given = addFields(command, key.fields, { isRequired: false });
+  command.action(async ({ prove, after, count }: { readonly prove?: true; readonly after?: string; readonly count?: number }) => {
+    const wanted = given();
+    const missing = Object.keys(key.fields).filter((field) => wanted[field] === undefined);
+    if (missing.length > 0 && prove !== true && Object.keys(wanted).length === 0) {
+      const page = succeeded(await table.list({ after, count }));
+      return print({ height: page.height, entries: page.value.entries, next: page.value.next ?? null });
+    }
+    if (missing.length > 0) throw usageFailure(`an entry needs its whole key; missing: ${missing.join(", ")}`);
+    if (after !== undefined || count !== undefined) throw usageFailure("--after and --count belong to a page of entries, not to one key");
+    const entry = succeeded(await (prove === true ? table.prove(wanted) : table.get(wanted)));
+    print({ height: entry.height, value: entry.value ?? null, isProven: prove === true });
+  });
+}
+
+function addEvent(parent: Command, event: Layout, find: EventMethod): void {
+  const command = parent
+    .command(event.name)
+    .description(`(${namesOf(event.fields)})`)
+    .addOption(scalarOption("--height <number>", t.u64, "only the events of this block"))
+    .option("--before <cursor>", "`next` of the page before")
+    .addOption(countOption());
+  const where = addFields(command, indexedFieldsOf(event), { isRequired: false });
+  command.action(async ({ height, before, count }: { readonly height?: number; readonly before?: string; readonly count?: number }) => {
+    const page = succeeded(await find({ where: where(), height, before, count }));
+    print({ fromHeight: page.value.fromHeight, height: page.height, events: page.value.events, next: page.value.next ?? null });
+  });
+}
+
+/** Adds a flag for each field, after the command's own flags. The function that it returns gives the values that were set. */
+function addFields(command: Command, fields: Fields, { isRequired }: { readonly isRequired: boolean }): () => Values {
+  const taken = [...TAKEN_EVERYWHERE, ...command.options.map((option) => option.name())];
+  const kebab = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  const options = Object.entries(fields).map(([name, field]) => {
+    let flag = kebab(name);
+    while (taken.includes(flag)) flag = `field-${flag}`;
+    taken.push(flag);
+    const { description } = field.jsonSchema;
+    const about = typeof description === "string" ? `${description}; ${expectedOf(field)}` : expectedOf(field);
+    const option = scalarOption(
+      `--${flag} <${field.kind.type}>`,
+      { expected: expectedOf(field), parse: parserOf(field) },
+      printable(about),
+    );
+    // Commander would take `--no-bids` for the opposite of `--bids`.
+    option.negate = false;
+    command.addOption(option.makeOptionMandatory(isRequired));
+    return { name, option };
+  });
+  return () => {
+    const values = options.map(({ name, option }) => [name, command.getOptionValue(option.attributeName()) as unknown] as const);
+    return Object.fromEntries(values.filter(([, value]) => value !== undefined));
+  };
+}
+
+/** People paste hex in upper case and with `0x`. Text is never changed. */
+function parserOf({ kind, parse }: Field<unknown>): (text: string) => unknown {
+  return ["account", "hash", "bytes"].includes(kind.type) ? (text) => parse(text.toLowerCase().replace(/^0x/, "")) : parse;
+}
+
+/** The remark in brackets is for programs. */
+const expectedOf = ({ kind, expected }: Field<unknown>): string =>
+  kind.type === "bytes" ? `at most ${kind.bytesMax} bytes in hex` : expected.replace(/ \(a bigint.*\)$/, "");
+
+function scalarOption(flags: string, { parse, expected }: Pick<Scalar<unknown>, "parse" | "expected">, about: string): Option {
+  return new Option(flags, about).argParser((text) => {
+    const value = parse(text);
+    if (value === undefined) throw new InvalidArgumentError(printable(`Expected ${expected}.`));
+    return value;
+  });
+}
+
+const countOption = (): Option => scalarOption("--count <number>", t.integer(1, PAGE_COUNT_MAX), `1 to ${PAGE_COUNT_MAX}; left out: 50`);
+const namesOf = (record: object): string => Object.keys(record).join(", ");
+
+/** Text from a node must not control the terminal. */
+export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
+
+function print(value: object): void {
+  const replace = (_: string, each: unknown): unknown =>
+    each instanceof Uint8Array ? toHex(each) : typeof each === "bigint" ? `${each}` : each;
+  printResult(JSON.parse(JSON.stringify(value, replace)));
+}
+
+/** Throws CommandFailure unless the transaction was executed, whatever its result. */
+export function executed(result: OperationResult): Extract<OperationResult, { readonly type: "executed" }> {
+  if (result.type === "executed") return result;
+  if (result.type === "notSent") return succeeded<never>(result);
+  const { mayHappenUntil: until, transaction } = result;
+  const why = printable(`${result.reason}: ${result.advice}`);
+  if (until === "never") throw usageFailure(`not executed: ${why}`);
+  const limit = until === undefined ? "" : ` until height ${until}`;
+  throw new CommandFailure(
+    "liveness",
+    `not executed yet: ${why} It may still happen${limit}: see sealstone query transaction ${transaction.hash}`,
+  );
+}
+
+const USERS_MOVE = [
+  "badInput",
+  "moduleInactive",
+  "otherDeclaration",
+  "absenceUnprovable",
+  "otherChain",
+  "checkpointNeeded",
+  "otherCheckpoint",
+];
+const NO_PROGRESS = ["behind", "stale", "notCertified", "generating", "replacedKey"];
+
+function succeeded<Success extends { readonly ok: true }>(result: Success | Failure): Success {
+  if (result.ok) return result;
+  throw new CommandFailure(failureCodeOf(result), printable(`${result.reason}: ${result.advice}`));
+}
+
+function failureCodeOf(failure: Failure): FailureCode {
+  if (failure.reason === "unanswered") return failure.failure.type === "refused" ? "usage" : "environment";
+  if (USERS_MOVE.includes(failure.reason)) return "usage";
+  return NO_PROGRESS.includes(failure.reason) ? "liveness" : "safety";
+}

@@ -1,0 +1,220 @@
+/** `sealstone upgrade sign|submit|show`: validators sign a plan with their key files, and anybody submits it (docs/operate/upgrades.md). */
+
+import { writeFileSync } from "node:fs";
+import type { Command } from "commander";
+import { createClient } from "../../client/index.ts";
+import { createRouteCaller } from "../../client/route_caller.ts";
+import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { MODULES } from "../../modules/index.ts";
+import { readAccount } from "../../node/cli/account.ts";
+import type { Ending } from "../../node/cli/commands.ts";
+import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
+import { warn } from "../../node/cli/outcome.ts";
+import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { printResult } from "../../node/command/options.ts";
+import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
+import { readGenesis } from "../../node/config/genesis_file.ts";
+import { readKeyFile } from "../../node/config/key_store.ts";
+import { readPassphrase } from "../../node/config/passphrase.ts";
+import { withApplication } from "../../node/modules/application_file.ts";
+import { describePlan } from "../../node/rpc/modules/upgrades.ts";
+import { toHex } from "../../types/bytes.ts";
+import { planOperations, planSigningBytes, type SignedPlan, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
+import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_routes.ts";
+import { isQuorum } from "../../types/votes/validator_set.ts";
+import { fetchModules } from "./module.ts";
+import { executed, printable } from "./module_members.ts";
+import { isSamePlan, type PlanFile, type PlannableModule, readPlanFile, signatureFileText } from "./upgrade_files.ts";
+
+interface WithApplication {
+  readonly application?: string;
+}
+
+interface SignOptions extends WithApplication {
+  readonly out: string;
+  readonly config?: string;
+  readonly keyFile?: string;
+  readonly passphraseFile?: string;
+}
+
+interface SubmitOptions extends NodeChoice, WithApplication {
+  readonly seedFile?: string;
+}
+
+const APPLICATION = ["--application <file>", "your own application, if a plan file names it"] as const;
+
+export function addUpgrade(program: Command, ending: Ending): void {
+  const upgrade = program
+    .command("upgrade")
+    .description("activate or replace modules on a running chain, by a plan that the validators sign");
+  upgrade
+    .command("sign")
+    .description("sign a plan with a validator's key; needs no node")
+    .argument("<plan>", "a JSON file with chainId, name, sequence, height and modules")
+    .requiredOption("--out <file>", "the new signature file")
+    .option("--config <file>", "the validator's configuration, which names its key file and its genesis")
+    .option("--key-file <file>", "the validator's key file, in place of --config")
+    .option("--passphrase-file <file>", "the key file's passphrase; otherwise the environment variable that the validator uses")
+    .option(...APPLICATION)
+    .action(sign);
+  upgrade
+    .command("submit")
+    .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
+    .argument("<files...>", "the signature files; with the plan file among them, they must be signatures of that plan")
+    .option("--seed-file <file>", "any account, which pays the fee (otherwise SEALSTONE_SEED)")
+    .option(...APPLICATION)
+    .addOption(nodeOption())
+    .action(async (files: readonly string[], options: SubmitOptions) => {
+      ending.exitCode = await submit(files, options);
+    });
+  upgrade
+    .command("show")
+    .description("the pending plan, and whether the node has its versions; with files, their signatures against the quorum")
+    .argument("[files...]", "a plan file, signature files, or both")
+    .option(...APPLICATION)
+    .addOption(nodeOption())
+    .action(show);
+}
+
+async function sign(path: string, options: SignOptions): Promise<void> {
+  const config = options.config === undefined ? undefined : await readConfig(options.config, warn);
+  const keyFile = options.keyFile ?? config?.keyFile;
+  if (keyFile === undefined)
+    throw usageFailure("whose key? Name the validator's configuration with --config, or its key file with --key-file");
+  const modules = await plannableModules(options);
+  const file = await readPlanFile(path, modules);
+  // Signing a signature file would vouch for bytes that the operator has not read.
+  if (file.signature !== undefined) throw usageFailure(`${path} is a signature; sign the plan file itself`);
+  const ownChain = config && chainIdOf(await readGenesis(config.genesis, warn));
+  if (ownChain !== undefined && ownChain !== file.chainId)
+    throw usageFailure(`${path} is a plan for chain ${file.chainId}, and this validator runs chain ${ownChain}`);
+  const { ed25519Seed } = await readKeyFile(
+    keyFile,
+    await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, options.passphraseFile),
+    warn,
+  );
+  const publicKey = toHex(ed25519PublicKeyOf(ed25519Seed));
+  const signature = signEd25519(ed25519Seed, planSigningBytes(file.chainId, file.plan));
+  writeNewFile(options.out, signatureFileText(file, { publicKey, signature }));
+  printResult({ chainId: file.chainId, ...describe(file, modules), publicKey, signatureFile: options.out });
+}
+
+function writeNewFile(path: string, text: string): void {
+  try {
+    writeFileSync(path, text, { flag: "wx" });
+  } catch (error) {
+    if (systemCodeOf(error) === "EEXIST") throw usageFailure(`${path} exists and is not replaced; choose another file for --out`);
+    throw new CommandFailure("environment", `${path} cannot be written: ${messageOf(error)}`);
+  }
+}
+
+async function show(files: readonly string[], options: NodeChoice & WithApplication): Promise<void> {
+  const list = await fetchModules(options);
+  const { chainId, height, nextSequence, plan, lastPlan, installed } = list;
+  const active = list.modules.map(({ name, version, parameters }) => ({ name, version, parameters }));
+  const proposal = files.length === 0 ? undefined : (await readProposal(files, list, options)).report;
+  printResult({ chainId, height, nextSequence, active, pending: plan, lastPlan, installed, proposal });
+  if (plan !== null) warnOfMissing(plan);
+  if (proposal !== undefined) warnOfMissing(proposal);
+}
+
+async function submit(files: readonly string[], options: SubmitOptions): Promise<number> {
+  const account = await readAccount(options.seedFile);
+  const list = await fetchModules(options);
+  const { signed, report } = await readProposal(files, list, options);
+  const { signedWeight, neededWeight } = report.signatures;
+  const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
+  if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));
+  const client = createClient({ urls: [baseUrlOf(options.node)], chainId: list.chainId, account, requestDeadlineMs: REQUEST_DEADLINE_MS });
+  // The slots are one operation already, so nothing is to be linked.
+  const outcome = executed(await client.send(planOperations(signed), { atomic: false }));
+  // Until a chain has accepted its first plan, the receipt of a refused one says only "unknownKind".
+  const { result, advice } = outcome.ok ? { result: "ok", advice: undefined } : await whyRefused(outcome, signed, options);
+  printResult({ ...report, result, advice, transaction: outcome.hash, acceptedAtHeight: outcome.ok ? outcome.height : null });
+  if (outcome.ok) warnOfMissing(report);
+  else warn(printable(`${result}: ${advice}`));
+  return outcome.ok ? EXIT_CODES.ok : EXIT_CODES.usage;
+}
+
+async function whyRefused(
+  { reason, advice }: { readonly reason: string; readonly advice: string },
+  signed: SignedPlan,
+  choice: NodeChoice,
+) {
+  const checked = reason === "unknownKind" ? await checkPlan(signed, choice) : undefined;
+  return checked === undefined || checked.result === "ok" ? { result: reason, advice } : checked;
+}
+
+async function checkPlan(signed: SignedPlan, choice: NodeChoice) {
+  const call = createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: REQUEST_DEADLINE_MS });
+  const body = { contentType: "application/octet-stream", bytes: signedPlanCodec.encode(signed) };
+  return answered(await call(planCheckRoute, {}, { body }), choice);
+}
+
+/** The one plan that all files are about, with the signatures of current validators, and what the node would say to it. */
+async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & WithApplication) {
+  const modules = await plannableModules(options);
+  const files: PlanFile[] = [];
+  for (const path of paths) files.push(await readPlanFile(path, modules));
+  const first = files.find(({ signature }) => signature === undefined) ?? (files[0] as PlanFile);
+  const other = files.find((file) => !isSamePlan(file, first));
+  if (other !== undefined)
+    throw usageFailure(
+      `${other.path} and ${first.path} are of different plans; all validators must sign the same file with the same release`,
+    );
+  if (first.chainId !== list.chainId)
+    throw usageFailure(`${first.path} is for chain ${first.chainId}, and the node runs chain ${list.chainId}`);
+  const byKey = new Map(files.flatMap(({ signature }) => (signature === undefined ? [] : [[signature.publicKey, signature] as const])));
+  const signers = list.signers.filter(({ publicKey }) => byKey.has(publicKey));
+  for (const { path, signature } of files) {
+    if (signature !== undefined && !signers.some(({ publicKey }) => publicKey === signature.publicKey))
+      warn(`${path} is not signed by a current validator, and is left out`);
+  }
+  const keys = signers.map(({ publicKey }) => publicKey).sort();
+  const signed = { plan: first.plan, signatures: keys.flatMap((key) => byKey.get(key) ?? []) };
+  const [signedWeight, totalWeight] = [signers, list.signers].map((each) => each.reduce((sum, { weight }) => sum + weight, 0)) as [
+    number,
+    number,
+  ];
+  const missing = list.signers.filter(({ publicKey }) => !byKey.has(publicKey)).map(({ publicKey }) => publicKey);
+  const neededWeight = Math.floor((2 * totalWeight) / 3) + 1;
+  const signatures = { hasQuorum: isQuorum(signedWeight, totalWeight), signedWeight, neededWeight, totalWeight, signedBy: keys, missing };
+  const described = describe(first, modules);
+  const onNode = described.modules.map((module) => {
+    const installed = list.installed.find(({ declarationHash }) => declarationHash === module.declarationHash);
+    return { ...module, name: module.name ?? installed?.name ?? null, isInstalled: installed !== undefined };
+  });
+  return { signed, report: { ...described, modules: onNode, signatures, ...(await checkPlan(signed, options)) } };
+}
+
+/** `planHash` lets operators compare what they sign. */
+function describe({ chainId, plan }: PlanFile, modules: readonly PlannableModule[]) {
+  const described = describePlan(
+    plan,
+    modules.map(({ api }) => api),
+  );
+  return {
+    planHash: toHex(sha256(planSigningBytes(chainId, plan))),
+    ...described,
+    modules: described.modules.map(({ isInstalled: _, ...module }) => module),
+  };
+}
+
+function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>): void {
+  for (const { id, name, version } of modules.filter(({ isInstalled }) => !isInstalled)) {
+    const module = name === null ? `module ${id}` : `"${name}"`;
+    warn(
+      printable(`this node lacks version ${version} of ${module} as the plan declares it, and stops before height ${height} without it`),
+    );
+  }
+}
+
+async function plannableModules({ application }: WithApplication): Promise<readonly PlannableModule[]> {
+  const entries = await withApplication(MODULES, application);
+  const withParameters = async (entry: (typeof entries)[number]): Promise<PlannableModule> => {
+    const loaded = "commands" in entry ? await entry.commands?.() : undefined;
+    return { api: entry.api, planParameters: loaded?.commands.planParameters };
+  };
+  return Promise.all(entries.map(withParameters));
+}

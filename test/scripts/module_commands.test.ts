@@ -1,0 +1,112 @@
+/** `sealstone module` and `sealstone upgrade` against a real validator, whose application goes from version 1 to version 2. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { toHex } from "../../types/bytes.ts";
+import { jsonOf, makeKeys, until } from "../released/local_nodes.ts";
+import { runSealstone } from "../support/run_sealstone.ts";
+import { SHOP_FILE, startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(240_000);
+
+const { directory, configFile, chainId, node, seeds, accounts } = await startShopChain(t);
+const at = (name: string): string => join(directory, name);
+writeFileSync(at("alice.seed"), toHex(seeds[0] as Uint8Array));
+const PAYER = ["--seed-file", at("alice.seed")];
+const online = (...args: string[]) => runSealstone(...args, "--node", node.rpcUrl);
+const shop = (...args: string[]) => online("module", "shop", ...args);
+const NOTE = "--not a flag\u001b[2J";
+const OFFER = ["offer", "--item", "tea", "--price", "12", `--note=${NOTE}`, "--count", "3", ...PAYER];
+
+t.test("module: lists the modules, and derives help from the declaration", async (t) => {
+  const listed = { name: "shop", version: 1, operations: ["offer", "give"], tables: ["offers", "gifts"], queries: ["total"] };
+  t.hasStrict((await online("module", "list")).json, { modules: [listed], plan: null });
+  t.match(await shop(), { code: 0, stdout: /offer \[options\].*offers \[options\].*total.*events.*taken: Offer another item\./s });
+  t.match(await shop("give", "--help"), { code: 0, stdout: /--to <account>.*--tag <bytes>\s+at most 4 bytes in hex.*--no-wrap <bool>/s });
+  t.match(await runSealstone("module", "--help"), { code: 0, stdout: /module list/ }, "without a node");
+});
+
+t.test("module: sends operations, and reads tables, queries and events", async (t) => {
+  const sent = await shop(...OFFER, "--sealed");
+  t.match(sent, { code: 0, json: { result: "ok" } });
+  t.match(await shop(...OFFER), { code: 1, json: { result: "taken" }, stderr: "taken: Offer another item." });
+  const to = accounts[1].id;
+  const given = await shop("give", "--to", `0x${to.toUpperCase()}`, "--tag", "0AFF", "--no-wrap", "false", ...PAYER);
+  t.hasStrict((await jsonOf(node, `transactions/${given.json.hash}/details`)).operations, [{ terms: { to, tag: "0aff", noWrap: false } }]);
+  await until("it is certified", async () => (await shop("gifts", "--to", to, "--prove")).code === 0);
+  const value = { seller: accounts[0].id, price: "12", note: NOTE, count: 3 };
+  const proven = await shop("offers", "--item", "tea", "--prove", "--chain", chainId);
+  t.hasStrict(proven.json, { value, isProven: true });
+  t.notMatch(proven.stdout, "\u001b");
+  t.hasStrict((await shop("offers", "--item", "coffee")).json, { value: null, isProven: false });
+  t.hasStrict((await shop("gifts")).json, { entries: [{ key: { to }, value: { tag: "0aff" } }], next: null });
+  t.hasStrict((await shop("total", "--item", "tea", "--times", "2")).json, { output: { total: "24" } });
+  await until("the events are written", async () => (await shop("events", "given")).json.events.length > 0);
+  t.hasStrict((await shop("events", "offered", "--item", "tea")).json.events, [{ transaction: sent.json.hash, fields: { price: "12" } }]);
+});
+
+t.test("module: each mistake is named", async (t) => {
+  const cases = [
+    [["shpo"], /"shpo" is not active on this chain \(did you mean "shop"\?\)/],
+    [["shop", "ofer"], /unknown command 'ofer'.*offer/s],
+    [["shop", "offer", "--item", "tea"], /required option '--price <u128>'/],
+    [["shop", ...OFFER, "--price", "1.5"], /'1\.5' is invalid\. Expected a whole number from 0/],
+    [["shop", ...OFFER, "--item", "x".repeat(17)], /at most 16 bytes/],
+    [["shop", "offers", "--prove"], /whole key; missing: item/],
+    [["shop", "offers", "--item", "tea", "--count", "2"], /belong to a page/],
+    [["shop", "gifts", "--to", accounts[0].id, "--prove"], /absenceUnprovable/],
+    [["shop", "offers", "--chain", "ab".repeat(32)], /runs chain/],
+    [["list", "--all"], /"--all" is not expected/],
+  ] as const;
+  for (const [words, stderr] of cases) t.match(await online("module", ...words), { code: 1, stderr, stdout: /^$/ }, words.join(" "));
+});
+
+async function signed(name: string, change: object, key = ["--config", configFile]): Promise<string> {
+  const { height, nextSequence: sequence } = (await online("upgrade", "show")).json;
+  const plan = { chainId, name, sequence, height: height + 100_000, modules: [{ name: "shop", version: 2 }], ...change };
+  writeFileSync(at(`${name}.json`), JSON.stringify(plan));
+  const { code, stderr } = await runSealstone("upgrade", "sign", at(`${name}.json`), ...key, "--application", SHOP_FILE, "--out", at(name));
+  return code === 0 ? at(name) : stderr;
+}
+const submit = (...files: string[]) => online("upgrade", "submit", ...files, ...PAYER, "--application", SHOP_FILE);
+
+t.test("upgrade: what the chain would refuse is not submitted, and says why", async (t) => {
+  await makeKeys(directory, "stranger");
+  const good = await signed("good", {});
+  const file = JSON.parse(readFileSync(good, "utf8"));
+  writeFileSync(at("damaged"), JSON.stringify({ ...file, chainId: "ab".repeat(32) }));
+  const stranger = await signed("stranger", {}, ["--key-file", at("stranger-keys.json")]);
+  const cases = [
+    [[stranger], /not signed by a current validator.*planQuorum.*weight 0 of 1/s],
+    [[at("good.json")], /planQuorum/],
+    [[await signed("late", { height: 1 })], /planTooLate/],
+    [[await signed("skipping", { sequence: 5 })], /planSequence/],
+    [[good, at("late.json")], /are of different plans/],
+    [[at("damaged")], /is damaged \(the signature does not verify\)/],
+  ] as const;
+  for (const [files, stderr] of cases) t.match(await submit(...files), { code: 1, stderr, stdout: /^$/ }, String(stderr));
+  t.match(await signed("foreign", { chainId: "ab".repeat(32) }), /this validator runs chain/);
+  t.match(await signed("good", {}), /exists and is not replaced/);
+  t.match(await runSealstone("upgrade", "sign", good, "--config", configFile, "--out", at("again")), {
+    stderr: /sign the plan file itself/,
+  });
+  t.match((await online("upgrade", "show")).json, { nextSequence: 1, pending: null });
+});
+
+t.test("upgrade: a plan is pending, is cancelled, and a later one replaces the module", async (t) => {
+  const accepted = await submit(at("good"), at("good"));
+  t.match(accepted, { code: 0, json: { result: "ok", signatures: { hasQuorum: true, signedWeight: 1 } } });
+  t.match((await jsonOf(node, `transactions/${accepted.json.transaction}/details`)).operations, [{ kind: "kernel.submitPlan" }]);
+  const pending = { name: "good", modules: [{ name: "shop", version: 2, isInstalled: true }] };
+  t.hasStrict((await online("upgrade", "show")).json, { nextSequence: 2, pending });
+  t.match(await submit(at("good")), { code: 1, stderr: /planSequence/ });
+  t.equal((await submit(await signed("cancel", { modules: [] }))).code, 0);
+  const { height } = (await online("upgrade", "show")).json;
+  t.equal((await submit(await signed("soon", { height: height + 60 }))).code, 0);
+  await until("version 2 runs", async () => (await online("upgrade", "show")).json.active[0].version === 2);
+  t.match((await online("upgrade", "show")).json, { pending: null, lastPlan: { name: "soon", isApplied: true } });
+  t.match((await shop("offers", "--item", "tea", "--prove")).json, { value: { price: "12" } }, "the routes of version 2 respond");
+  t.match(await shop("retract", "--item", "tea", ...PAYER), { code: 0 });
+  t.equal((await shop("events", "offered", "--item", "tea")).json.events.length, 1, "the events of version 1 stay");
+});
