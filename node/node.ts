@@ -4,7 +4,6 @@
  *  Each part gets what it needs when it is made. Two pairs need each other, and a queue that is made first stands between them: the parts that
  *  submit inputs and the driver that steps them (`driver/input_queue.ts`), the network and the parts that take what it brings (`network/arrivals.ts`). */
 
-import { startUpgradeCheck, type UpgradeCheck } from "./machine/upgrade_watch.ts";
 import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
 import { isAdoptable, type LoadedHistory, type OwnChain } from "../engine/replica/state_sync/interface.ts";
 import { followStoredSets } from "../engine/replica/state_sync/stored_sets.ts";
@@ -43,6 +42,7 @@ import {
 } from "./limits.ts";
 import { buildMachine, type Machine, type MachineOptions, type ReplaceableParts } from "./machine/machine.ts";
 import { useNativeBytes } from "./machine/native_bytes.ts";
+import { startUpgradeCheck, type UpgradeCheck } from "./machine/upgrade_watch.ts";
 import { createArrivals } from "./network/arrivals.ts";
 import { createDuplicateNodes, type DuplicateNodes } from "./network/duplicate_nodes.ts";
 import { createNetworkHandlers } from "./network/handlers.ts";

@@ -18,7 +18,8 @@ export function startUpgradeCheck(application: Pick<Application, "query" | "heig
   const check: UpgradeCheck = (executedHeight, end) => {
     const missing = application.query("missingModules");
     if (missing !== undefined && missing.height <= executedHeight + 1) return end(new CommandFailure("usage", missing.message));
-    if (missing !== undefined && missing.message !== warned) log.warn({ stopsBeforeHeight: missing.height }, `this node will stop: ${missing.message}`);
+    if (missing !== undefined && missing.message !== warned)
+      log.warn({ stopsBeforeHeight: missing.height }, `this node will stop: ${missing.message}`);
     warned = missing?.message;
   };
   check(application.height, (error) => {

@@ -1,19 +1,18 @@
 /** Performs the effects of one simulated validator's machine: signs, sends, serves clients. The counterpart of node/driver/effects.ts and
  *  node/ingress/transaction_ingress.ts, with signature checks that take no time. */
 
-import type { Application } from "../../types/application.ts";
-import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
+import type { Application, ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import type { TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { decodeMessage, type Message } from "../../types/message.ts";
+import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
