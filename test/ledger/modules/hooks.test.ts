@@ -1,0 +1,179 @@
+/** MK14: the hooks of declared modules, and services between modules. */
+
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { GenesisPlanError } from "../../../ledger/upgrades/upgrades.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { planOperations } from "../../../types/modules/upgrade_plan.ts";
+import { t as field } from "../../../types/schema/index.ts";
+import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
+import { call, ModuleWorld } from "./module_world.ts";
+
+const sections = {
+  version: 1,
+  tables: { marks: { key: { number: field.u64 }, value: {}, ordered: true } },
+  operations: { mark: { number: field.u64 } },
+  events: { marked: { number: field.u64 } },
+  queries: { ask: { input: {}, output: { height: field.u64 } } },
+};
+const first = defineModule({ ...sections, id: 20, name: "first" });
+const second = defineModule({ ...sections, id: 10, name: "second", needs: [first] });
+
+/** A module with these hooks, whose operation puts a mark. */
+function withHooks(api, hooksOf = (_context): object => ({})) {
+  return implement(api, (context) => ({
+    operations: {
+      mark: decoded(context, "mark", (key) => {
+        context.tables.marks.put(key, {});
+        return "ok";
+      }),
+    },
+    queries: { ask: () => ({ height: context.block.height }) },
+    ...hooksOf(context),
+  }));
+}
+
+const marksOf = (world: ModuleWorld, name: string): number[] =>
+  world
+    .module(name)
+    .tables.marks.list({ limit: 100 })
+    .entries.map(({ key }) => key.number);
+
+t.test("MK14: hooks run in list order around the transactions, and see the block", (t) => {
+  const calls: string[] = [];
+  const logging = (api) =>
+    withHooks(api, ({ emit }) => ({
+      activate: ({ fromVersion }) => calls.push(`${api.name} activate ${fromVersion}`),
+      rebuild: () => calls.push(`${api.name} rebuild`),
+      beginBlock: ({ height, timeMs }) => calls.push(`${api.name} begin ${height} ${timeMs - GENESIS_TIME_MS}`),
+      admit: () => calls.push(`${api.name} admit`) > 0,
+      endBlock: ({ height }) => calls.push(`${api.name} end`) && emit.marked({ number: height }),
+    }));
+  const world = ModuleWorld.with(logging(first), logging(second));
+  t.same(calls.splice(0), ["first activate 0", "first rebuild", "second activate 0", "second rebuild"]);
+  world.send([transfer(BOB, 1n)]);
+  t.same(calls.splice(0), ["first begin 1 10", "second begin 1 10", "first admit", "second admit", "first end", "second end"]);
+  t.match(world.result.moduleEvents, [
+    { module: 20, transaction: undefined },
+    { module: 10, transaction: undefined },
+  ]);
+  const twin = world.fresh();
+  calls.length = 0;
+  twin.restore(world.ledger.snapshot());
+  t.same(calls, ["first rebuild", "second rebuild"]);
+  world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups: [] });
+  t.same(world.module("first").query("ask", {}), { ok: true, output: { height: 1 } }, "a query sees the last block, not a dry run");
+  t.end();
+});
+
+t.test("MK7, MK14: a hook that exceeds its work or throws is rolled back and reported, and the block goes on", (t) => {
+  const world = ModuleWorld.with(
+    withHooks(first, ({ tables, work, bank }) => ({
+      work: { beginBlock: 7 },
+      beginBlock({ height }) {
+        for (let index = 0; height === 1 ? work.left >= 3 : true; index++) tables.marks.put({ number: 100 * height + index }, {});
+      },
+      endBlock({ height }) {
+        tables.marks.put({ number: height }, {});
+        if (height === 3) bank.take({ amount: 1n });
+      },
+    })),
+  );
+  t.equal(world.execute().moduleFailures, undefined);
+  t.equal(world.resultOf([transfer(BOB, 1n)]), "ok");
+  t.match(world.result.moduleFailures, [{ module: "first", handler: "beginBlock", message: /aborted with workExceeded/ }]);
+  t.match(world.execute().moduleFailures[1], { handler: "endBlock", message: /needs a sender/ });
+  t.same(marksOf(world, "first"), [1, 2, 100, 101]);
+  t.end();
+});
+
+t.test("MK14: admit vetoes operations of the ledger and of modules, but never a plan", (t) => {
+  const admitting = (admit) => ModuleWorld.with(withHooks(first, (context) => ({ admit: (pending) => admit(pending, context) })));
+  const selective = admitting(({ kind, module, words, at }, { sender }) =>
+    kind === OPERATION_KINDS.transfer ? sender.id === BOB : module !== first.id || words[at] !== 13,
+  );
+  const mark = (number: number) => call(first, "mark", { number });
+  t.same(selective.send([transfer(BOB, 1n), ...mark(13), ...mark(14), operation("void")]), ["vetoed", "vetoed", "ok", "pendingNotFound"]);
+  t.equal(selective.resultOf([transfer(ALICE, 1n)], BOB), "ok");
+  const closed = admitting(() => false);
+  t.same(closed.send([operation("void"), operation("void", { flags: 2 }), operation("void", { kind: 99 })]), [
+    "vetoed",
+    "reservedFlag",
+    "unknownKind",
+  ]);
+  t.equal(closed.resultOf(planOperations(closed.sign(closed.plan([])))), "ok");
+  const writing = admitting((_, { tables }) => tables.marks.put({ number: 1 }, {}));
+  t.equal(writing.resultOf([transfer(BOB, 1n)]), "handlerFailed");
+  t.match(writing.result.moduleFailures[0].message, /cannot change the state/);
+  t.end();
+});
+
+t.test("MK14: price sets the fee at admission, in the pools and in a block, and a failure leaves it", (t) => {
+  const world = ModuleWorld.with(
+    withHooks(first, () => ({ price: (fee, slots) => (slots === 2 ? -1 : 2 * fee) })),
+    withHooks(second, () => ({ price: (fee, slots) => (slots === 3 ? 50_001 : fee + 1) })),
+  );
+  const paidFor = (slots: number): bigint => {
+    const before = world.ledger.feeBalanceOf(ALICE);
+    world.send(Array(slots).fill(operation("void")));
+    return before - world.ledger.feeBalanceOf(ALICE);
+  };
+  const priced = BigInt(2 * (FEE_PER_TRANSACTION + FEE_PER_OPERATION) + 1);
+  t.equal(paidFor(1), priced);
+  t.equal(paidFor(2), BigInt(FEE_PER_TRANSACTION + 2 * FEE_PER_OPERATION + 1));
+  t.match(world.result.moduleFailures, [{ module: "first", handler: "price" }]);
+  t.equal(world.ledger.query("fees", world.transaction([operation("void")])).fee, priced);
+  t.match(world.ledger.check(world.transaction(Array(3).fill(operation("void")))), { refusal: { code: "feeTooLow" } });
+  t.end();
+});
+
+t.test("MK5, MK7: a service writes its own tables, on its caller's work and under its caller's rollback", (t) => {
+  const counts: number[] = [0];
+  const counter = { undo: (_: number, count: number) => counts.splice(0, 1, count) };
+  const provider = withHooks(first, ({ tables, undo }) => ({
+    service(number: number) {
+      tables.marks.put({ number }, {});
+      undo.saveAction(counter, 0, counts[0]++);
+    },
+  }));
+  const user = withHooks(second, (context) => ({
+    work: { operation: 7 },
+    operations: {
+      mark: decoded(context, "mark", ({ number }) => {
+        for (let index = 0; index < number; index++) context.first(10 * number + index);
+        return "ok";
+      }),
+    },
+  }));
+  const world = ModuleWorld.with(provider, user);
+  t.same(world.send([...call(second, "mark", { number: 2 }), ...call(second, "mark", { number: 3 })]), ["ok", "workExceeded"]);
+  t.same([marksOf(world, "first"), marksOf(world, "second"), counts], [[20, 21], [], [2]]);
+  t.throws(() => ModuleWorld.with(user, provider), /second needs first, which is not active before it/);
+  t.end();
+});
+
+t.test("MK14: a query that writes, loops or throws fails without a trace", (t) => {
+  const rows = [
+    [/cannot change the state/, ({ tables }) => tables.marks.delete({ number: 1 })],
+    [/workExceeded/, ({ tables }) => Array.from({ length: 11 }, () => tables.marks.has({ number: 1 }))],
+    [/only an operation has a sender/, ({ sender }) => sender.id],
+    [/must return an object/, () => 5],
+  ] as const;
+  for (const [message, ask] of rows) {
+    const world = ModuleWorld.with(withHooks(first, (context) => ({ work: { query: 10 }, queries: { ask: () => ask(context) } })));
+    t.match(world.module("first").query("ask", {}), { ok: false, message });
+    t.equal(world.execute().moduleFailures, undefined);
+  }
+  t.end();
+});
+
+t.test("UP8: a module that cannot start is an error of the genesis, with its reason", (t) => {
+  t.throws(() => ModuleWorld.with(implement(first, () => ({}))), GenesisPlanError);
+  t.throws(() => ModuleWorld.with(implement(first, () => ({}))), /first has no handler for mark/);
+  t.throws(() => ModuleWorld.with(withHooks(first, () => ({ work: { endBlock: Infinity } }))), /work.endBlock must be a whole number/);
+  const plan = { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(first)] };
+  t.throws(() => new ModuleWorld({ genesis: { plan } }), /the genesis needs what this node lacks: module 20 in version 1/);
+  t.end();
+});
