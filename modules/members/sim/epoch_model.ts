@@ -116,7 +116,7 @@ export class EpochModel {
     }
     const isLate = this.#cut !== undefined && timeMs - this.#cut.timeMs >= this.#parameters.answerMs;
     if (isLate && this.#cut?.readyHeight === undefined && !this.#isProven()) this.#giveUp(this.#silent(), timeMs, members);
-    if (timeMs >= this.#retryMs) this.#cut ??= this.#cutAt(timeMs, members);
+    if (timeMs >= this.#retryMs) this.#cut ??= this.#selectAt(timeMs, members);
     const cut = this.#cut;
     if (cut?.readyHeight !== undefined) return;
     if (cut === undefined || !this.#isProven()) return this.#custody?.abandon();
@@ -181,29 +181,29 @@ export class EpochModel {
       if (this.#key === undefined ? ms <= nowMs : !members.some(({ id }) => id === member)) this.#passedOver.delete(member);
     }
     if (this.#key === undefined) return;
-    const lesson = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down: [...downBefore, ...down] };
-    this.#cut = this.#cutAt(nowMs, members, lesson);
+    const voided = { proven: isHopeless ? newcomers : newcomers.filter((seat) => !silent.includes(seat)), down: [...downBefore, ...down] };
+    this.#cut = this.#selectAt(nowMs, members, voided);
     if (lacksProofs) this.#cut ??= this.#removalAt(nowMs, members);
   }
 
-  /** E43: selects a set that only removes slashed members. */
+  /** E43: selects a set that removes slashed members. Lost turns take the place of readiness proofs. */
   #removalAt(timeMs: TimestampMs, members: readonly Member[]): SetSelection | undefined {
     const down = this.present.set.validators.filter((seat) =>
       members.some((row) => row.lostTurns > 0 && isActiveValidator([seat], row.id)),
     );
-    const convicted = members.filter(({ convictedMs }) => convictedMs > 0);
-    const cut = this.#cutAt(timeMs, convicted, { proven: [], down });
+    const slashed = members.filter(({ convictedMs }) => convictedMs > 0);
+    const cut = this.#selectAt(timeMs, slashed, { proven: [], down });
     const seats = cut?.next.set.validators ?? [];
     if (cut !== undefined) cut.down = [];
     for (const seat of seats) if (!hasKey(down, seat)) cut?.answered.add(seat.ed25519PublicKey);
-    return convicted.some((row) => row.isSeated && isJailed(row) && !isActiveValidator(seats, row.id)) ? cut : undefined;
+    return slashed.some((row) => row.isSeated && isJailed(row) && !isActiveValidator(seats, row.id)) ? cut : undefined;
   }
 
-  #cutAt(timeMs: TimestampMs, members: readonly Member[], lesson?: VoidSelection): SetSelection | undefined {
+  #selectAt(timeMs: TimestampMs, members: readonly Member[], voided?: VoidSelection): SetSelection | undefined {
     const { epoch, validators: present } = this.present.set;
-    const requests = members.flatMap((member) => this.#wishOf(member, timeMs, lesson) ?? []);
+    const requests = members.flatMap((member) => this.#requestOf(member, timeMs, voided) ?? []);
     requests.sort((left, right) => left.turn[0] - right.turn[0] || left.turn[1] - right.turn[1]);
-    const down = lesson?.down ?? [];
+    const down = voided?.down ?? [];
     const seats = grant(present, requests, { seatsMax: this.#parameters.seatsMax, down });
     const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
     const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
@@ -217,7 +217,7 @@ export class EpochModel {
     return { next, timeMs, newcomers, answered: new Set(), down, readyHeight: undefined };
   }
 
-  #wishOf(row: Member, nowMs: number, lesson: VoidSelection | undefined): ChangeRequest | undefined {
+  #requestOf(row: Member, nowMs: number, voided: VoidSelection | undefined): ChangeRequest | undefined {
     const { id: member, leavingMs, convictedMs, absentMs } = row;
     const present = this.present.set.validators;
     /** The time of the admission vote that passed two thirds. */
@@ -233,7 +233,7 @@ export class EpochModel {
     const waitedMs = this.#passedOver.get(member) ?? 0;
     const mayCome = isWelcome && goingMs === undefined && !isJailed(row) && nowMs >= waitedMs;
     const queuedMs = this.#key !== undefined && waitedMs > row.requestedMs ? waitedMs : row.requestedMs;
-    const isTrusted = lesson === undefined || hasKey(lesson.proven, seat);
+    const isTrusted = voided === undefined || hasKey(voided.proven, seat);
     if (mayCome && isTrusted && (!isSeated || missingFrom([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
     if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
