@@ -54,7 +54,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^zod$/, folders: ["node/command", "node", "simulator", "testnet"] },
   { pattern: /^yaml$/, folders: ["simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
-  { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator"] },
+  { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },
   { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "client/dashboard"] },
 ];
 

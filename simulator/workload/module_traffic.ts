@@ -21,7 +21,7 @@ export interface TrafficContext {
   readonly sealed: SealedTraffic | undefined;
   /** No new transaction may start from this time on. It moves forward when faults are healed early. */
   readonly endsAtUs: () => number;
-  /** Needed where the validator set changes. */
+  /** CW5: needed where owners change the validator set. */
   readonly keyChangeOf?: KeyChangeOf | undefined;
   /** The listening address of a real node. Simulated nodes have none. */
   readonly addressOf?: ((node: number) => string) | undefined;

@@ -3,7 +3,14 @@
 
 import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
-import { type ChainTiming, type Cluster, createCluster, type ServingBuilder, type ServingValidator } from "../cluster.ts";
+import {
+  type ChainTiming,
+  type Cluster,
+  type ClusterOptions,
+  createCluster,
+  type ServingBuilder,
+  type ServingValidator,
+} from "../cluster.ts";
 import { prepareDirectory } from "../directory.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { allowsSmallDisks } from "../disk/small_disk.ts";
@@ -101,7 +108,7 @@ const PAYLOAD_BYTES = 512;
 type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
-  const { drill, validators: count } = options;
+  const { drill, validators: count, control, applicationFile, onProcess } = options;
   const nowMs = (): number => performance.now();
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
@@ -121,26 +128,25 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
     runtime: options.runtime,
     application: options.application,
-    applicationFile: options.applicationFile,
-    control: options.control,
+    applicationFile,
+    control,
     ...modules.genesis,
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
-    onReady(name, _, pid) {
-      states["validator" in name ? name.validator : count + name.builder] = "up";
-      if (pid !== undefined) options.onProcess(pid);
-    },
+    onReady,
     onCrash(exit) {
       states[exit.index] = "ended";
       ends.set(exit.index, exit);
     },
   });
-  const guests = createGuests({
-    ...{ directory: directory.path, validators: count, control: options.control, client, onProcess: options.onProcess },
-    runtime: runtimeOf(options.runtime, 0),
-    applicationFile: options.applicationFile,
-  });
+  const runtime = runtimeOf(options.runtime, 0);
+  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, runtime, applicationFile });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const recentFinality = createRecentLatency(RECENT_MS);
+
+  function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
+    states["validator" in name ? name.validator : count + name.builder] = "up";
+    if (pid !== undefined) onProcess(pid);
+  }
 
   async function look(): Promise<LiveStatus> {
     const sample = await monitor.sample();
