@@ -7,7 +7,7 @@ t.test("listLibrary: every name once, with what it is for; a drill says it on on
   const entries = listLibrary();
   t.equal(new Set(entries.map(({ name }) => name)).size, entries.length);
   t.ok(entries.every(({ purpose }) => purpose.length > 30));
-  const drills = entries.filter(({ file }) => file.includes("/scenario/drills/"));
+  const drills = entries.filter(({ file }) => file.includes("/drills/"));
   t.ok(drills.length >= 7);
   for (const { name, purpose } of drills) {
     t.match(findScenario(name), { ok: true, scenario: { name } });
@@ -24,7 +24,7 @@ t.test("findScenario: a name, a file, and neither", async (t) => {
 
 t.test("drills: in the simulator, each comes to what it expects", async (t) => {
   for (const { name, file } of listLibrary()) {
-    if (!file.includes("/scenario/drills/")) continue;
+    if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
     t.equal(read.ok ? runScenario(read.scenario).violation : read, undefined, name);
   }
