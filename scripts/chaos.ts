@@ -5,7 +5,7 @@ import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
-import { loadModules } from "../simulator/module_sim.ts";
+import { loadChoice } from "../simulator/modules/choice.ts";
 import { listScenarios, runChaos } from "../testnet/chaos/command.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
 
@@ -14,8 +14,8 @@ const SECOND_INTERRUPT_AFTER_MS = 2_000;
 async function main(args: readonly string[]): Promise<number> {
   const parsed = parseChaosOptions(args, OWN_RUNTIME);
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
-  const modules = await loadModules(MODULES);
-  if (parsed.type === "list") listScenarios(parsed.json, modules);
+  const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
+  if (parsed.type === "list") listScenarios(parsed.json, choice.modules);
   if (parsed.type !== "run") return EXIT_CODES.ok;
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;
@@ -29,7 +29,7 @@ async function main(args: readonly string[]): Promise<number> {
   // Nobody reads any more (`| head`, a closed terminal): the run ends in order all the same.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {
-    return await runChaos({ ...parsed.options, modules }, { signal: ending.signal, healNow: healing.signal });
+    return await runChaos({ ...parsed.options, ...choice }, { signal: ending.signal, healNow: healing.signal });
   } catch (error) {
     if (!ending.signal.aborted) throw error;
     process.stderr.write("ended before the verdict; nothing of it is left\n");

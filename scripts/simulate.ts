@@ -7,7 +7,10 @@ import { MODULES } from "../modules/index.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { runCommand } from "../node/command/run.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
-import { loadModules, type SimulatedModule } from "../simulator/module_sim.ts";
+import type { SimulatedModule } from "../simulator/module_sim.ts";
+import { type LoadedChoice, loadChoice, withChosen } from "../simulator/modules/choice.ts";
+import { moduleArguments } from "../simulator/modules/choice_options.ts";
+import { createTally, describeTally, type Tally } from "../simulator/modules/tally.ts";
 import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_USAGE } from "../simulator/options.ts";
 import { describeFact } from "../simulator/report/describe_fact.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
@@ -25,7 +28,7 @@ import type { Fact } from "../simulator/trace/facts.ts";
 const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
 
-type SimulateOptions = ParsedOptions & { readonly modules: readonly SimulatedModule[] };
+type SimulateOptions = ParsedOptions & LoadedChoice;
 
 async function main(args: readonly string[]): Promise<number> {
   const parsed = parseSimulateOptions(args);
@@ -33,12 +36,13 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(`${SIMULATE_USAGE}\n`);
     return EXIT_CODES.ok;
   }
-  const options = { ...parsed.options, modules: await loadModules(MODULES) };
+  const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
   if (options.story !== undefined) return playEpochScenarios(options.story, options.modules, say);
   const startedMs = performance.now();
-  const sweep = createSweep(options);
+  const tally = createTally();
+  const sweep = createSweep({ ...options, tally });
   let last: SweepCase | undefined;
   let saidMs = startedMs;
   let runningMs = 0;
@@ -59,7 +63,7 @@ async function main(args: readonly string[]): Promise<number> {
       say(`${sweep.runs} runs, ${sweep.failures.length} failed, now at ${next.name}`);
     }
   }
-  finish({ options, sweep, last, say, wallMs: runningMs });
+  finish({ options, sweep, tally, last, say, wallMs: runningMs });
   return sweep.exitCode;
 }
 
@@ -81,12 +85,12 @@ async function playEpochScenarios(wanted: string, modules: readonly SimulatedMod
 
 function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepCase> {
   if (options.scenario !== undefined) {
-    const scenario = readScenarioOrFail(options.scenario);
+    const scenario = withChosen(readScenarioOrFail(options.scenario), options);
     return yield { name: options.scenario, seed: scenario.seed, scenario };
   }
   const endMs = options.minutes === undefined ? undefined : startedMs + options.minutes * 60_000;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
-    const scenario = options.epochs ? expandEpochSeed(seed) : expandSeed(seed);
+    const scenario = withChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
     yield { name: scenario.name, seed, scenario };
   }
 }
@@ -121,13 +125,13 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   say(
     `  shrunk to ${shrunk.actions} actions on ${shrunk.scenario.weights.length} validators in ${seconds} s and ${shrunk.runs} runs${shrunk.isMinimal ? "" : " (time over, may shrink further)"}`,
   );
-  say(`  replay: npm run simulate -- --scenario ${file}`);
+  say(`  replay: npm run simulate -- ${[...moduleArguments(options), `--scenario ${file}`].join(" ")}`);
 }
 
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
   const what = options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${options.scenario}`;
   const commit = commitOf();
-  return `npm run simulate -- ${what}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   (at commit ${commit})`}`;
+  return `npm run simulate -- ${[...moduleArguments(options), what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   (at commit ${commit})`}`;
 }
 
 function commitOf(): string | undefined {
@@ -142,16 +146,21 @@ function commitOf(): string | undefined {
 function finish(end: {
   readonly options: SimulateOptions;
   readonly sweep: Sweep;
+  readonly tally: Tally;
   readonly last: SweepCase | undefined;
   readonly say: Say;
   readonly wallMs: number;
 }): void {
   const { options, sweep, last, say } = end;
-  const summary = sweep.summary(end.wallMs);
+  const operations = end.tally.summary();
+  const results = describeTally(operations);
+  const summary = { ...sweep.summary(end.wallMs), ...(results.length > 0 && { operations }) };
   const { passed, failed, simulatedSeconds, wallSeconds, eventsPerSecond, traceHash } = summary;
   const pace = `${simulatedSeconds} s simulated in ${wallSeconds} s, ${eventsPerSecond} events/s`;
   say(`${passed} passed, ${failed.length} failed; ${pace}, trace ${traceHash}`);
-  if (summary.seeds > 1) say(describeUnreached(sweep.coverage).trimEnd());
+  // The author of an application is not helped by a list of what the consensus did not meet.
+  if (summary.seeds > 1 && options.applicationFile === undefined) say(describeUnreached(sweep.coverage).trimEnd());
+  for (const line of results) say(line);
   const shown = sweep.failures[0]?.case ?? last;
   if (options.reportFile !== undefined && shown !== undefined) writeReport(options, options.reportFile, shown);
   if (options.junitFile !== undefined) writeOrFail(options.junitFile, renderJunit(sweep.cases));

@@ -2,6 +2,7 @@
  *  SIM8 The simulator imports no module. It receives the list as an argument and calls each module's hooks in list order. */
 
 import type { ModuleState } from "../ledger/modules/interface.ts";
+import { kernelSimsOf } from "./modules/kernel_sim.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
 import type { ScenarioHooks } from "./scenario/corpus.ts";
 import type { GenesisHooks } from "./workload/genesis.ts";
@@ -21,11 +22,11 @@ export interface SimulatorModuleEntry {
 /** A module with all its parts loaded, because a run is synchronous. */
 export interface SimulatedModule extends ModuleSim {
   readonly name: string;
-  readonly state: ModuleState;
 }
 
-export function loadModules(entries: readonly SimulatorModuleEntry[]): Promise<readonly SimulatedModule[]> {
-  return Promise.all(entries.map(loadModule));
+export async function loadModules(entries: readonly SimulatorModuleEntry[]): Promise<readonly SimulatedModule[]> {
+  const listed = await Promise.all(entries.map(loadModule));
+  return [...listed, ...kernelSimsOf(listed)];
 }
 
 async function loadModule(entry: SimulatorModuleEntry): Promise<SimulatedModule> {

@@ -3,8 +3,9 @@
 import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, readOptions } from "../node/command/options.ts";
 import type { SignatureTier } from "./cluster/world.ts";
+import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 
-export interface SimulateOptions {
+export interface SimulateOptions extends ModuleOptions {
   /** Seeds from `first` to `last`; with `minutes`, from `first` on until the time is over. */
   readonly first: number;
   readonly last: number;
@@ -34,6 +35,7 @@ export const SIMULATE_OPTIONS = {
   scenario: { type: "string", value: "FILE", about: "a scenario file instead, YAML or JSON (simulator/scenario/README.md)" },
   story: { type: "string", value: "NAME", about: "a story of changing validator sets instead, or all (simulator/epochs/README.md)" },
   epochs: { type: "boolean", about: "seeds of another family: validators join, leave and rotate while the faults last" },
+  ...MODULE_OPTIONS,
   bls: { type: "boolean", about: "real signatures, sealing and codecs instead of the fast doubles" },
   shrink: { type: "boolean", about: "reduce a failure to its cause and write it as a scenario file" },
   minutes: { type: "string", value: "T", about: "go on with further seeds until so many minutes are over" },
@@ -52,6 +54,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "npm run simulate -- --seeds 1000                     # a failure prints its replay command",
     "npm run simulate -- --seed 7 --report run.html       # one run as a page",
     "npm run simulate -- --scenario my.yaml --shrink",
+    "npm run simulate -- --application names.ts --seeds 20",
   ],
   notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress, 129 safety.",
 });
@@ -66,10 +69,13 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
     throw usage("--minutes goes on with further seeds, so it does not go with --scenario");
   if (values.epochs === true && (values.scenario ?? values.story) !== undefined)
     throw usage("--epochs chooses a family of seeds, so it does not go with --scenario or --story");
+  if (values.story !== undefined && (values.application ?? values.module) !== undefined)
+    throw usage("--application and --module go with seeds or --scenario, not with --story");
   const [first, last] = seedsOf(values.seed, values.seeds);
   return {
     type: "run",
     options: {
+      ...moduleOptionsOf(values),
       first,
       last,
       scenario: values.scenario,

@@ -13,7 +13,10 @@ import { createFaultController, type FaultController } from "./cluster/faults.ts
 import { Livelock } from "./cluster/scheduler.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
 import type { SimulatedModule } from "./module_sim.ts";
-import { nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
+import { findChoiceError } from "./modules/declared.ts";
+import { probeApplications } from "./modules/probe.ts";
+import type { Tally } from "./modules/tally.ts";
+import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
 import { type Fact, isOfBuilders, type Observer, type Phase } from "./trace/facts.ts";
@@ -28,6 +31,8 @@ import { createWorkload, type Workload } from "./workload/workload.ts";
 export interface RunOptions {
   readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
+  /** Counts the results of declared modules' operations. */
+  readonly tally?: Tally | undefined;
   /** Hear every fact, before the checkers do. */
   readonly observers?: readonly Observer[];
   /** Hears in which views Byzantine validators act. */
@@ -63,7 +68,16 @@ const POLL_US = 20_000;
 const CORE_SLACK = 3;
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
-  return new Run(scenario, options).finish();
+  const error = findChoiceError(scenario, options.modules);
+  if (error !== undefined) throw new ScenarioError(error);
+  const violation = probeApplications(scenario, options.modules);
+  return violation === undefined ? new Run(scenario, options).finish() : failureWithoutRun(violation);
+}
+
+/** The result of a run that failed before its cluster could show anything. */
+export function failureWithoutRun(violation: Violation): RunResult {
+  const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
+  return { verdict: "violation", violation, violations: [violation], violatingFact: undefined, ...nothing };
 }
 
 class Run {
@@ -106,11 +120,11 @@ class Run {
       sealing,
       keyChangeOf,
     });
-    this.#searchers = createSearchers({ scenario, chainId, ed25519 });
+    this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
     const keygen = scenario.members && scenario.sealing && world.createKeygen(undefined);
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
-      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen }),
+      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }),
     ];
     const dispatch = createDispatcher(this.#checkers, {
       validators: count,
@@ -249,12 +263,10 @@ class Run {
 
   /** Honest validators that no fault takes for good, in random order until they are a quorum of any set, or all of them. */
   #chooseCore(): readonly number[] {
-    const { weights, seed, faults, members } = this.#scenario;
-    const lost = new Set(
-      faults.flatMap(({ action }) => (LOST_FOR_GOOD.includes(action.type) && "validator" in action ? [action.validator] : [])),
-    );
+    const { weights, seed, members } = this.#scenario;
+    const lasting = lastingHonest(this.#scenario);
     const stream = createStream(seed, "core");
-    const candidates = stream.shuffled([...this.#world.checked.honest].filter((validator) => !lost.has(validator)));
+    const candidates = stream.shuffled([...this.#world.checked.honest].filter((validator) => lasting.includes(validator)));
     const isAll = stream.chance(0.5);
     const core: number[] = [];
     const isEnough = (): boolean =>
@@ -332,5 +344,3 @@ class Run {
     this.#isOver = true;
   }
 }
-
-const LOST_FOR_GOOD: readonly string[] = ["wipe", "bitFlip", "truncate", "rollback"];

@@ -4,7 +4,7 @@ import type { Fault, FaultAction, Scenario, Trigger } from "./scenario/manifest.
 
 /** Undefined where it cannot be done: the last validator, or a chain with members, whose changes name validators. Faults and roles of the one who goes are left out. */
 export function withoutValidator(scenario: Scenario, gone: number): Scenario | undefined {
-  if (scenario.weights.length === 1 || scenario.members !== undefined) return undefined;
+  if (scenario.weights.length === 1 || scenario.members !== undefined || scenario.modules?.lacking[0] !== undefined) return undefined;
   const isKept = (_: unknown, index: number): boolean => index !== gone;
   const { topology } = scenario;
   return {

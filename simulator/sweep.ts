@@ -6,7 +6,7 @@ import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
 import type { Violation } from "./checks/checker.ts";
 import type { JunitCase } from "./report/junit.ts";
-import { type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
+import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { COVERAGE_POINTS, type CoveragePoint, mergeCoverage } from "./trace/coverage.ts";
 
@@ -120,9 +120,7 @@ function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
   } catch (error) {
     if (error instanceof ScenarioError) throw error;
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const violation: Violation = { invariant: "noCrash", kind: "crash", atUs: 0, validators: [], detail: `The run itself failed: ${text}` };
-    const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
-    return { verdict: "violation", violation, violations: [violation], violatingFact: undefined, ...nothing };
+    return failureWithoutRun({ invariant: "noCrash", kind: "crash", atUs: 0, validators: [], detail: `The run itself failed: ${text}` });
   }
 }
 

@@ -12,6 +12,8 @@
  */
 
 import { messageOf } from "../node/command/failure.ts";
+import { assert } from "../types/assert.ts";
+import { transactionBatchCodec } from "../types/transactions/transaction_list.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { batchCountMax, type TransactionSource } from "./transactions.ts";
 
@@ -189,7 +191,7 @@ export function createLoad(options: LoadOptions): Load {
       pauseMs = Math.max(pauseMs, result.retryAfterMs ?? 0);
     }
     if (retry.length < batch.count) remember(lane, batch);
-    if (retry.length > 0) putBack(lane, retry.length === batch.count ? batch : pick(batch, retry, source.transactionBytes), pauseMs);
+    if (retry.length > 0) putBack(lane, retry.length === batch.count ? batch : pick(batch, retry), pauseMs);
   }
 
   /** Counts a refusal; true when the transaction is to be submitted again. */
@@ -263,17 +265,11 @@ export function createLoad(options: LoadOptions): Load {
   };
 }
 
-/** The transactions at `indices` as a batch of their own; all are equally long. */
-function pick(batch: Batch, indices: readonly number[], transactionBytes: number): Batch {
-  const bytes = new Uint8Array(1 + indices.length * (4 + transactionBytes));
-  const view = new DataView(bytes.buffer);
-  bytes[0] = batch.bytes[0] as number;
-  for (const [position, index] of indices.entries()) {
-    const offset = 4 * indices.length + position * transactionBytes;
-    const from = 1 + 4 * batch.count + index * transactionBytes;
-    view.setUint32(1 + 4 * position, offset, true);
-    bytes.set(batch.bytes.subarray(from, from + transactionBytes), 1 + offset);
-  }
+/** The transactions at `indices` as a batch of their own. */
+function pick(batch: Batch, indices: readonly number[]): Batch {
+  const all = transactionBatchCodec.decode(batch.bytes);
+  assert(all.ok, "a source makes well-formed batches");
+  const bytes = transactionBatchCodec.encode(indices.map((index) => all.value[index] as Uint8Array));
   return { bytes, count: indices.length, wasAccepted: batch.wasAccepted };
 }
 

@@ -81,6 +81,8 @@ export interface GivenChain {
   /** Undefined if the validator set never changes. */
   readonly members?: GivenMembers | undefined;
   readonly plan?: UpgradePlan | undefined;
+  /** Of the validators' Ed25519 keys, for clients that sign upgrade plans. Left out: the keys are random. */
+  readonly seeds?: readonly Uint8Array[];
 }
 
 export interface GivenMembers {
@@ -127,7 +129,9 @@ export interface NetworkPlan {
 /** Generates keys, genesis, accounts and configurations; the directory exists and holds none yet. */
 export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles> {
   const { directory } = plan;
-  const keys = Array.from({ length: plan.validators }, (_, index) => generateKeys(plan.bls, plan.chain?.members?.seeds[index]));
+  const keys = Array.from({ length: plan.validators }, (_, index) =>
+    generateKeys(plan.bls, (plan.chain?.members ?? plan.chain)?.seeds?.[index]),
+  );
   const builderKeys = Array.from({ length: plan.builders }, (_, index) => generateKeys(plan.bls, plan.chain?.builders[index]?.seed));
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), plan.accounts + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");

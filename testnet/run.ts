@@ -217,7 +217,7 @@ async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster,
   if (options.load === 0 || context.ending.signal.aborted) return files;
   const { createTraffic } = await import("./traffic.ts");
   const finalized = (): number => monitor.agreement.transactions;
-  const { source, load } = createTraffic({ options, files, client: parts.client, targets: () => cluster.serving(), finalized });
+  const { source, load } = await createTraffic({ options, files, client: parts.client, targets: () => cluster.serving(), finalized });
   parts.source = source;
   parts.load = load;
   await untilLinked(context, parts, monitor);

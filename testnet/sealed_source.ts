@@ -11,9 +11,10 @@ import type { ChainId, Height } from "../types/ids.ts";
 import { encodeContent, envelopeBytesOf, messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
+import type { ApplicationLoad } from "./modules/application_load.ts";
 import type { FundedAccount } from "./network_files.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX } from "./parameters.ts";
-import { createBatchSource, type TransactionSource } from "./transactions.ts";
+import { createListSource, type TransactionSource } from "./transactions.ts";
 
 export interface SealedSource extends TransactionSource {
   /** Seals ahead for up to `sliceMs`; false when enough is ready. */
@@ -30,6 +31,8 @@ export interface SealedSourceOptions {
   readonly senders: readonly FundedAccount[];
   readonly lanes: number;
   readonly operationsPerTransaction: number;
+  /** Its operations are sealed in place of transfers. */
+  readonly application?: ApplicationLoad | undefined;
   /** The number of transactions to keep ready. */
   readonly aheadMax: number;
   readonly expiryHeight: () => Height;
@@ -44,7 +47,9 @@ interface Lane {
 }
 
 export function createSealedSource(options: SealedSourceOptions): SealedSource {
-  const { senders, operationsPerTransaction: gasLimit, aheadMax, nowMs } = options;
+  const { senders, application, aheadMax, nowMs } = options;
+  const { operationsPerTransaction } = application ?? options;
+  const gasLimit = application?.slotsMax ?? operationsPerTransaction;
   assert(senders.length >= options.lanes, "each lane has a sender");
   const lanes = Array.from({ length: options.lanes }, (): Lane => ({ senders: [], ready: [], turn: 0 }));
   for (const [index, { account: id, seed, firstNonce }] of senders.entries()) {
@@ -74,7 +79,7 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
       expiryHeight: options.expiryHeight(),
       gasLimit,
       fee,
-      operations: operations(account.id),
+      operations: application?.draw(account.id) ?? operations(account.id),
       suite: options.suite,
     });
     assert(sealed.ok, "the load generator's transactions can be sealed");
@@ -82,14 +87,14 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
   }
 
   const readyCount = (): number => lanes.reduce((total, { ready }) => total + ready.length, 0);
-  const source = createBatchSource({
+  const source = createListSource({
     transactionBytes: sealedBytesFor(gasLimit),
-    operationsPerTransaction: gasLimit,
+    operationsPerTransaction,
     unfinishedMax: senders.length * SENDER_UNFINISHED_MAX,
-    write(index, target) {
+    next(index) {
       const lane = lanes[index];
       assert(lane !== undefined, "a batch is for a lane");
-      target.set(lane.ready.shift() ?? seal(lane));
+      return lane.ready.shift() ?? seal(lane);
     },
   });
   return {

@@ -10,6 +10,7 @@ import { SEALED_EXPIRY_HEIGHTS_MAX } from "../types/limits.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import { createTrustOf } from "./chain_trust.ts";
 import { createLoad, type Load, type LoadTarget } from "./load.ts";
+import { loadApplicationLoad } from "./modules/application_load.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
@@ -86,12 +87,14 @@ const describe = (answer: { readonly type: string; readonly detail?: string }): 
 export async function createSealedTraffic(context: SealedTrafficContext, key: SealingKey): Promise<SealedTraffic> {
   const { options, files, client, targets, finalized, nowMs } = context;
   const { sealed: senders } = accountRangesOf(options, files.accounts.length);
+  const accounts = files.accounts.slice(senders.from, senders.from + senders.count);
   const source = createSealedSource({
     chainId: chainIdOf(files.genesis),
     parameters: files.genesis.parameters,
     key,
     suite: await loadSealingSuite(),
-    senders: files.accounts.slice(senders.from, senders.from + senders.count),
+    senders: accounts,
+    application: await loadApplicationLoad(options, accounts),
     lanes: options.validators,
     operationsPerTransaction: options.operationsPerTransaction,
     aheadMax: AHEAD_SECONDS * options.sealed,

@@ -164,7 +164,7 @@ export function summaryOf(result: RunResult): Summary {
     ...Object.fromEntries([...(result.moduleReports ?? [])].map(([name, { summary }]) => [name, summary])),
     txPerSecond: rounded(perSecond, 1) ?? 0,
     operationsPerSecond: rounded(perSecond * (source?.operationsPerTransaction ?? 0), 1) ?? 0,
-    payloadMBPerSecond: rounded((perSecond * (source?.transactionBytes ?? 0)) / 1e6, 3) ?? 0,
+    payloadMBPerSecond: rounded((perSecond * (source?.meanBytes?.() ?? source?.transactionBytes ?? 0)) / 1e6, 3) ?? 0,
     stateRootsEqual: conflicts === 0 && conflictsIn(agreement, "stateRoot") === 0,
     conflicts,
     restarted: result.killOne?.heightAtRestart === undefined ? 0 : 1,

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { chainIdOf } from "../crypto/hashes.ts";
 import { createLoad, type Load, type LoadTarget } from "./load.ts";
+import { createApplicationSource, loadApplicationLoad } from "./modules/application_load.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
@@ -17,7 +18,7 @@ export interface Traffic {
 export interface TrafficContext {
   readonly options: Pick<
     TestnetOptions,
-    "application" | "validators" | "load" | "sealed" | "bundles" | "payloadBytes" | "operationsPerTransaction"
+    "application" | "applicationFile" | "validators" | "load" | "sealed" | "bundles" | "payloadBytes" | "operationsPerTransaction"
   >;
   readonly files: NetworkFiles;
   readonly client: RpcClient;
@@ -27,19 +28,20 @@ export interface TrafficContext {
 }
 
 /** Nothing is submitted before `load.start()`. */
-export function createTraffic(context: TrafficContext): Traffic {
-  const { options, files } = context;
-  const source =
-    options.application === "null"
-      ? createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes: options.payloadBytes })
-      : createTransferSource({
-          chainId: chainIdOf(files.genesis),
-          // The other accounts belong to other kinds of traffic.
-          accounts: files.accounts.slice(0, accountRangesOf(options, files.accounts.length).open.count),
-          lanes: options.validators,
-          operationsPerTransaction: options.operationsPerTransaction,
-        });
+export async function createTraffic(context: TrafficContext): Promise<Traffic> {
+  const { options } = context;
+  const source = await createSource(context);
   const { client, targets, finalized, rememberMs } = context;
   const memory = rememberMs === undefined ? {} : { rememberMs };
   return { source, load: createLoad({ source, client, rate: options.load, lanes: options.validators, targets, finalized, ...memory }) };
+}
+
+async function createSource({ options, files: { genesis, accounts: all } }: TrafficContext): Promise<TransactionSource> {
+  const { validators: lanes, payloadBytes, operationsPerTransaction } = options;
+  if (options.application === "null") return createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes });
+  // The other accounts send sealed transactions, and a nonce belongs to one of the two kinds.
+  const accounts = all.slice(0, accountRangesOf(options, all.length).open.count);
+  const application = await loadApplicationLoad(options, accounts);
+  if (application !== undefined) return createApplicationSource(application, { genesis, accounts, lanes });
+  return createTransferSource({ chainId: chainIdOf(genesis), accounts, lanes, operationsPerTransaction });
 }

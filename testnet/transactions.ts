@@ -13,13 +13,16 @@ import {
   type TransactionPayload,
   transactionPayloadCodec,
 } from "../types/transactions/transaction.ts";
+import { transactionBatchCodec } from "../types/transactions/transaction_list.ts";
 import { TAGS, transactionSigningBytes } from "../types/votes/signing.ts";
 import type { FundedAccount } from "./network_files.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX, TESTNET_PARAMETERS } from "./parameters.ts";
 
 export interface TransactionSource {
-  /** Size of each encoded transaction in bytes. */
+  /** Size of the longest encoded transaction in bytes. */
   readonly transactionBytes: number;
+  /** Where they differ in length: the mean of those made so far. */
+  meanBytes?(): number;
   readonly operationsPerTransaction: number;
   /** How many may be unfinished at once without a sender leaving its nonce window. */
   readonly unfinishedMax: number;
@@ -133,7 +136,7 @@ export function createPayloadSource(options: { readonly runSeed: Uint8Array; rea
 }
 
 /** SSZ list of equally long byte lists: version, then one offset per element, then the elements. */
-export function createBatchSource(
+function createBatchSource(
   parts: Omit<TransactionSource, "batch"> & { readonly write: (lane: number, target: Uint8Array) => void },
 ): TransactionSource {
   const { transactionBytes, operationsPerTransaction, unfinishedMax, write } = parts;
@@ -153,6 +156,24 @@ export function createBatchSource(
         write(lane, bytes.subarray(1 + offset, 1 + offset + transactionBytes));
       }
       return bytes;
+    },
+  };
+}
+
+/** For transactions of different lengths, each made by itself. */
+export function createListSource(
+  parts: Omit<TransactionSource, "batch"> & { readonly next: (lane: number) => Uint8Array },
+): TransactionSource {
+  const { next, ...source } = parts;
+  const made = { count: 0, bytes: 0 };
+  return {
+    ...source,
+    meanBytes: () => made.bytes / Math.max(1, made.count),
+    batch(lane, count) {
+      const transactions = Array.from({ length: count }, () => next(lane));
+      made.count += count;
+      for (const { length } of transactions) made.bytes += length;
+      return transactionBatchCodec.encode(transactions);
     },
   };
 }

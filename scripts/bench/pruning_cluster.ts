@@ -114,7 +114,7 @@ async function runIn<Result>(
       stops.push(() => run.stop());
     }
     const ofModules = (): number => runs.reduce((sum, run) => sum + run.openTransactions(), 0);
-    const { load } = createTraffic({ ...shared, finalized: () => monitor.agreement.transactions - ofModules() });
+    const { load } = await createTraffic({ ...shared, finalized: () => monitor.agreement.transactions - ofModules() });
     stops.push(() => load.stop(AbortSignal.abort()));
     load.start();
     return await work({

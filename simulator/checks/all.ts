@@ -74,7 +74,10 @@ export function createCheckers({
     createGrowthChecker(cluster, scenario),
   ];
   return [
-    createNoCrashChecker(cluster),
+    createNoCrashChecker(
+      cluster,
+      scenario.modules?.lacking.map(({ validator }) => validator),
+    ),
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),

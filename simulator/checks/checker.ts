@@ -26,6 +26,7 @@ export const INVARIANTS = [
   "executedOnce",
   "everyTransactionAnswered",
   "outcomes",
+  "determinism",
   "secrecy",
   "sealedLane",
   "noCensorship",

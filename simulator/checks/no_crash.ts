@@ -10,7 +10,8 @@ const accuse = accuserOf("noCrash", "crash");
 /** After these a validator is right to refuse. */
 const DAMAGES: readonly FaultType[] = ["bitFlip", "truncate", "rollback"];
 
-export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
+/** `lacking`: validators that lack a version of a module, and must stop when they need it (UP7). */
+export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">, lacking: readonly number[] = []): Checker {
   const damaged = new Set<number>();
   return {
     invariant: "noCrash",
@@ -24,6 +25,7 @@ export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">)
         }
         case "halted":
           if (!honest.has(fact.validator)) return undefined;
+          if (lacking.includes(fact.validator) && fact.error.startsWith("MissingModulesError")) return undefined;
           return accuse(fact.atUs, [fact.validator], `Validator ${fact.validator} halted: ${fact.error}`);
         case "refusedStart":
           if (!honest.has(fact.validator) || damaged.has(fact.validator)) return undefined;

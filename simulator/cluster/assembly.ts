@@ -50,7 +50,7 @@ export function assemble(parts: {
   const opened = disk.open();
   if (!opened.ok) return opened;
   const { store } = opened;
-  const application = world.createApplication();
+  const application = world.createApplication(self);
   const keygen = world.sealing === undefined ? undefined : world.createKeygen(self, cheat);
   const sealing =
     keygen === undefined || world.sealing === undefined

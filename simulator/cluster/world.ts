@@ -25,6 +25,7 @@ import type { Validator, ValidatorSetContext } from "../../types/votes/validator
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { SimulatedModule } from "../module_sim.ts";
+import { statesOf } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
 import { builderKeysOf, chainParametersOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
@@ -69,7 +70,8 @@ export interface World {
   readonly sealing: SealingConfig | undefined;
   /** A key generation at genesis, with the part of validator `self`; undefined for an observer. Only where the scenario seals. */
   createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
-  createApplication(): Application;
+  /** `node` decides only which modules it lacks. */
+  createApplication(node?: number): Application;
   /** Of a node whose store has this name; the machine stands at genesis. `node`: undefined for one without keys. Undefined on a chain with one
    *  validator set for good. */
   createEpochs(node: number | undefined, store: StoreId, custody?: Custody): EpochOptions | undefined;
@@ -171,13 +173,13 @@ export function createWorld(scenario: Scenario, { modules, tier, change = (same)
               },
         createKeygen: (options) => (cheat === undefined ? createKeygen(options) : withSilence(createKeygen(options), cheat)),
       }),
-    createApplication: () =>
+    createApplication: (node) =>
       scenario.application === "null"
         ? createNullApplication({ chainId })
         : createLedger({
             genesis,
             chainId,
-            modules: modules.map(({ state }) => state),
+            modules: statesOf(scenario, modules, node),
             switches: {
               members: scenario.members && { fromHeight: scenario.members.fromHeight ?? 0, parameters: scenario.members.parameters },
             },

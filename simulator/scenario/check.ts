@@ -23,15 +23,21 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
     ...builderMistakes(scenario),
     ...marketMistakes(scenario),
     ...memberMistakes(scenario),
+    ...moduleMistakes(scenario),
     ...scenario.faults.flatMap((fault, index) => faultMistakes(fault, `faults[${index}]`, scenario)),
     ...byzantineMistakes(scenario),
     ...expectationMistakes(scenario),
   ];
 }
 
-/** Validators that no fault takes for good and that have no strategy. */
-export function lastingHonest({ weights, faults, byzantine }: Pick<Scenario, "weights" | "faults" | "byzantine">): readonly number[] {
-  const gone = new Set(byzantine.map(({ validator }) => validator));
+/** Validators that no fault takes for good, that have no strategy and that lack no module. */
+export function lastingHonest({
+  weights,
+  faults,
+  byzantine,
+  modules,
+}: Pick<Scenario, "weights" | "faults" | "byzantine" | "modules">): readonly number[] {
+  const gone = new Set([...byzantine, ...(modules?.lacking ?? [])].map(({ validator }) => validator));
   for (const { action } of faults) if (LOST_FOR_GOOD.includes(action.type) && "validator" in action) gone.add(action.validator);
   return weights.map((_, index) => index).filter((index) => !gone.has(index));
 }
@@ -88,6 +94,20 @@ function builderMistakes({ builders, application }: Scenario): Mistake[] {
 function marketMistakes({ markets, application }: Scenario): Mistake[] {
   if (markets === undefined || application === "ledger") return [];
   return [{ path: "markets", message: "asks for the ledger: must be left out" }];
+}
+
+function moduleMistakes({ modules, application, weights }: Scenario): Mistake[] {
+  if (modules === undefined) return [];
+  const lists = [
+    ["genesis", modules.genesis] as const,
+    ...modules.upgrades.map((step, at) => [`upgrades[${at}].modules`, step.modules] as const),
+  ];
+  const repeating = lists.filter(([, choices]) => new Set(choices.map(({ name }) => name)).size < choices.length);
+  return [
+    ...(application === "ledger" ? [] : [{ path: "modules", message: "asks for the ledger: must be left out" }]),
+    ...repeating.map(([path]) => ({ path: `modules.${path}`, message: "must name each module once" })),
+    ...modules.lacking.flatMap(({ validator }, at) => indexMistakes([validator], `modules.lacking[${at}].validator`, weights.length)),
+  ];
 }
 
 function memberMistakes({ members, application, weights, phases, expect }: Scenario): Mistake[] {

@@ -1,7 +1,19 @@
 /** A scenario on one line: all options as `key=value`, in the order of the manifest. Made for people who compare runs; not read back. */
 
 import { unreachable } from "../../types/assert.ts";
-import type { BuilderPlan, ByzantineRole, Fault, FaultAction, MembersPlan, Scenario, SealingPlan, Topology, Trigger } from "./manifest.ts";
+import type {
+  BuilderPlan,
+  ByzantineRole,
+  Fault,
+  FaultAction,
+  MembersPlan,
+  ModuleChoice,
+  ModulesPlan,
+  Scenario,
+  SealingPlan,
+  Topology,
+  Trigger,
+} from "./manifest.ts";
 
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
@@ -33,6 +45,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),
     ...(scenario.markets === undefined ? [] : [["markets", `${scenario.markets.perSecond}/s`] as const]),
     ...(scenario.members === undefined ? [] : [["members", membersText(scenario.members)] as const]),
+    ...(scenario.modules === undefined ? [] : [["modules", modulesText(scenario.modules)] as const]),
     ["clients", workload.clients],
     ["perSecond", workload.perSecond],
     ...(burst === undefined ? [] : [["burst", `${burst.perSecond}@${burst.atMs}ms+${burst.forMs}ms`] as const]),
@@ -65,6 +78,14 @@ function membersText({ seats, fromHeight = 0, parameters, changes, silent }: Mem
   if (silent !== undefined) figures.push(`silent:${silent.join("+")}`);
   const asked = changes.map((change) => `${change.type}(${change.validator}${"to" in change ? `>${change.to}` : ""})@${change.atMs}ms`);
   return `${figures.join(",")},[${asked.join(";")}]`;
+}
+
+function modulesText({ perSecond, genesis, upgrades, lacking }: ModulesPlan): string {
+  const names = (choices: readonly ModuleChoice[]): string =>
+    choices.map(({ name, version }) => `${name}${version === undefined ? "" : `/${version}`}`).join("+");
+  const plans = upgrades.map(({ modules, defect = "plan", atMs }) => `${defect}(${names(modules)})@${atMs}ms`);
+  const absent = lacking.map((each) => `lacking(${each.validator},${names([each])})`);
+  return `${perSecond}/s,[${[`genesis(${names(genesis)})`, ...plans, ...absent].join(";")}]`;
 }
 
 function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance }: BuilderPlan): string {

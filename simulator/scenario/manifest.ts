@@ -45,6 +45,8 @@ export interface Scenario {
   readonly members?: MembersPlan;
   /** Order books, and traders. Left out: a chain without. Asks for the ledger. */
   readonly markets?: MarketPlan;
+  /** Declared modules, their clients and upgrade plans. Left out: a chain without. Asks for the ledger. */
+  readonly modules?: ModulesPlan;
   readonly workload: Workload;
   readonly faults: readonly Fault[];
   readonly byzantine: readonly ByzantineRole[];
@@ -106,6 +108,47 @@ export type MemberChange = { readonly atMs: number; readonly validator: number }
   | { readonly type: "join" | "leave" | "expel" }
   | { readonly type: "rotate"; readonly to: number }
 );
+
+export interface ModulesPlan {
+  /** Transactions per simulated second, for all modules together. Half of them are sealed where the chain seals. */
+  readonly perSecond: number;
+  /** Active from height 0. */
+  readonly genesis: readonly ModuleChoice[];
+  readonly upgrades: readonly UpgradeStep[];
+  /** UP7: these validators do not have these versions, and stop before a plan's height. */
+  readonly lacking: readonly (ModuleChoice & { readonly validator: number })[];
+}
+
+export interface ModuleChoice {
+  readonly name: string;
+  /** Left out: the newest. */
+  readonly version?: number;
+  /** As JSON. Left out: they are drawn from the seed. */
+  readonly parameters?: Readonly<Record<string, unknown>>;
+}
+
+export interface UpgradeStep {
+  /** The plan is submitted at this time, or when the step before it is over. */
+  readonly atMs: number;
+  /** The plan's height is so far above the final height at that moment. */
+  readonly heightsAhead: number;
+  readonly modules: readonly ModuleChoice[];
+  readonly defect?: (typeof PLAN_DEFECTS)[number];
+  /** False: the next step does not wait for the plan's height, and so replaces the plan. */
+  readonly isAwaited: boolean;
+}
+
+/** Described in FORMAT.md. */
+export const PLAN_DEFECTS = [
+  "noQuorum",
+  "otherChain",
+  "forged",
+  "replayed",
+  "tooLate",
+  "notAlone",
+  "wrongVersion",
+  "badParameters",
+] as const;
 
 export interface SealingPlan {
   /** How long each phase of the key generation waits for who is slow, in block time. */

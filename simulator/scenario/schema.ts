@@ -4,6 +4,7 @@
 import * as z from "zod";
 import { pathText } from "../../node/config/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
+import { modulesSchema } from "../modules/scenario_schema.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
 import {
   DEFAULT_BUILDER,
@@ -225,6 +226,7 @@ function fileSchema(readText: TextReader) {
     builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX }).exactOptional(),
     markets: strict({ perSecond: integer(0, 100_000).default(DEFAULT_MARKETS.perSecond) }).exactOptional(),
     members: membersSchema.exactOptional(),
+    modules: modulesSchema.exactOptional(),
     workload: workloadSchema.prefault({}),
     faults: listOf(faultSchema, { what: "faults", max: FAULTS_MAX }).default([]),
     byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length }).default([]),

@@ -56,6 +56,7 @@ function briefly(scenario: Scenario): Plain {
     builders: scenario.builders?.map((builder) => without({ ...builder }, { ...DEFAULT_BUILDER })),
     markets: scenario.markets && without({ ...scenario.markets }, { ...DEFAULT_MARKETS }),
     members: scenario.members && membersOf(scenario.members),
+    modules: scenario.modules && without({ ...scenario.modules }, { genesis: [], upgrades: [], lacking: [] }),
     workload: unlessEmpty(workloadOf(workload)),
     faults: unlessEmpty(scenario.faults.map(faultOf)),
     byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),

@@ -66,7 +66,14 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
   }));
 }
 
-const AUDITED = ["outcomes", "bonds", "conservation", "executedOnce", "everyTransactionAnswered"] as const satisfies readonly Invariant[];
+const AUDITED = [
+  "determinism",
+  "outcomes",
+  "bonds",
+  "conservation",
+  "executedOnce",
+  "everyTransactionAnswered",
+] as const satisfies readonly Invariant[];
 type Audited = (typeof AUDITED)[number];
 
 class Audit {
@@ -98,13 +105,13 @@ class Audit {
   #isFinished = false;
   #last: Fact | undefined;
 
-  constructor({ cluster, scenario, genesis, chainId, modules, truths, keygen, answersAreLate = false }: AuditorOptions) {
+  constructor({ cluster, scenario, genesis, chainId, modules, truths, keygen, tally, answersAreLate = false }: AuditorOptions) {
     this.#answersAreLate = answersAreLate;
     this.#cluster = cluster;
     this.#isLedger = scenario.application === "ledger";
     this.#hasChangingSets = scenario.members !== undefined;
     this.#sets = createSets(cluster, scenario);
-    this.#predictor = createPredictor(genesis, modules, { scenario, cluster: { ...cluster, chainId }, keygen });
+    this.#predictor = createPredictor(genesis, modules, { scenario, cluster: { ...cluster, chainId }, keygen, tally });
     const isHonest = (validator: number): boolean => this.#isHonest(validator);
     this.#answers = createAnswers({
       isLedger: this.#isLedger,
@@ -116,8 +123,8 @@ class Audit {
     });
     this.#turns = createLaneTurns(this.#sets, this.#answers);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
-    this.#describeCode = createCodeNames(modules.map(({ state }) => state.api));
-    this.#receipts = createReceiptLedger(genesis, modules);
+    this.#describeCode = createCodeNames(modules.flatMap(({ state }) => state?.api ?? []));
+    this.#receipts = createReceiptLedger(genesis, modules, this.#predictor.model?.kernel.transfers);
     this.#bonds = createBondRules({ bondMin: genesis.parameters.builderBondMin });
     this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
   }
@@ -268,6 +275,8 @@ class Audit {
     const audited: AuditedBlock = { header, blockHash, transactions, ...(origin.type === "self" ? {} : origin) };
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
+    const impure = this.#predictor.model?.kernel.determinism.finding;
+    if (impure !== undefined) this.#report("determinism", { kind: "safety", atUs: by.atUs, validators: [], detail: impure });
     if (expected.error !== undefined)
       this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
     this.#sinceRoot += transactions.length;

@@ -1,10 +1,10 @@
 /** The auditor's options, and the types of facts that it observes. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
-import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
+import type { Tally } from "../modules/tally.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { ModelHooks } from "./module_model.ts";
 import type { SealedTruths } from "./sealed_truths.ts";
@@ -14,11 +14,13 @@ export interface AuditorOptions {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
   readonly chainId: ChainId;
-  readonly modules: readonly (ModelHooks & { readonly state: ModuleState })[];
+  readonly modules: readonly ModelHooks[];
   /** The plaintext of sealed transactions. Needed if the scenario seals. */
   readonly truths?: SealedTruths;
   /** An observer's DKG state at genesis. Needed on a chain that seals and changes its validator set. */
   readonly keygen?: Keygen | undefined;
+  /** Counts the results of declared modules' operations. */
+  readonly tally?: Tally | undefined;
   /** True if `answered` is recorded when the client receives the response. Responses are then not compared with the validator's height. */
   readonly answersAreLate?: boolean;
 }

@@ -6,6 +6,9 @@ import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../ledger/tra
 import type { Genesis } from "../../types/genesis.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import { isModuleAccount } from "../modules/model_bank.ts";
+import { KernelModel } from "../modules/model_kernel.ts";
+import { isLongSlot } from "../modules/model_runs.ts";
 import { type BlockHashes, ModelHistory } from "./ledger_model_history.ts";
 import { ModelPendings } from "./ledger_model_pendings.ts";
 import {
@@ -27,7 +30,14 @@ import {
 import { rootOfModel } from "./ledger_model_root.ts";
 import { ModelSenders } from "./ledger_model_senders.ts";
 import { ModelStorage } from "./ledger_model_storage.ts";
-import { type AuditedRun, firstDefined, type ModelBlock, type ModelHooks, type ModuleModel } from "./module_model.ts";
+import {
+  type AuditedRun,
+  firstDefined,
+  type ModelBlock,
+  type ModelHooks,
+  type ModuleModel,
+  type OperationContext,
+} from "./module_model.ts";
 
 const RANGE = 2n ** 128n;
 
@@ -48,6 +58,8 @@ export interface ModelBlockContent extends ModelBlock {
   readonly bundle?: readonly (readonly TransactionPayload[] | undefined)[];
   /** Needed for the root of a chain with a receipt history. */
   readonly hashes?: BlockHashes;
+  /** The hashes of the block's transactions by their operations. Needed for the events of declared modules. */
+  readonly hashOf?: ReadonlyMap<readonly Operation[], string>;
   /** Maps the receipts of `payloads` to the open lane's receipts in the history, to which modules may add. */
   readonly complete?: (open: readonly ModelReceipt[]) => readonly ModelReceipt[];
 }
@@ -57,6 +69,7 @@ export class LedgerModel {
   readonly #senders = new ModelSenders();
   /** The models of the modules that the chain uses, in list order. */
   readonly modules: readonly ModuleModel[];
+  readonly kernel: KernelModel;
   height = 0;
   timeMs: number;
   readonly #genesis: Genesis;
@@ -64,7 +77,8 @@ export class LedgerModel {
   readonly #limits: ModelLimits;
   readonly #storage: ModelStorage;
   readonly #pendings: ModelPendings;
-  readonly #history: ModelHistory | undefined;
+  #history: ModelHistory | undefined;
+  #hashOf: ModelBlockContent["hashOf"];
   /** Takes the fees of the current block's open lane while its account is open. If undefined, the fee account takes them. */
   #recipient: string | undefined;
   #rules: ProtocolRules = 1;
@@ -95,13 +109,18 @@ export class LedgerModel {
       move: (parties, amount, column) => this.#move(parties, amount, column),
       onUndo,
     });
-    this.modules = modules.flatMap((each) => each.createModel?.({ genesis, limits, run, storage: this.#storage, move, onUndo }) ?? []);
-    this.#history = this.modules.some((each) => each.events !== undefined) ? new ModelHistory() : undefined;
+    const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo };
+    this.modules = modules.flatMap((each) => each.createModel?.(ledger) ?? []);
+    const validators = () => firstDefined(this.modules, (each) => each.validators?.()) ?? genesis.validators;
+    this.kernel = new KernelModel({ ledger, chainId, modules, validators, attempt: (act) => this.#attempt(act) });
     const issuers = new Map(genesis.assets.map(({ asset, issuer }) => [asset, issuer]));
     for (const { account, asset, amount } of genesis.balances) {
       const payee = this.account(account, asset) ?? this.#storage.open({ id: account, asset });
       this.#move({ payer: this.account(issuers.get(asset) ?? "", asset) as ModelAccount, payee }, amount, "posted");
     }
+    this.kernel.start(genesis.plan);
+    const keepsHistory = this.kernel.hasModules || this.modules.some((each) => each.events !== undefined);
+    this.#history = keepsHistory ? new ModelHistory() : undefined;
     this.#undo = [];
   }
 
@@ -119,8 +138,12 @@ export class LedgerModel {
     this.timeMs = block.timeMs;
     this.#rules = block.rules ?? this.#genesis.parameters.rules;
     this.#undo = [];
+    this.#hashOf = block.hashOf;
+    this.kernel.enterBlock(block);
+    if (this.kernel.hasModules) this.#history ??= new ModelHistory(block.height);
     this.#pendings.expire();
     for (const each of this.modules) each.beginBlock?.(block);
+    this.kernel.runHooks("beginBlock");
     this.#recipient = firstDefined(this.modules, (each) => each.feeRecipient?.());
     const { parameters } = this.#genesis;
     const charged = (block.sealed ?? []).map((each) => ({ each, code: this.#charge(termsOf(each, parameters), undefined) }));
@@ -130,6 +153,7 @@ export class LedgerModel {
     const open = block.payloads.map((payload) => this.#transaction(payload));
     const completed = block.complete?.(open) ?? open;
     for (const each of this.modules) each.endBlock?.(block);
+    this.kernel.runHooks("endBlock");
     const events = this.modules.flatMap((each) => each.events?.() ?? []);
     this.#history?.add(events, { lane, groups: this.groups, open: completed }, block.hashes);
     return [...lane, ...open];
@@ -154,7 +178,8 @@ export class LedgerModel {
     const senders = this.#senders.list;
     const slotOf = (id: string, asset: number): number => this.account(id, asset)?.slot ?? 0;
     const parts = this.modules.flatMap((each) => each.rootParts?.() ?? []);
-    return rootOfModel({ ...state, senders, history: this.#history?.root(), chainId: this.#chainId, height, timeMs, slotOf }, parts);
+    const roots = { history: this.#history?.root(), modules: this.kernel.root() };
+    return rootOfModel({ ...state, ...roots, senders, chainId: this.#chainId, height, timeMs, slotOf }, parts);
   }
 
   #move({ payer, payee }: Parties, amount: bigint, column: "posted" | "pending"): void {
@@ -180,8 +205,9 @@ export class LedgerModel {
     if (height > terms.expiryHeight) failing.push(TX.expired);
     if (terms.offered < terms.required) failing.push(TX.feeTooLow);
     const { feeAsset } = this.#genesis.parameters;
-    if (reservedAccounts(this.#genesis.parameters).includes(terms.sender) || this.account(terms.sender, feeAsset) === undefined)
-      failing.push(TX.unknownSender);
+    const isReserved =
+      reservedAccounts(this.#genesis.parameters).includes(terms.sender) || (this.kernel.hasPlan && isModuleAccount(terms.sender));
+    if (isReserved || this.account(terms.sender, feeAsset) === undefined) failing.push(TX.unknownSender);
     return [...failing, ...this.#senders.errorsOf(terms)];
   }
 
@@ -259,35 +285,56 @@ export class LedgerModel {
     return { code: operationCodes.every((code) => code === OP.ok) ? TX.ok : TX.operationsFailed, operationCodes };
   }
 
+  /** One code for each slot. An operation is a run of slots, of which the last one may link it to the next. */
   #operations(payload: Actions): number[] {
     const codes: number[] = [];
-    const { operations } = payload;
-    const isLinked = (index: number): boolean => ((operations[index]?.flags ?? 0) & 1) === 1;
-    while (codes.length < operations.length) {
-      const start = codes.length;
-      let end = start;
-      while (end < operations.length - 1 && isLinked(end)) end++;
+    const runs = this.kernel.split(payload.operations);
+    const isLinked = (at: number): boolean => ((runs[at]?.at(-1)?.flags ?? 0) & 1) === 1;
+    for (let start = 0, end = 0; start < runs.length; start = ++end) {
+      while (end < runs.length - 1 && isLinked(end)) end++;
       this.#commitChain();
-      const chain: number[] = [];
-      for (let index = start; index <= end; index++) {
-        const isOpen = index === operations.length - 1 && isLinked(index);
-        const isAfterFailure = chain.some((code) => code !== OP.ok);
-        const failing = isAfterFailure ? [OP.linkedOperationFailed] : isOpen ? [OP.linkedChainOpen] : this.#operation(payload, index);
-        chain.push(failing.length === 0 ? OP.ok : Math.min(...failing));
-      }
-      const failed = chain.findIndex((code) => code !== OP.ok);
+      const isUndoable = end > start || this.#groupUndo !== undefined;
+      const chain = runs.slice(start, end + 1);
+      let [index, code]: [number, number] = [codes.length, OP.ok];
+      const failed = chain.findIndex((run, at) => {
+        const isOpen = start + at === runs.length - 1 && isLinked(start + at);
+        code = isOpen ? OP.linkedChainOpen : this.#operation(run, { ...payload, index, isUndoable });
+        index += run.length;
+        return code !== OP.ok;
+      });
       if (failed >= 0) for (const undo of this.#undo.splice(0).reverse()) undo();
-      codes.push(...chain.map((code, index) => (failed < 0 ? OP.ok : index === failed ? code : OP.linkedOperationFailed)));
+      codes.push(...chain.flatMap((run, at) => run.map(() => (failed < 0 || at === failed ? code : OP.linkedOperationFailed))));
     }
     return codes;
   }
 
+  /** Runs `act`, and undoes what it did unless it returns true. */
+  #attempt(act: () => boolean): void {
+    const mark = this.#undo.length;
+    if (!act()) for (const undo of this.#undo.splice(mark).reverse()) undo();
+  }
+
+  #operation(run: readonly Operation[], context: OperationContext): number {
+    const { sender, operations } = context;
+    const slot = run[0] as Operation;
+    if (isLongSlot(slot))
+      return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), isAlone: run.length === operations.length });
+    const lowest = (failing: readonly number[]): number => (failing.length === 0 ? OP.ok : Math.min(...failing));
+    const veto = this.kernel.admitSlot(slot, sender);
+    if (veto === OP.ok) return lowest(this.#execute(slot, context));
+    // MK14: an unknown kind and a reserved flag come before a veto.
+    let code: number = OP.ok;
+    this.#attempt(() => {
+      code = lowest(this.#execute(slot, { ...context, isUndoable: true }));
+      return false;
+    });
+    return code === OP.unknownKind || code === OP.reservedFlag ? code : veto;
+  }
+
   /** Returns all conditions that fail. If there are none, the operation has been executed. */
-  #operation(payload: Actions, index: number): readonly number[] {
-    const operation = payload.operations[index] as Operation;
-    const isLinked = [index - 1, index].some((at) => ((payload.operations[at]?.flags ?? 0) & 1) === 1);
-    const context = { ...payload, index, isUndoable: isLinked || this.#groupUndo !== undefined };
-    const ofModule = firstDefined(this.modules, (each) => each.execute?.(operation, context));
+  #execute(operation: Operation, payload: OperationContext): readonly number[] {
+    const { index } = payload;
+    const ofModule = firstDefined(this.modules, (each) => each.execute?.(operation, payload));
     if (ofModule !== undefined) return ofModule;
     const failing: number[] = [];
     const isClosing = this.#rules !== 1 && (operation.kind === 10 || operation.kind === 11);

@@ -28,6 +28,11 @@ export class ModelHistory {
   /** Nodes by level, from the entries up. */
   readonly #levels: Uint8Array[][] = [[ZERO]];
 
+  /** Earlier heights than `fromHeight` have zero entries. */
+  constructor(fromHeight = 1) {
+    for (let height = 1; height < fromHeight; height++) this.#append(ZERO);
+  }
+
   /** Appends the entry of the next height. */
   add(events: readonly Uint8Array[], { lane, groups, open }: BlockReceipts, hashes: BlockHashes | undefined): void {
     const leavesOf = (receipts: readonly ModelReceipt[] = [], names: readonly string[] = []): Uint8Array[] =>
@@ -38,8 +43,12 @@ export class ModelHistory {
       EVENTS_DEPTH,
     );
     const receiptsRoot = rootOfList([...leavesOf(lane, hashes?.lane), ...groupLeaves, ...leavesOf(open, hashes?.open)], RECEIPTS_DEPTH);
+    this.#append(pair(eventsRoot, receiptsRoot));
+  }
+
+  #append(entry: Uint8Array): void {
     const [entries = []] = this.#levels;
-    let at = entries.push(pair(eventsRoot, receiptsRoot)) - 1;
+    let at = entries.push(entry) - 1;
     for (let level = 0; (this.#levels[level]?.length ?? 0) > 1; level++) {
       const nodes = this.#levels[level] as Uint8Array[];
       at = Math.floor(at / 2);

@@ -17,6 +17,8 @@ export interface RootedState {
   readonly resolved: readonly number[];
   /** Undefined if the chain has no receipt history. */
   readonly history: Uint8Array | undefined;
+  /** MK15: what is hashed with the meta record. Undefined before the first upgrade plan. */
+  readonly modules: Uint8Array | undefined;
   slotOf(id: string, asset: number): number;
 }
 
@@ -37,32 +39,36 @@ const stateType = new ContainerType({
   senders: new ListCompositeType(leaf, 2 ** 28),
   pendings: new ListCompositeType(leaf, 2 ** 28),
   assets: new ListCompositeType(leaf, 2 ** 16),
-  meta: record,
+  meta: leaf,
   builders: new ListCompositeType(leaf, 2 ** 16),
   markets: leaf,
   history: leaf,
 });
+const pairType = new ContainerType({ meta: leaf, modules: leaf });
 const NOTHING = new Uint8Array(32);
 const EMPTY_LEAF = record.hashTreeRoot(new Uint8Array(128));
 
 export function rootOfModel(state: RootedState, parts: readonly RootParts[]): string {
   const { accounts, senders, pendings, assets, resolved } = state;
   const { first, next } = keyOrder(accounts);
+  const meta = record.hashTreeRoot(
+    layOut([
+      [0, 32, state.chainId],
+      [32, 8, state.height],
+      [40, 8, state.timeMs],
+      [48, 4, resolved[0] ?? 0],
+      [52, 4, resolved.at(-1) ?? 0],
+      [56, 4, resolved.length],
+      ...parts.flatMap(({ meta = [] }) => meta),
+    ]),
+  );
   return toHex(
     stateType.hashTreeRoot({
       accounts: [record.hashTreeRoot(layOut([[40, 4, first]])), ...accounts.map((each, at) => accountLeaf(each, next[at] ?? 0))],
       senders: [EMPTY_LEAF, ...senders.map(senderLeaf)],
       pendings: [EMPTY_LEAF, ...pendings.map(pendingLeaf)],
       assets: [EMPTY_LEAF, ...assets.map((each) => (each === undefined ? EMPTY_LEAF : assetLeaf(each, state)))],
-      meta: layOut([
-        [0, 32, state.chainId],
-        [32, 8, state.height],
-        [40, 8, state.timeMs],
-        [48, 4, resolved[0] ?? 0],
-        [52, 4, resolved.at(-1) ?? 0],
-        [56, 4, resolved.length],
-        ...parts.flatMap(({ meta = [] }) => meta),
-      ]),
+      meta: state.modules === undefined ? meta : pairType.hashTreeRoot({ meta, modules: state.modules }),
       builders: [EMPTY_LEAF, ...parts.flatMap(({ builders = [] }) => builders.map((each) => each ?? EMPTY_LEAF))],
       markets: parts.find(({ markets }) => markets !== undefined)?.markets ?? NOTHING,
       history: state.history ?? NOTHING,

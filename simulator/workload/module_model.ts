@@ -6,12 +6,15 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
+import type { DeclaredHooks } from "../modules/declared.ts";
+import type { Tally } from "../modules/tally.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Actions, ModelAccount, ModelLimits, ModelReceipt, Parties } from "./ledger_model_records.ts";
 import type { RootParts } from "./ledger_model_root.ts";
 
-export interface ModelHooks {
+export interface ModelHooks extends DeclaredHooks {
   /** Returns undefined if the chain does not use the module. */
   createModel?(context: ModelContext): ModuleModel | undefined;
   /** Returns undefined if the chain does not use the module. */
@@ -34,6 +37,8 @@ export interface AuditedRun {
   readonly cluster: Pick<CheckedCluster, "bls" | "verifyEd25519" | "chainId">;
   /** An observer's key generation, on a chain that seals and changes its validator set. */
   readonly keygen: Keygen | undefined;
+  /** Counts the results of declared modules' operations. */
+  readonly tally?: Tally | undefined;
 }
 
 /** What a module's model may use of the ledger model. */
@@ -97,6 +102,8 @@ export interface ModuleModel {
   events?(): readonly Uint8Array[];
   /** What the last block paid its proposer. */
   proposerPayment?(): bigint;
+  /** The validators of the next block, if they may differ from those of genesis. */
+  validators?(): readonly Validator[];
   bonds?(): readonly ModelBond[];
   rootParts?(): RootParts;
   /** Describes the first of the module's invariants that is violated. */

@@ -2,6 +2,7 @@
 
 import type { AccountId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import type { Ed25519Keys } from "./genesis.ts";
@@ -11,6 +12,8 @@ import type { Traffic } from "./traffic.ts";
 export interface TrafficHooks {
   /** Schedules the module's transactions. Returns undefined if the scenario has none. Draw from a stream with a name of your own. */
   startTraffic?(context: TrafficContext): ModuleTraffic | undefined;
+  /** Returns a function that gives the operations of one more transaction for a searcher's group, or none. */
+  createBundleDrawer?(keys: Pick<TrafficContext, "scenario" | "ed25519">): (() => readonly Operation[] | undefined) | undefined;
 }
 
 export interface TrafficContext {

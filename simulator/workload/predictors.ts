@@ -9,7 +9,7 @@ import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
-import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.ts";
@@ -100,7 +100,16 @@ function ledgerPredictor(model: LedgerModel): Predictor {
       }
       const hashesOf = (some: readonly AuditedTransaction[]) => some.map(({ hash }) => hash);
       const hashes = { lane: hashesOf(inLane), groups: bundle.map((group) => group.hashes), open: hashesOf(inLedger) };
-      const ran = model.execute({ ...header, payloads, sealed, built, bundle: groups, hashes, complete });
+      const ran = model.execute({
+        ...header,
+        payloads,
+        sealed,
+        built,
+        bundle: groups,
+        hashes,
+        hashOf: hashesByOperations(inBlock, bundle),
+        complete,
+      });
       for (const [at, { hash }] of inLane.entries()) receipts.set(hash, ran[at] as ModelReceipt);
       const error = firstDefined(model.modules, (each) => each.findError?.());
       return {
@@ -113,6 +122,20 @@ function ledgerPredictor(model: LedgerModel): Predictor {
     root: () => model.root(),
     validate: (given) => (given === undefined ? 0 : model.validate(given)),
   };
+}
+
+function hashesByOperations(
+  transactions: readonly AuditedTransaction[],
+  bundle: readonly AuditedGroup[],
+): Map<readonly Operation[], string> {
+  const hashOf = new Map<readonly Operation[], string>();
+  for (const { hash, payload, sealed } of transactions) {
+    const operations = payload?.operations ?? sealed?.content;
+    if (typeof operations === "object") hashOf.set(operations, hash);
+  }
+  for (const { hashes, payloads = [] } of bundle)
+    for (const [at, { operations }] of payloads.entries()) hashOf.set(operations, hashes[at] ?? "");
+  return hashOf;
 }
 
 const NULL_TAG = asciiBytes("sealstone null application/1");

@@ -12,6 +12,7 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
+import type { PredictedTransfers } from "../modules/predicted_transfers.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { firstDefined, type ModelHooks, type ReceiptBank, type ReceiptRules, type Transfer } from "./module_model.ts";
@@ -47,8 +48,8 @@ export interface ReceiptLedger {
   supply(asset: number): bigint;
 }
 
-export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHooks[]): ReceiptLedger {
-  return new Receipts(genesis, modules);
+export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHooks[], declared?: PredictedTransfers): ReceiptLedger {
+  return new Receipts(genesis, modules, declared);
 }
 
 /** Describes an imbalance within the model, or between it and the receipt ledger. Both must be at the same height. */
@@ -90,7 +91,7 @@ class Receipts implements ReceiptLedger {
   #collector: string = FEE_ACCOUNT;
   height = 0;
 
-  constructor(genesis: Genesis, modules: readonly ModelHooks[]) {
+  constructor(genesis: Genesis, modules: readonly ModelHooks[], declared: PredictedTransfers | undefined) {
     const { assets, balances, parameters, validators } = genesis;
     this.#parameters = parameters;
     const bank: ReceiptBank = {
@@ -98,7 +99,9 @@ class Receipts implements ReceiptLedger {
       hasFeeAccount: (id) => this.#holders.has(id),
       creditsOf: (id) => this.#credits.get(id) ?? 0n,
     };
-    this.#rules = modules.flatMap((each) => each.createReceiptRules?.(genesis, bank) ?? []);
+    this.#rules = [...modules.map((each) => each.createReceiptRules?.(genesis, bank)), declared?.receiptRules(bank)].filter(
+      (each) => each !== undefined,
+    );
     for (const { asset, issuer } of assets) this.#issuers.set(asset, issuer);
     for (const { ed25519PublicKey } of validators) this.#holders.add(ed25519PublicKey);
     for (const { account, asset } of balances) this.#hold(account, asset);

@@ -9,6 +9,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, createCast, type Ed25519Keys, FEE_ASSET, FEE_FOR_BUILDER, FUNDS, feeOf, type Searcher } from "./genesis.ts";
+import type { TrafficHooks } from "./module_traffic.ts";
 import type { Order } from "./simulated_client.ts";
 import { operation } from "./traffic.ts";
 import { encodeTransaction, messageInGroup, SIGNATURE_AT } from "./transaction_bytes.ts";
@@ -44,12 +45,14 @@ export function createSearchers(options: {
   readonly scenario: Scenario;
   readonly chainId: ChainId;
   readonly ed25519: Ed25519Keys;
+  readonly modules?: readonly TrafficHooks[];
 }): Searchers {
   const { scenario, chainId } = options;
   const { builders = [] } = scenario;
   const isLatest = scenario.protocol.newRulesFromHeight === undefined;
   const stream = createStream(scenario.seed, "searchers");
   const { searchers, builders: accounts } = createCast(options);
+  const drawers = (options.modules ?? []).flatMap((each) => each.createBundleDrawer?.(options) ?? []);
   const stopsAtUs = scenario.phases.faultsMs * 1_000;
   const perSecond = builders.reduce((sum, { bundlesPerSecond }) => sum + bundlesPerSecond, 0);
   const meanUs = perSecond === 0 ? 0 : Math.max(1, Math.floor(1_000_000 / perSecond));
@@ -65,6 +68,7 @@ export function createSearchers(options: {
     const [actor, payee] = isFailing ? [searcher.wild, searcher.main] : [searcher.main, searcher.wild];
     const count = stream.between(1, GROUP_MAX);
     const transactions = Array.from({ length: count }, () => sign(actor, [transferOf(payee, BigInt(stream.between(1, 500)))]));
+    for (const operations of drawers.map((draw) => draw())) if (operations !== undefined) transactions.unshift(sign(actor, operations));
     const tip = stream.chance(TIP_CHANCE) ? BigInt(stream.between(1, 100)) : 0n;
     if (tip > 0n) transactions.push(sign(actor, [transferOf(accounts[at] as Actor, tip)]));
     if (isFailing) transactions.splice(stream.below(transactions.length + 1), 0, sign(actor, [transferOf(payee, FUNDS * 2n)]));

@@ -6,6 +6,8 @@ import { join, resolve } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import { withChosen } from "../../simulator/modules/choice.ts";
+import { moduleArguments, quoted } from "../../simulator/modules/choice_options.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -72,7 +74,7 @@ function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCa
 }
 
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
-  const read = readScenario(name, options.modules);
+  const read = withChosen(readScenario(name, options.modules), options);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
   const replayCommand = commandOf([`--scenario ${quoted(name)}`], options.seed, options);
   return {
@@ -91,7 +93,7 @@ function soakCase(options: ChaosRunOptions, { minutes, validators }: NonNullable
   const mismatch = clusterMismatch(scenarios);
   if (mismatch !== undefined) throw new CommandFailure("usage", mismatch);
   if (options.driver === "process") requirePlans(options.scenarios.map((name) => readCase(name, options)));
-  const scenario = soakScenario({ lastsMs: minutes * MINUTE_MS, seed, validators, scenarios });
+  const scenario = withChosen(soakScenario({ lastsMs: minutes * MINUTE_MS, seed, validators, scenarios }), options);
   const words = [`--soak --minutes ${minutes}`, ...options.scenarios.map((name) => `--scenario ${quoted(name)}`)];
   if (scenarios.length === 0) words.push(`--validators ${validators}`);
   return {
@@ -113,10 +115,8 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
 }
 
 /** Simulated runs are the same each time; real ones have the same faults at the same times. */
-function commandOf(words: readonly string[], seed: number | undefined, { driver, runtime }: ChaosRunOptions): string {
+function commandOf(words: readonly string[], seed: number | undefined, options: ChaosRunOptions): string {
+  const { driver, runtime } = options;
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
-  return ["npm run chaos --", ...words, ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
+  return ["npm run chaos --", ...words, ...moduleArguments(options), ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
 }
-
-/** For a shell. */
-const quoted = (name: string): string => (/^[\w./-]+$/.test(name) ? name : `'${name.replaceAll("'", `'\\''`)}'`);

@@ -16,5 +16,6 @@ export function chainOf(scenario: Scenario, modules: readonly GenesisHooks[]): G
     return { seed: seeds[index] as Uint8Array, strategy: strategy === "aggressive" ? "aggressive" : "plain", bidsUnheld };
   });
   const members = scenario.members && { ...scenario.members, seeds: validatorKeysOf(scenario) };
-  return { weights: firstWeightsOf(scenario), parameters: chainParametersOf(scenario), ...owned, builders, members };
+  const declared = scenario.modules && { plan: owned.plan, seeds: validatorKeysOf(scenario) };
+  return { weights: firstWeightsOf(scenario), parameters: chainParametersOf(scenario), ...owned, ...declared, builders, members };
 }

@@ -77,7 +77,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     sealing: { suite: await loadSealingSuite(), liar: createLyingSealer(nobleGroup), truths },
     ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
-  const bundles = createBundleTraffic({ scenario, genesis, rpc, serving: options.servingBuilders });
+  const bundles = createBundleTraffic({ scenario, genesis, modules: options.modules, rpc, serving: options.servingBuilders });
   let startUs = 0;
   let finalHeight = 0;
   let isHealed = false;

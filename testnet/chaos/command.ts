@@ -5,6 +5,7 @@ import process from "node:process";
 import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import { describeTally } from "../../simulator/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
 import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readCases, readScenario } from "./cases.ts";
@@ -72,12 +73,17 @@ export function listScenarios(json: boolean, modules: readonly SimulatedModule[]
   output.event({ type: "list", scenarios: rows });
 }
 
-function describe({ name, ok, recoveryMs, violations, memory = [] }: ScenarioResult): string {
+function describe({ name, ok, recoveryMs, violations, memory = [], operations }: ScenarioResult): string {
   const recovery = recoveryMs === null ? "" : `, final again ${recoveryMs} ms after the last fault`;
   const lines = violations.map(({ invariant, kind, detail }) => `  ${kind}, invariant ${invariant}: ${detail}`);
   const uses = memory.map(({ validator, firstMib, lastMib, mostMib }) => `V${validator} ${firstMib} to ${lastMib} (most ${mostMib})`);
   const memoryLines = uses.length === 0 ? [] : [`  memory in MiB: ${uses.join(", ")}`];
-  return [`${name} ${ok ? "passed" : "FAILED"}${recovery}`, ...lines, ...memoryLines].join("\n");
+  return [
+    `${name} ${ok ? "passed" : "FAILED"}${recovery}`,
+    ...lines,
+    ...memoryLines,
+    ...(operations === undefined ? [] : describeTally(operations)),
+  ].join("\n");
 }
 
 /** The gravest finding decides. */

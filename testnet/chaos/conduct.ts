@@ -8,6 +8,7 @@ import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import { decisiveOf } from "../../simulator/checks/expectation.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import type { Tally } from "../../simulator/modules/tally.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
@@ -68,15 +69,26 @@ export async function createConduct(options: {
   readonly genesis: Genesis;
   readonly scenario: Scenario;
   readonly modules: readonly SimulatedModule[];
+  readonly tally?: Tally | undefined;
   readonly directories: readonly string[];
   readonly truths: SealedTruths;
   /** Needed where the validator set changes. */
   readonly members?: Pick<MemberNodes, "keys"> | undefined;
 }): Promise<Conduct> {
-  const { genesis, scenario, modules, truths } = options;
+  const { genesis, scenario, modules, truths, tally } = options;
   const cluster = await checkedClusterOf(genesis, scenario, options.members?.keys);
   const keygen = scenario.members && scenario.sealing && (await observerKeygenOf(genesis, cluster));
-  const auditor = createAuditor({ cluster, scenario, genesis, chainId: cluster.chainId, modules, truths, keygen, answersAreLate: true });
+  const auditor = createAuditor({
+    cluster,
+    scenario,
+    genesis,
+    chainId: cluster.chainId,
+    modules,
+    truths,
+    keygen,
+    tally,
+    answersAreLate: true,
+  });
   const judge = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
   const reader = createFactReader(options.directories, { removesFiles: true });
   const begunAtUs = new Map<number, number>();

@@ -3,12 +3,13 @@
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
-import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import type { LoadedChoice } from "../../simulator/modules/choice.ts";
+import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions {
+export interface ChaosOptions extends ModuleOptions {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined: each scenario has a cluster of its own, once. */
@@ -25,9 +26,7 @@ export interface ChaosOptions {
 }
 
 /** What the command line asks for, with the loaded module list. */
-export interface ChaosRunOptions extends ChaosOptions {
-  readonly modules: readonly SimulatedModule[];
-}
+export type ChaosRunOptions = ChaosOptions & LoadedChoice;
 
 export type ParsedChaosOptions =
   | { readonly type: "help" }
@@ -59,6 +58,7 @@ export const CHAOS_OPTIONS = {
     value: "process|simulated",
     about: "real validators on this machine (process), or the simulator, in simulated time and with all its checks",
   },
+  ...MODULE_OPTIONS,
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
   seed: { type: "string", value: "N", about: "another seed than the scenario's own" },
   runtime: { type: "string", value: "node|deno|mixed", about: "what runs real validators (the runtime of this command)" },
@@ -74,6 +74,7 @@ export const CHAOS_USAGE = helpOf(CHAOS_OPTIONS, {
   examples: [
     "npm run chaos -- --scenario all_killed",
     "npm run chaos -- --scenario halves --report run.html",
+    "npm run chaos -- --scenario halves --application names.ts",
     "npm run chaos -- --soak --minutes 10 --seed 7",
   ],
   notes:
@@ -97,7 +98,9 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   const driver = choiceOf(values.driver, { name: "--driver", allowed: DRIVERS, fallback: "process" });
   if (driver === "simulated" && values.runtime !== undefined) throw usage("--runtime goes with --driver process");
   const runtime = choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime });
-  const files = { junitFile: values.junit, reportFile: values.report };
+  if (values.from !== undefined && (values.application ?? values.module) !== undefined)
+    throw usage("--application and --module do not go with --from: the older release cannot run them");
+  const files = { ...moduleOptionsOf(values), junitFile: values.junit, reportFile: values.report };
   return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...files, json } };
 }
 

@@ -4,6 +4,7 @@
  *  Each kind of fault is a module of `kinds/`, and everything else that a scenario says is one of `parts/`. */
 
 import { stallGraceMs } from "../../simulator/checks/stall.ts";
+import { choicesOf, type DeclaredHooks, findChoiceError, findChosen } from "../../simulator/modules/declared.ts";
 import { faultText } from "../../simulator/scenario/describe.ts";
 import type { Fault, Scenario, Trigger } from "../../simulator/scenario/manifest.ts";
 import type { GenesisHooks } from "../../simulator/workload/genesis.ts";
@@ -17,6 +18,8 @@ export interface ProcessPlan {
   readonly scenario: Scenario;
   readonly validators: number;
   readonly application: "ledger" | "null";
+  /** The code of the scenario's modules that are not in the list. */
+  readonly applicationFile: string | undefined;
   readonly drill: ChaosRun;
   readonly faults: readonly PlannedFault[];
   /** Then all faults are over. */
@@ -48,10 +51,15 @@ export type PlanResult =
   /** One line for each thing that cannot be done, as `path: why`. */
   | { readonly ok: false; readonly obstacles: readonly string[] };
 
-export function planProcesses(scenario: Scenario, modules: readonly GenesisHooks[]): PlanResult {
+export function planProcesses(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): PlanResult {
   const { weights, protocol, phases, application, seed } = scenario;
   const faults = scenario.faults.map(plannedFault);
+  const [applicationFile, ...otherFiles] = new Set(
+    choicesOf(scenario.modules).flatMap((choice) => findChosen(modules, choice)?.file ?? []),
+  );
   const obstacles = [
+    ...[findChoiceError(scenario, modules)].filter((error) => error !== undefined),
+    ...otherFiles.map(() => "modules: a real validator loads one application file, and this scenario has a module of its own"),
     ...PARTS.flatMap((part) => part.obstacles(scenario)),
     ...faults.flatMap((fault) => (typeof fault === "string" ? [fault] : [])),
     ...overlaps(scenario),
@@ -65,6 +73,7 @@ export function planProcesses(scenario: Scenario, modules: readonly GenesisHooks
     scenario,
     validators: weights.length,
     application,
+    applicationFile,
     drill: Object.assign(drill, ...PARTS.map((part) => part.drill?.(scenario) ?? {})) as ChaosRun,
     faults: planned,
     healMs: phases.faultsMs,

@@ -8,6 +8,8 @@ import type { Output } from "../../node/command/output.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import { probeApplications } from "../../simulator/modules/probe.ts";
+import type { Tally } from "../../simulator/modules/tally.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
@@ -36,6 +38,8 @@ export interface ProcessRunOptions {
   readonly name: string;
   readonly plan: ProcessPlan;
   readonly modules: readonly SimulatedModule[];
+  /** Counts the results of declared modules' operations. */
+  readonly tally?: Tally;
   /** What happens in place of the plan's faults. */
   readonly tell?: ((stage: Stage) => Promise<void>) | undefined;
   readonly runtime: RuntimeChoice;
@@ -62,14 +66,16 @@ const SHOWN_MS = 10_000;
 /** Throws what keeps the testnet from starting, and the signal's reason. */
 export async function runProcesses(options: ProcessRunOptions): Promise<ProcessRunResult> {
   const { name, plan, runtime, output, signal } = options;
-  const { scenario, validators, application } = plan;
+  const { scenario, validators, application, applicationFile } = plan;
+  const impure = probeApplications(scenario, options.modules);
+  if (impure !== undefined) return { findings: [impure], recoveryMs: undefined, finalHeight: 0, transactionsFinal: 0 };
   let weights: readonly number[] | undefined;
   const drill = { ...plan.drill, presentWeights: () => weights };
   const down = new AbortController();
   let schedule: FaultSchedule | undefined;
   claimDirectory(placeOf(name));
   const kept = await keepTestnet({
-    ...{ name, validators, application, load: 0, runtime, drill },
+    ...{ name, validators, application, applicationFile, load: 0, runtime, drill },
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was told to end before the verdict`)),
@@ -94,7 +100,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
       },
     });
     const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
-    const conduct = await createConduct({ ...about, directories });
+    const conduct = await createConduct({ ...about, directories, tally: options.tally });
     const reader = createFactReader(directories.slice(0, validators), { types: CLIENT_FACTS, removesFiles: false });
     clients = await createClients({
       ...about,

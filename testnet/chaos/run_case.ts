@@ -5,6 +5,8 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { INVARIANTS } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import type { LoadedChoice } from "../../simulator/modules/choice.ts";
+import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
 import { describeFact } from "../../simulator/report/describe_fact.ts";
 import { ScenarioError } from "../../simulator/run.ts";
 import { assert } from "../../types/assert.ts";
@@ -31,6 +33,8 @@ export interface ScenarioResult {
   readonly violations: readonly Finding[];
   /** Of validators that ran long enough to say anything; left out: the driver knows no memory. */
   readonly memory?: readonly MemoryUse[];
+  /** Left out: no declared module ran. */
+  readonly operations?: TallySummary;
 }
 
 export interface Endings {
@@ -51,10 +55,11 @@ export interface CaseRun {
 
 export async function runCase(
   each: Case,
-  { driver, runtime, modules }: ChaosRunOptions,
+  { driver, runtime, modules, chosen }: ChaosRunOptions,
   { output, signal, healNow }: CaseContext,
 ): Promise<CaseRun> {
-  if (each.type === "scenario" && (driver === "simulated" || !each.plan.ok)) return simulate(each, modules);
+  const tally = createTally();
+  if (each.type === "scenario" && (driver === "simulated" || !each.plan.ok)) return simulate(each, modules, tally);
   const { name, purpose, replayCommand } = each;
   const about =
     each.type === "story"
@@ -77,7 +82,7 @@ export async function runCase(
     const { elapsedMs, faultsInForce } = recorder;
     if (isUp) output.live(renderLiveView({ elapsedMs, wholeMs, status, faults: faultsInForce }));
   };
-  const run = { name: `chaos-${process.pid}`, runtime, modules, signal, healNow, output: { ...output, event }, onLook };
+  const run = { name: `chaos-${process.pid}`, runtime, modules, chosen, tally, signal, healNow, output: { ...output, event }, onLook };
   const { findings, recoveryMs } = await runReal(each, run);
   const recorded = recorder.finish();
   const result = {
@@ -86,6 +91,7 @@ export async function runCase(
     recoveryMs: recoveryMs ?? null,
     violations: findings,
     memory: memoryOf(recorded.looks),
+    ...operationsOf(tally),
   };
   const violations = findings.map((finding) => ({
     ...finding,
@@ -97,12 +103,20 @@ export async function runCase(
   return { result, record: { ...about, ...recorded, driver: "real processes", invariants, violations } };
 }
 
+function operationsOf(tally: Tally): Pick<ScenarioResult, "operations"> {
+  const operations = tally.summary();
+  return Object.keys(operations.results).length === 0 ? {} : { operations };
+}
+
 function checkedIn(each: Case): readonly string[] {
   if (each.type === "scenario") return invariantsOf(each.scenario);
   return each.checkout === undefined ? PROCESS_SCENARIO_INVARIANTS : SHOWN_INVARIANTS;
 }
 
-async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan">): Promise<Pick<ProcessRunResult, "findings" | "recoveryMs">> {
+async function runReal(
+  each: Case,
+  run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
+): Promise<Pick<ProcessRunResult, "findings" | "recoveryMs">> {
   if (each.type === "story") {
     const { story, checkout } = each;
     const { validators } = story;
@@ -110,22 +124,22 @@ async function runReal(each: Case, run: Omit<ProcessRunOptions, "plan">): Promis
     if (checkout !== undefined) {
       return { findings: await runMixedReleases({ onLook: undefined, ...run, validators, drill, tell }), recoveryMs: undefined };
     }
-    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, run.modules, drill), tell });
+    const { findings } = await runProcesses({ ...run, plan: planProcessScenario(story, run, drill), tell });
     return { findings, recoveryMs: undefined };
   }
   assert(each.plan.ok, "what has no plan was refused before");
   return runProcesses({ ...run, plan: each.plan.plan });
 }
 
-function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modules: readonly SimulatedModule[]): CaseRun {
+function simulate({ name, purpose, scenario, replayCommand }: ScenarioCase, modules: readonly SimulatedModule[], tally: Tally): CaseRun {
   const about = { name: scenario.name, purpose, replayCommand, validators: scenario.weights.length, expect: scenario.expect };
   const recorder = createSimulatedRecorder(about.validators);
   try {
-    const { violation, violatingFact, recoveryMs } = runSimulated(scenario, modules, recorder.observe);
+    const { violation, violatingFact, recoveryMs } = runSimulated(scenario, modules, recorder.observe, tally);
     const violations = violation === undefined ? [] : [violation];
     const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
     return {
-      result: { name, ok: violation === undefined, recoveryMs: recoveryMs ?? null, violations },
+      result: { name, ok: violation === undefined, recoveryMs: recoveryMs ?? null, violations, ...operationsOf(tally) },
       record: {
         ...{ ...about, ...recorder.finish(), driver: "simulated", invariants: scenario.expect === "break" ? BREAK_INVARIANTS : INVARIANTS },
         violations: violations.map((each) => ({ ...each, atMs: each.atUs / 1_000, event })),

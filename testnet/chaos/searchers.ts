@@ -3,6 +3,7 @@
 
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { TrafficHooks } from "../../simulator/workload/module_traffic.ts";
 import { createSearchers, type Search } from "../../simulator/workload/searchers.ts";
 import type { Order } from "../../simulator/workload/simulated_client.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -21,12 +22,13 @@ const REQUEST_DEADLINE_MS = 5_000;
 export function createBundleTraffic(options: {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
+  readonly modules: readonly TrafficHooks[];
   readonly rpc: RpcClient;
   /** Builders that serve now. */
   readonly serving: () => readonly ServingBuilder[];
 }): BundleTraffic {
-  const { scenario, genesis, rpc } = options;
-  const searchers = createSearchers({ scenario, chainId: chainIdOf(genesis), ed25519: ED25519 });
+  const { scenario, genesis, modules, rpc } = options;
+  const searchers = createSearchers({ scenario, chainId: chainIdOf(genesis), ed25519: ED25519, modules });
 
   function submit({ builders, transactions, heights: [fromHeight, toHeight], tip }: Search): void {
     const bundle = { transactions: transactions.map((bytes) => toHex(bytes)), fromHeight, toHeight, tip: tip.toString() };

@@ -2,6 +2,7 @@
 
 import type { Violation } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
+import type { Tally } from "../../simulator/modules/tally.ts";
 import { runScenario } from "../../simulator/run.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { Fact, Observer } from "../../simulator/trace/facts.ts";
@@ -17,7 +18,12 @@ export interface SimulatedRunResult {
 }
 
 /** Throws ScenarioError where the scenario asks for what cannot be judged. */
-export function runSimulated(scenario: Scenario, modules: readonly SimulatedModule[], observer: Observer): SimulatedRunResult {
+export function runSimulated(
+  scenario: Scenario,
+  modules: readonly SimulatedModule[],
+  observer: Observer,
+  tally?: Tally,
+): SimulatedRunResult {
   const recovery = createRecovery();
   const observe = (fact: Fact): void => {
     const nowMs = fact.atUs / 1_000;
@@ -28,6 +34,6 @@ export function runSimulated(scenario: Scenario, modules: readonly SimulatedModu
     if (fact.type === "phase" && fact.phase === "heal") recovery.require(nowMs);
     if (fact.type === "finalized") recovery.observe(fact.blocks.at(-1)?.header.height ?? 0, nowMs);
   };
-  const { violation, violatingFact, finalHeight, simulatedMs } = runScenario(scenario, { modules, observers: [observe, observer] });
+  const { violation, violatingFact, finalHeight, simulatedMs } = runScenario(scenario, { modules, tally, observers: [observe, observer] });
   return { violation, violatingFact, recoveryMs: recovery.longestMs, finalHeight, simulatedMs };
 }

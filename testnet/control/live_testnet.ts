@@ -190,14 +190,14 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
 
   async function startLoad(files: NetworkFiles): Promise<void> {
     const { createTraffic } = await import("../traffic.ts");
-    const { application, validators } = options;
+    const { application, applicationFile, validators } = options;
     const memory = drill === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
-      ...{ application, validators, load: LIVE_LOAD_MAX, sealed: 0, bundles: 0 },
+      ...{ application, applicationFile, validators, load: LIVE_LOAD_MAX, sealed: 0, bundles: 0 },
       ...{ payloadBytes: PAYLOAD_BYTES, operationsPerTransaction: 1 },
     };
     const finalized = (): number => monitor.agreement.transactions;
-    load = createTraffic({ options: plan, files, client, targets: honest, finalized, ...memory }).load;
+    ({ load } = await createTraffic({ options: plan, files, client, targets: honest, finalized, ...memory }));
     load.pace(loadPerSecond);
     load.start();
   }

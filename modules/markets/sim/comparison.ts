@@ -203,7 +203,7 @@ class ComparedRun {
 
   #createLedger(indexSeed?: Uint8Array): Ledger {
     const bounded = marketsWithLimits(this.#limits.markets);
-    const modules = this.#modules.map(({ state }) => (state.api === bounded.api ? bounded : state));
+    const modules = this.#modules.flatMap(({ state }) => (state?.api === bounded.api ? bounded : (state ?? [])));
     return createLedgerWithLimits({ genesis: this.#genesis, chainId: this.#chainId, modules, indexSeed }, this.#limits);
   }
 

@@ -67,6 +67,7 @@ export function createMembersModel({ genesis, run }: ModelContext): ModuleModel 
       members.end(seats);
       return receipts;
     },
+    validators: () => epochs.present.set.validators,
     rootParts() {
       if (!hasBegun) return {};
       // E38.

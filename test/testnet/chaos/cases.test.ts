@@ -10,7 +10,7 @@ import { listLibrary, modules } from "../../support/simulator.ts";
 function casesOf(...args: readonly string[]) {
   const parsed = parseChaosOptions(args, "node");
   if (parsed.type !== "run") throw new Error("these run something");
-  return readCases({ ...parsed.options, modules });
+  return readCases({ ...parsed.options, modules, chosen: [] });
 }
 
 t.test("readCases: scenarios and drills of processes, each with the command that runs it again", async (t) => {

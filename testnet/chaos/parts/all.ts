@@ -8,6 +8,7 @@ import { disksPart } from "./disks.ts";
 import { latePart } from "./late.ts";
 import { lossesPart } from "./losses.ts";
 import { membersPart } from "./members.ts";
+import { modulesPart } from "./modules.ts";
 import type { ScenarioPart } from "./part.ts";
 import { protocolPart } from "./protocol.ts";
 import { sealingPart } from "./sealing.ts";
@@ -19,6 +20,7 @@ export const PARTS: readonly ScenarioPart[] = [
   sealingPart,
   buildersPart,
   membersPart,
+  modulesPart,
   workloadPart,
   byzantinePart,
   conspiracyPart,

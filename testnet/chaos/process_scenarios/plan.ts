@@ -1,7 +1,7 @@
 /** A drill of processes as a scenario without faults: with its clients, and judged by all that its validators do. */
 
+import { type LoadedChoice, withChosen } from "../../../simulator/modules/choice.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
-import type { GenesisHooks } from "../../../simulator/workload/genesis.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
 import { type ProcessPlan, planProcesses } from "../plan.ts";
@@ -9,18 +9,16 @@ import type { ProcessScenario } from "./scenario.ts";
 
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
-  modules: readonly GenesisHooks[],
+  choice: LoadedChoice,
   drill: Partial<ChaosRun> = {},
 ): ProcessPlan {
-  const planned = planProcesses(
-    scenario(name, {
-      validators,
-      protocol: { deltaMsMin: 100, deltaMsMax: 2_000 },
-      workload: { perSecond: 20, mix: { transfer: 1 } },
-      phases: { settleMsMax: 60_000 },
-    }).build(),
-    modules,
-  );
+  const plain = scenario(name, {
+    validators,
+    protocol: { deltaMsMin: 100, deltaMsMax: 2_000 },
+    workload: { perSecond: 20, mix: { transfer: 1 } },
+    phases: { settleMsMax: 60_000 },
+  }).build();
+  const planned = planProcesses(withChosen(plain, choice), choice.modules);
   assert(planned.ok, "real processes can do without faults");
   return { ...planned.plan, drill: { ...planned.plan.drill, ...drill } };
 }

@@ -57,6 +57,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   conservation: { holds: "No money appears or disappears.", broken: "Money appeared or disappeared" },
   executedOnce: { holds: "No transaction takes effect twice.", broken: "A transaction took effect twice" },
   outcomes: { holds: "Every transaction has the result that follows from the rules.", broken: "A transaction has a wrong result" },
+  determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {
     holds: "Nobody can read a sealed transaction before its place is certain.",
     broken: "A sealed transaction could be read too early",
@@ -111,12 +112,18 @@ export const BREAK_SEEN =
   "Two different blocks were final at one height, as it must come with so many who misbehave, and the checkers saw it.";
 
 /** The last ones are what only the clients and builders of a scenario show. */
-export const invariantsOf = ({ sealing, builders, expect }: Pick<Scenario, "sealing" | "builders" | "expect">): readonly string[] =>
+export const invariantsOf = ({
+  sealing,
+  builders,
+  modules,
+  expect,
+}: Pick<Scenario, "sealing" | "builders" | "modules" | "expect">): readonly string[] =>
   expect === "break"
     ? [...BREAK_INVARIANTS, "allJudged"]
     : [
         ...PROCESS_INVARIANTS,
         ...["outcomes", "conservation", "executedOnce"],
+        ...(modules === undefined ? [] : ["determinism"]),
         ...(builders === undefined ? [] : ["bonds"]),
         ...(sealing === undefined ? [] : ["sealedLane", "sameOpenings", "secrecy", "noCensorship"]),
       ];

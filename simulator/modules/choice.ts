@@ -1,0 +1,70 @@
+/** `--application FILE` and `--module NAME` of `simulate` and `chaos`: loads the module, and adds it to each scenario. */
+
+import { CommandFailure } from "../../node/command/failure.ts";
+import { loadApplication, withApplication } from "../../node/modules/application_file.ts";
+import { meantHint } from "../../types/near.ts";
+import { loadModules, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import type { ModuleOptions } from "./choice_options.ts";
+import { choicesOf, declaredOf } from "./declared.ts";
+import { wrapHostFunctions } from "./host_reads.ts";
+
+export interface LoadedChoice {
+  readonly modules: readonly SimulatedModule[];
+  /** The modules that every scenario gets. */
+  readonly chosen: readonly string[];
+}
+
+const PER_SECOND_MAX = 20;
+/** However small a scenario's blocks are, so many hold all that the module's clients send. */
+const BLOCKS_OF_LOAD_MAX = 40;
+/** A handler's own frames lie below about ten of the kernel's model. */
+const STACK_FRAMES = 40;
+
+let copies = 0;
+
+/** Throws CommandFailure "usage". */
+export async function loadChoice(
+  entries: readonly SimulatorModuleEntry[],
+  { applicationFile: file, moduleName }: ModuleOptions,
+): Promise<LoadedChoice> {
+  if ((file ?? moduleName) !== undefined) {
+    wrapHostFunctions();
+    Error.stackTraceLimit = STACK_FRAMES;
+  }
+  const loaded = await loadModules(await withApplication(entries, file));
+  const names = [...new Set(declaredOf(loaded).map(({ state }) => state.api.name))];
+  if (moduleName !== undefined && !names.includes(moduleName)) {
+    throw new CommandFailure("usage", `--module takes one of ${names.join(", ")}, not "${moduleName}"${meantHint(moduleName, names)}`);
+  }
+  const chosen = moduleName === undefined ? [] : [moduleName];
+  if (file === undefined) return { modules: loaded, chosen };
+  const [original, copy] = [await loadApplication(file), await loadApplication(file, { copy: ++copies })];
+  const modules = loaded.map((module) => {
+    const at = original.versions.findIndex(({ api }) => api.name === module.name && api.version === module.state?.api.version);
+    const [first, second] = [original, copy].map(({ versions }) => versions[at]?.application?.handlers);
+    return at < 0 ? module : { ...module, file: original.file, handlers: first && second && { original: first, copy: second } };
+  });
+  return { modules, chosen: [...chosen, original.api.name] };
+}
+
+/** The scenario with the chosen modules, and those that they need, active from genesis. A module that the scenario names stays as it has it. */
+export function withChosen(scenario: Scenario, { modules, chosen }: LoadedChoice): Scenario {
+  const withNeeds = (name: string): readonly string[] => {
+    const needs = declaredOf(modules).findLast(({ state }) => state.api.name === name)?.state.api.needs ?? [];
+    return [...needs.flatMap((api) => (api.legacy === undefined ? withNeeds(api.name) : [])), name];
+  };
+  const named = choicesOf(scenario.modules).map(({ name }) => name);
+  const added = [...new Set(chosen.flatMap(withNeeds))].filter((name) => !named.includes(name)).map((name) => ({ name }));
+  if (added.length === 0) return scenario;
+  const { protocol, phases, workload } = scenario;
+  const fitting = Math.floor((BLOCKS_OF_LOAD_MAX * protocol.blockTransactionsMax * 1_000) / Math.max(1, phases.faultsMs));
+  const plan = scenario.modules ?? { perSecond: Math.max(1, Math.min(PER_SECOND_MAX, fitting)), genesis: [], upgrades: [], lacking: [] };
+  return {
+    ...scenario,
+    application: "ledger",
+    // Nobody seals where there are no clients.
+    workload: workload.clients === 0 ? { ...workload, clients: 1, perSecond: 0 } : workload,
+    modules: { ...plan, genesis: [...plan.genesis, ...added] },
+  };
+}

@@ -1,0 +1,72 @@
+/** The declared modules among those of a run, and the entries that a scenario's plans have for them. */
+
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { ModuleChoice, ModulesPlan, Scenario } from "../scenario/manifest.ts";
+import { createStream } from "../trace/streams.ts";
+import { createDrawValues } from "./random_values.ts";
+
+/** The part of a loaded module that the kernel's model and workload use. */
+export interface DeclaredHooks {
+  readonly state?: ModuleState | undefined;
+  /** An independent implementation, which the auditor runs on the kernel's model. Left out: the auditor runs `state` there. */
+  readonly model?: ModuleState | undefined;
+  /** Of an application: its handlers, and the same from a second evaluation of its file. */
+  readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
+  /** Of a module outside the list: the file from which real validators load it. */
+  readonly file?: string | undefined;
+}
+
+/** One version of one module. */
+export type DeclaredModule = DeclaredHooks & { readonly state: ModuleState };
+
+export function declaredOf(modules: readonly DeclaredHooks[]): readonly DeclaredModule[] {
+  return modules.filter((each): each is DeclaredModule => each.state?.create !== undefined && each.state.api.legacy === undefined);
+}
+
+/** Every module that the scenario names, in genesis or in a plan. */
+export const choicesOf = (plan: ModulesPlan | undefined): readonly ModuleChoice[] =>
+  plan === undefined ? [] : [...plan.genesis, ...plan.upgrades.flatMap(({ modules }) => modules)];
+
+/** Without a version, a choice means the newest one. */
+export function findChosen(modules: readonly DeclaredHooks[], { name, version }: ModuleChoice): DeclaredModule | undefined {
+  return declaredOf(modules).findLast(({ state: { api } }) => api.name === name && api.version === (version ?? api.version));
+}
+
+/** What keeps the scenario from running with these modules; undefined if nothing does. */
+export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHooks[]): string | undefined {
+  for (const choice of choicesOf(scenario.modules)) {
+    const api = findChosen(modules, choice)?.state.api;
+    const what = `"${choice.name}"${choice.version === undefined ? "" : ` in version ${choice.version}`}`;
+    if (api === undefined) return `modules: there is no declared module ${what}; name the file of your own with --application`;
+    const error = choice.parameters && api.parameters.schema.explain(choice.parameters);
+    if (error !== undefined) return `modules: the parameters of ${what}: ${error}`;
+  }
+  return undefined;
+}
+
+/** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */
+export function plannedModulesOf(choices: readonly ModuleChoice[], seed: number, modules: readonly DeclaredHooks[]): PlannedModule[] {
+  const planned = choices.map((choice) => {
+    const api = findChosen(modules, choice)?.state.api as ModuleApi;
+    const source = {
+      stream: createStream(seed, `parameters/${api.name}`),
+      accounts: ["1".repeat(64)],
+      now: () => ({ height: 0, timeMs: 0 }),
+    };
+    const given = choice.parameters && (api.parameters.schema.read(choice.parameters) as Values);
+    return plannedModuleOf(api, given ?? createDrawValues(source)(api.parameters));
+  });
+  return planned.sort((left, right) => left.id - right.id);
+}
+
+/** The states that a node's ledger gets: the built-in modules with a legacy placement, and those that the scenario names. */
+export function statesOf(scenario: Scenario, modules: readonly DeclaredHooks[], node: number | undefined): ModuleState[] {
+  const named = choicesOf(scenario.modules).map((choice) => findChosen(modules, choice)?.state);
+  const lacking = (scenario.modules?.lacking ?? []).flatMap((each) => (each.validator === node ? [findChosen(modules, each)?.state] : []));
+  const isUsed = (state: ModuleState): boolean => state.api.legacy !== undefined || (named.includes(state) && !lacking.includes(state));
+  return modules.flatMap(({ state }) => (state !== undefined && isUsed(state) ? [state] : []));
+}

@@ -1,0 +1,26 @@
+/** What the simulator adds to the module list for declared modules: their clients and plans, the test module `lockers`, and the kernel's scenarios and
+ *  planted bugs. It adds nothing to a scenario without the key `modules`. */
+
+import { fileURLToPath } from "node:url";
+import type { GenesisHooks } from "../workload/genesis.ts";
+import type { TrafficHooks } from "../workload/module_traffic.ts";
+import type { DeclaredHooks } from "./declared.ts";
+import { lockers1 } from "./lockers/api.ts";
+import { models } from "./lockers/model.ts";
+import { states } from "./lockers/state.ts";
+import { createBundleDrawer, declaredGenesis, startDeclaredTraffic } from "./traffic.ts";
+
+type Named = DeclaredHooks & { readonly name: string };
+
+export function kernelSimsOf(listed: readonly Named[]): readonly (Named & GenesisHooks & TrafficHooks & { readonly directory?: string })[] {
+  const { name } = lockers1;
+  const file = fileURLToPath(new URL("./lockers/state.ts", import.meta.url));
+  const lockers = listed.some((each) => each.name === name) ? [] : states.map((state, at) => ({ name, state, model: models[at], file }));
+  const modules = [...listed, ...lockers];
+  const kernel: GenesisHooks & TrafficHooks = {
+    genesis: (keys) => declaredGenesis(keys, modules),
+    startTraffic: (context) => startDeclaredTraffic(context, modules),
+    createBundleDrawer: (keys) => createBundleDrawer(keys, modules),
+  };
+  return [...lockers, { name: "kernel", ...kernel, directory: import.meta.dirname }];
+}

@@ -1,0 +1,69 @@
+/** One call of a handler or hook in the kernel's model: its bound on work, aborts, failures and rollback (MK5 to MK8). */
+
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { type HostRead, withHostReads } from "./host_reads.ts";
+
+export interface Call {
+  /** Such as "names.claim". */
+  readonly name: string;
+  readonly work: number;
+  readonly isReadOnly?: boolean;
+  /** Only in an operation. */
+  readonly sender?: string;
+  readonly transaction?: string | undefined;
+}
+
+export interface CallListener {
+  onThrow(handler: string, error: unknown): void;
+  onHostRead(handler: string, read: HostRead): void;
+}
+
+/** Runs `act`, and undoes all that it changed in the ledger model unless it returns true. */
+export type Attempt = (act: () => boolean) => void;
+
+export class ModelCalls {
+  current: Call | undefined;
+  workLeft = 0;
+  #abortCode: number | undefined;
+  readonly #attempt: Attempt;
+  readonly #listener: CallListener;
+
+  constructor(attempt: Attempt, listener: CallListener) {
+    this.#attempt = attempt;
+    this.#listener = listener;
+  }
+
+  /** Returns the call's result code. */
+  run(call: Call, handler: () => number): number {
+    this.current = call;
+    this.workLeft = call.work;
+    this.#abortCode = undefined;
+    let code: number = MODULE_CODES.handlerFailed;
+    this.#attempt(() => {
+      try {
+        code = withHostReads((read) => this.#listener.onHostRead(call.name, read), handler);
+      } catch (error) {
+        if (this.#abortCode === undefined) this.#listener.onThrow(call.name, error);
+      }
+      code = this.#abortCode ?? code;
+      return code === 0;
+    });
+    this.current = undefined;
+    return code;
+  }
+
+  spend(work: number): void {
+    if (work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
+    this.workLeft -= work;
+  }
+
+  /** MK6: the first code counts, even if the handler catches the exception. */
+  abort(code: number): never {
+    this.#abortCode ??= code;
+    throw new Error(`aborted with result code ${code}`);
+  }
+
+  requireWritable(): void {
+    if (this.current === undefined || this.current.isReadOnly === true) throw new TypeError("this hook cannot write");
+  }
+}

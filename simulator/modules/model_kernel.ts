@@ -1,0 +1,260 @@
+/** DM3 The kernel's runtime for declared modules once more, written from ledger/modules/SPEC.md: long operations, hooks, activation and the module
+ *  root. It runs each module's handlers on tables and a bank of its own. Of `ledger/` it uses only types, limits and the numbers of result codes. */
+
+import { VectorCompositeType } from "@chainsafe/ssz";
+import { sha256 } from "../../crypto/hashes.ts";
+import type { PendingOperation, WorkBounds } from "../../ledger/modules/interface.ts";
+import { describeCode, OPERATION_CODES as OP } from "../../ledger/transactions/result_codes.ts";
+import { assert } from "../../types/assert.ts";
+import { asciiBytes, concatBytes } from "../../types/bytes.ts";
+import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
+import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import type { Validator } from "../../types/votes/validator_set.ts";
+import { leaf } from "../workload/ledger_model_root.ts";
+import type { ModelContext } from "../workload/module_model.ts";
+import { type DeclaredHooks, type DeclaredModule, declaredOf } from "./declared.ts";
+import { DeterminismCheck } from "./determinism.ts";
+import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
+import { ModelModule, type ModuleHost } from "./model_module.ts";
+import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
+import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
+import { wordsOfBytes } from "./model_table_access.ts";
+import { PredictedTransfers } from "./predicted_transfers.ts";
+
+export interface KernelModelOptions {
+  readonly ledger: ModelContext;
+  readonly chainId: string;
+  readonly modules: readonly DeclaredHooks[];
+  readonly attempt: Attempt;
+  /** Of the current block's epoch. */
+  readonly validators: () => readonly Validator[];
+}
+
+/** The transaction that an operation stands in. */
+export interface RunContext {
+  readonly sender: string;
+  readonly transaction: string | undefined;
+  readonly isAlone: boolean;
+}
+
+const TAG = asciiBytes("sealstone module tree 0000000001");
+const ZERO = new Uint8Array(32);
+const modulesType = new VectorCompositeType(leaf, 256);
+
+export class KernelModel {
+  readonly determinism: DeterminismCheck = new DeterminismCheck();
+  readonly transfers: PredictedTransfers;
+  readonly #options: KernelModelOptions;
+  readonly #known: readonly DeclaredModule[];
+  readonly #calls: ModelCalls;
+  readonly #block: { height: number; timeMs: number };
+  readonly #host: ModuleHost;
+  /** Undefined until the first plan. */
+  #upgrades: ModelUpgrades | undefined;
+  /** In list order. */
+  #active: readonly ModelModule[] = [];
+
+  constructor(options: KernelModelOptions) {
+    const { ledger } = options;
+    this.#options = options;
+    this.#known = declaredOf(options.modules);
+    this.#block = { height: 0, timeMs: ledger.genesis.timeMs };
+    this.transfers = new PredictedTransfers(ledger.onUndo);
+    this.#calls = new ModelCalls(options.attempt, {
+      onThrow: (handler, error) => ledger.run?.tally?.addThrow(handler, error),
+      onHostRead: (handler, read) => this.determinism.noteHostRead(handler, read),
+    });
+    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer: (transfer) => this.transfers.add(transfer) };
+  }
+
+  get hasPlan(): boolean {
+    return this.#upgrades !== undefined;
+  }
+
+  get hasModules(): boolean {
+    return this.#active.length > 0;
+  }
+
+  /** UP8: after the balances of genesis. */
+  start(plan: UpgradePlan | undefined): void {
+    if (plan === undefined) return;
+    this.#apply(plan);
+    for (const module of this.#active) module.closeBlock();
+  }
+
+  /** UP6: before anything else in a block. */
+  enterBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
+    Object.assign(this.#block, { height, timeMs });
+    const pending = this.#upgrades?.pending;
+    if (pending?.height === height) this.#apply(pending);
+  }
+
+  runHooks(hook: "beginBlock" | "endBlock"): void {
+    for (const module of this.#active) this.#hook(module, hook, () => module.handlers[hook]?.(this.#block));
+    this.transfers.closeHooks(hook, this.#block.height);
+    if (hook === "endBlock") for (const module of this.#active) module.closeBlock();
+  }
+
+  /** The operations of a transaction. MK3: before the first plan every slot is one, unless the transaction is a plan that is accepted. */
+  split(slots: readonly Operation[]): readonly (readonly Operation[])[] {
+    const runs = splitRuns(slots);
+    const [first = []] = runs;
+    if (this.hasPlan || (runs.length === 1 && this.#isAcceptedPlan(first))) return runs;
+    return slots.map((slot) => [slot]);
+  }
+
+  /** MK4. Returns the result of a run of long slots. */
+  execute(run: readonly Operation[], context: RunContext): number {
+    if (!this.hasPlan && !(context.isAlone && this.#isAcceptedPlan(run))) return this.#count("(no plan yet)", OP.unknownKind);
+    if (run.some(({ flags }) => flags > 1)) return this.#count(INVALID, OP.reservedFlag);
+    const long = readRun(run);
+    if (long === undefined) return this.#count(INVALID, MODULE_CODES.malformedRun);
+    if (long.module === 0)
+      return long.operation === 0 ? this.#submit(long.payload, context) : this.#count(INVALID, MODULE_CODES.unknownOperation);
+    const module = this.#active.find(({ api }) => api.id === long.module);
+    if (module === undefined) return this.#count(INVALID, MODULE_CODES.moduleInactive);
+    const layout = Object.values(module.api.operations)[long.operation];
+    if (layout === undefined) return this.#count(INVALID, MODULE_CODES.unknownOperation);
+    const isCanonical = long.payload.length === layout.bytes && layout.decode(long.payload, 0) !== undefined;
+    if (!isCanonical) return this.#count(INVALID, MODULE_CODES.malformedArguments);
+    const name = `${module.api.name}.${layout.name}`;
+    const words = wordsOfBytes(long.payload);
+    const veto = this.#admit({ kind: HEAD, module: long.module, operation: long.operation, words, at: 0 }, context.sender);
+    if (veto !== OP.ok) return this.#count(name, veto);
+    const code = this.#calls.run({ ...context, name, work: module.workOf("operation") }, () => {
+      const result = module.handlers.operations?.[layout.name]?.(words, 0);
+      if (!Object.values(module.codes).includes(result as number)) throw new TypeError(`${name} returned an undeclared code: ${result}`);
+      return result as number;
+    });
+    this.transfers.closeOperation(run[0] as Operation);
+    return this.#count(name, code, module.codes);
+  }
+
+  /** MK14: 0, or the code with which the `admit` hooks fail an operation of one slot. */
+  admitSlot(slot: Operation, sender: string): number {
+    if (!this.#active.some(({ handlers }) => handlers.admit !== undefined)) return OP.ok;
+    return this.#admit({ kind: slot.kind, module: 0, operation: 0, words: wordsOfBytes(slotBytes(slot)), at: 0 }, sender);
+  }
+
+  /** MK15: what is hashed with the meta record into field 4. Undefined before the first plan. */
+  root(): Uint8Array | undefined {
+    if (this.#upgrades === undefined) return undefined;
+    const leaves = Array.from({ length: 256 }, (_, id) => this.#active.find(({ api }) => api.id === id)?.root() ?? ZERO);
+    return sha256(concatBytes([modulesType.hashTreeRoot(leaves.with(0, hashUpgrades(this.#upgrades))), TAG]));
+  }
+
+  #count(name: string, code: number, local: Readonly<Record<string, number>> = {}): number {
+    const codeName = Object.entries({ ...MODULE_CODES, ...local }).find(([, each]) => each === code)?.[0] ?? describeCode(code);
+    this.#options.ledger.run?.tally?.addResult(name, codeName);
+    return code;
+  }
+
+  #admit(operation: PendingOperation, sender: string): number {
+    for (const module of this.#active) {
+      const { admit } = module.handlers;
+      if (admit === undefined) continue;
+      const call: Call = { name: `${module.api.name}.admit`, work: module.workOf("admit"), isReadOnly: true, sender };
+      const code = this.#calls.run(call, () => (admit.call(module.handlers, operation) ? OP.ok : MODULE_CODES.vetoed));
+      if (code !== OP.ok) return code;
+    }
+    return OP.ok;
+  }
+
+  #isAcceptedPlan(run: readonly Operation[]): boolean {
+    const long = run[0]?.kind === HEAD ? readRun(run) : undefined;
+    if (long?.module !== 0 || long.operation !== 0 || run.some(({ flags }) => flags > 1) || run.at(-1)?.flags !== 0) return false;
+    return typeof this.#accept(long.payload, true) !== "number";
+  }
+
+  #accept(payload: Uint8Array, isAlone: boolean): UpgradePlan | number {
+    const { chainId, ledger, validators } = this.#options;
+    assert(ledger.run !== undefined, "plans are submitted only in runs of a cluster");
+    return acceptPlan(payload, {
+      chainId,
+      height: this.#block.height,
+      sequence: this.#upgrades?.sequence ?? 0,
+      isAlone,
+      active: this.#active.map(({ planned }) => planned),
+      validators: validators(),
+      verify: ledger.run.cluster.verifyEd25519,
+    });
+  }
+
+  #submit(payload: Uint8Array, { isAlone }: RunContext): number {
+    const plan = this.#accept(payload, isAlone);
+    if (typeof plan === "number") return this.#count(PLAN, plan, PLAN_CODES);
+    const before = this.#upgrades;
+    this.#upgrades = { last: undefined, isApplied: false, ...before, sequence: plan.sequence, pending: plan };
+    this.#options.ledger.onUndo(() => {
+      this.#upgrades = before;
+    });
+    return this.#count(PLAN, OP.ok);
+  }
+
+  /** UP6: whole or not at all. */
+  #apply(plan: UpgradePlan): void {
+    const before = this.#active;
+    let isApplied = false;
+    this.#options.attempt(() => {
+      isApplied = this.#activate(plan);
+      return isApplied;
+    });
+    if (!isApplied) {
+      this.#active = before;
+      assert(this.#createAll(), "the modules that ran before a dropped plan are built again");
+    }
+    this.#upgrades = { sequence: plan.sequence, pending: undefined, last: plan, isApplied };
+    this.#options.ledger.run?.tally?.addResult("(plan at its height)", isApplied ? "applied" : "dropped");
+  }
+
+  #activate({ modules, height }: UpgradePlan): boolean {
+    const before = this.#active;
+    const next: ModelModule[] = [];
+    for (const planned of modules) {
+      const known = this.#known.findLast(({ state: { api } }) => api.id === planned.id && api.version === planned.version);
+      assert(known !== undefined, "the auditor has every module that a plan names");
+      const layout = known.state.api.parameters;
+      const parameters = planned.parameters.length === layout.bytes ? layout.decode(planned.parameters, 0) : undefined;
+      if (parameters === undefined) return false;
+      const previous = before.find(({ api }) => api.id === planned.id);
+      next.push(new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
+    }
+    for (const { api } of next) this.#options.ledger.run?.tally?.expect(api);
+    const kept = before.filter(({ api }) => !modules.some(({ id }) => id === api.id));
+    const rankOf = ({ api }: ModelModule): number => this.#known.findIndex(({ state }) => state.api.id === api.id);
+    this.#active = [...kept, ...next].sort((left, right) => rankOf(left) - rankOf(right));
+    if (!this.#createAll()) return false;
+    return this.#active.every((module) => {
+      const previous = before.find(({ api }) => api.id === module.api.id);
+      if (previous === module) return true;
+      const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };
+      return this.#hook(module, "activate", () => module.handlers.activate?.(migration));
+    });
+  }
+
+  #createAll(): boolean {
+    return this.#active.every((module) => {
+      const needed = module.api.needs
+        .filter(({ legacy }) => legacy === undefined)
+        .map(({ id }) => this.#active.find(({ api }) => api.id === id));
+      if (!needed.every((each) => each !== undefined)) return false;
+      module.create(Object.fromEntries(needed.map(({ api, handlers }) => [api.name, handlers.service])));
+      assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
+      return this.#hook(module, "rebuild", () => module.handlers.rebuild?.());
+    });
+  }
+
+  /** MK14. Returns false if the hook was rolled back. */
+  #hook(module: ModelModule, hook: keyof WorkBounds, act: () => void): boolean {
+    const name = `${module.api.name}.${hook}`;
+    const code = this.#calls.run({ name, work: module.workOf(hook), isReadOnly: hook === "rebuild" }, () => {
+      act();
+      return OP.ok;
+    });
+    return code === OP.ok || this.#count(name, code) === OP.ok;
+  }
+}
+
+const INVALID = "(invalid operation)";
+const PLAN = "(plan submitted)";

@@ -1,0 +1,142 @@
+/** One active module in the kernel's model: its context, tables, events and root (MK13, MK15). Shares no code with `ledger/`. */
+
+import { ContainerType, ListCompositeType, VectorCompositeType } from "@chainsafe/ssz";
+import { sha256 } from "../../crypto/hashes.ts";
+import type { BlockInfo, Handlers, ModuleContext, ModuleState, TableReader, WorkBounds } from "../../ledger/modules/interface.ts";
+import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
+import { OPERATION_CODES } from "../../ledger/transactions/result_codes.ts";
+import { concatBytes, fromHex } from "../../types/bytes.ts";
+import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { layOut, leaf } from "../workload/ledger_model_root.ts";
+import type { ModelContext, Transfer } from "../workload/module_model.ts";
+import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";
+import type { ModelCalls } from "./model_calls.ts";
+import { ModelTable } from "./model_table.ts";
+import { accessTable, bytesOfWords, encodeChecked, wordsOfBytes } from "./model_table_access.ts";
+
+/** What all modules of a chain share. */
+export interface ModuleHost {
+  readonly ledger: ModelContext;
+  readonly calls: ModelCalls;
+  readonly block: BlockInfo;
+  readonly onTransfer: (transfer: Transfer) => void;
+}
+
+export interface Activation {
+  readonly state: ModuleState;
+  readonly planned: PlannedModule;
+  readonly parameters: Values;
+  /** Of the plan. */
+  readonly height: number;
+  readonly previous: ModelModule | undefined;
+}
+
+const ZERO = new Uint8Array(32);
+const eventsType = new ListCompositeType(new ContainerType({ transaction: leaf, event: leaf }), 2 ** 32);
+const historyType = new ListCompositeType(leaf, 2 ** 40);
+const moduleType = new VectorCompositeType(leaf, 16);
+
+export class ModelModule {
+  readonly api: ModuleApi;
+  readonly planned: PlannedModule;
+  readonly tables: readonly ModelTable[];
+  /** By name. */
+  readonly codes: Named<number>;
+  handlers: Partial<Handlers> = {};
+  readonly #host: ModuleHost;
+  readonly #activation: Activation;
+  readonly #history: Uint8Array[];
+  /** Of the current block. */
+  readonly #events: { readonly transaction: Uint8Array; readonly event: Uint8Array }[] = [];
+
+  constructor(host: ModuleHost, activation: Activation) {
+    const { state, planned, previous } = activation;
+    this.api = state.api;
+    this.planned = planned;
+    this.#host = host;
+    this.#activation = { ...activation, previous: undefined };
+    this.#history = previous === undefined ? [] : previous.#history;
+    // UP6.
+    this.tables = Object.values(state.api.tables).map(
+      (api) => previous?.tables.find((table) => describeTable(table.api) === describeTable(api)) ?? new ModelTable(api, host.ledger.onUndo),
+    );
+    this.codes = Object.fromEntries([
+      ["ok", 0],
+      ...BANK_CODE_NAMES.map((name) => [name, OPERATION_CODES[name]]),
+      ...Object.keys(state.api.errors).map((name, number) => [name, 128 + number]),
+    ]);
+  }
+
+  /** Builds the handlers. `services`: of the modules that this one needs, by name. */
+  create(services: Named<unknown>): void {
+    const { calls, block, ledger, onTransfer } = this.#host;
+    const { api } = this;
+    const byEvent = <Emit>(make: (layout: Layout) => Emit) =>
+      Object.fromEntries(Object.values(api.events).map((each) => [each.name, make(each)]));
+    const context = {
+      ...services,
+      api,
+      tables: this.access(),
+      bank: createModelBank({ id: api.id, ledger, calls, onTransfer }),
+      emit: byEvent((layout) => (event: Values) => this.#emit(layout, encodeChecked(layout, event, `event ${layout.name}`))),
+      emitWords: byEvent((layout) => (words: Uint32Array, at: number) => this.#emit(layout, bytesOfWords(words, at, layout.words))),
+      parameters: this.#activation.parameters,
+      codes: Object.setPrototypeOf({ ...this.codes }, null),
+      block,
+      sender: {
+        get id() {
+          return calls.current?.sender;
+        },
+        get words() {
+          return wordsOfBytes(fromHex(calls.current?.sender ?? ""));
+        },
+      },
+      work: {
+        get left() {
+          return calls.workLeft;
+        },
+      },
+      undo: { saveAction: (target, action, slot) => ledger.onUndo(() => target.undo(action, slot)) } satisfies ModuleContext["undo"],
+    };
+    this.handlers = this.#activation.state.create?.(context as unknown as ModuleContext) ?? {};
+  }
+
+  access(): Named<TableReader> {
+    return Object.fromEntries(this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls)]));
+  }
+
+  workOf(call: keyof WorkBounds): number {
+    return this.handlers.work?.[call] ?? WORK_DEFAULTS[call];
+  }
+
+  /** MK13: appends the block's events to the history. */
+  closeBlock(): void {
+    if (this.#events.length === 0) return;
+    const height = layOut([[0, 8, this.#host.block.height]]).subarray(0, 32);
+    this.#history.push(sha256(concatBytes([height, eventsType.hashTreeRoot(this.#events.splice(0))])));
+  }
+
+  root(): Uint8Array {
+    const { version, declaration, parameters } = this.planned;
+    const height = layOut([[0, 8, this.#activation.height]]).subarray(0, 8);
+    const settings = sha256(concatBytes([Uint8Array.of(version % 256, version >> 8), height, parameters]));
+    const own = [sha256(concatBytes([fromHex(declaration), settings])), historyType.hashTreeRoot(this.#history)];
+    return moduleType.hashTreeRoot([...own, ...Array.from({ length: 14 }, (_, number) => this.tables[number]?.root() ?? ZERO)]);
+  }
+
+  #emit(layout: Layout, encoded: Uint8Array): void {
+    const { calls, ledger } = this.#host;
+    calls.requireWritable();
+    calls.spend(1 + Math.floor(layout.bytes / 128));
+    const transaction = calls.current?.transaction;
+    const event = sha256(concatBytes([Uint8Array.of(layout.number), encoded.subarray(0, layout.bytes)]));
+    this.#events.push({ transaction: transaction === undefined ? ZERO : fromHex(transaction), event });
+    ledger.onUndo(() => this.#events.pop());
+  }
+}
+
+function describeTable({ name, key, value, depth, ordered }: TableApi): string {
+  const fieldsOf = ({ fields }: Layout) => Object.entries(fields).map(([field, { kind }]) => [field, kind]);
+  return JSON.stringify([name, fieldsOf(key), fieldsOf(value), depth, ordered]);
+}

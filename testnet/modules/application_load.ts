@@ -1,0 +1,80 @@
+/** The load of `testnet --application FILE`: operations drawn from the application's field types, as in the simulator (DM1). Many of them fail with
+ *  an error of the application, and are final all the same. */
+
+import { randomInt } from "node:crypto";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
+import { createStream } from "../../simulator/trace/streams.ts";
+import { encodeTransaction } from "../../simulator/workload/transaction_bytes.ts";
+import { assert } from "../../types/assert.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { Height } from "../../types/ids.ts";
+import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
+import { slotCountOf } from "../../types/modules/long_operation.ts";
+import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
+import type { FundedAccount } from "../network_files.ts";
+import { SENDER_UNFINISHED_MAX } from "../parameters.ts";
+import { createListSource, type TransactionSource } from "../transactions.ts";
+
+export interface ApplicationLoad {
+  /** No transaction has more slots. */
+  readonly slotsMax: number;
+  readonly operationsPerTransaction: number;
+  /** The slots of the next transaction. */
+  draw(sender: string): Operation[];
+}
+
+/** All of a transaction but its slots. */
+const ENVELOPE_BYTES = 161;
+/** Fields of type `account` name one of so many senders, so that they collide. */
+const NAMED_ACCOUNTS = 16;
+const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
+
+/** Undefined without an application, or if it has no operation: the load is then transfers. */
+export async function loadApplicationLoad(
+  options: { readonly applicationFile?: string | undefined; readonly operationsPerTransaction: number },
+  senders: readonly FundedAccount[],
+): Promise<ApplicationLoad | undefined> {
+  if (options.applicationFile === undefined) return undefined;
+  const { loadApplication } = await import("../../node/modules/application_file.ts");
+  const { api } = await loadApplication(options.applicationFile);
+  const sizes = Object.values(api.operations).map(({ bytes }) => slotCountOf(bytes));
+  if (sizes.length === 0) return undefined;
+  const longest = Math.max(...sizes);
+  const count = Math.min(options.operationsPerTransaction, Math.floor(slotCountOf(OPERATION_BYTES_MAX) / longest));
+  const drawer = createOperationDrawer({
+    stream: createStream(randomInt(2 ** 32), "load"),
+    accounts: senders.slice(0, NAMED_ACCOUNTS).map(({ account }) => account),
+    now: () => ({ height: 0, timeMs: Date.now() }),
+  });
+  const draw = (sender: string): Operation[] => Array.from({ length: count }, () => drawer.operation(api, sender)).flat();
+  return { slotsMax: count * longest, operationsPerTransaction: count, draw };
+}
+
+/** Open transactions. Lane l's senders are l, l + lanes, l + 2·lanes and so on, each in turn. */
+export function createApplicationSource(
+  load: ApplicationLoad,
+  { genesis, accounts, lanes }: { readonly genesis: Genesis; readonly accounts: readonly FundedAccount[]; readonly lanes: number },
+): TransactionSource {
+  const chainId = chainIdOf(genesis);
+  const { feePerTransaction, feePerOperation } = genesis.parameters;
+  const senders = accounts.map(({ account, seed, firstNonce }) => ({ account, sign: createEd25519Signer(seed), nonce: firstNonce }));
+  const queues = Array.from({ length: lanes }, (_, lane) => ({ own: senders.filter((_, at) => at % lanes === lane), turn: 0 }));
+  return createListSource({
+    transactionBytes: ENVELOPE_BYTES + OPERATION_BYTES * load.slotsMax,
+    operationsPerTransaction: load.operationsPerTransaction,
+    unfinishedMax: accounts.length * SENDER_UNFINISHED_MAX,
+    next(lane) {
+      const queue = queues[lane];
+      const sender = queue?.own[queue.turn++ % queue.own.length];
+      assert(sender !== undefined, "each lane has a sender");
+      const operations = load.draw(sender.account);
+      const feeMax = BigInt(feePerTransaction + feePerOperation * operations.length);
+      return encodeTransaction(
+        { chainId, sender: sender.account, nonce: sender.nonce++, expiryHeight: NEVER, feeMax, operations },
+        sender.sign,
+      );
+    },
+  });
+}
