@@ -53,11 +53,15 @@ t.test("genesis --application: a validator starts only with the declaration that
   const template = write("template.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }] }));
   const genesis = ["genesis", "--name", "mine", "--template", template, "--out", join(path, "genesis.json")];
   t.match(await runValidatorScript([...genesis, "--application", names, write("v0.json", keys.output)]), { code: 0 });
-  const config = write("config.json", JSON.stringify({ genesis: "genesis.json", keyFile: "keys.json", dataDirectory: "data" }));
+  const addresses = { listen: ["/ip4/127.0.0.1/tcp/0"], rpc: { host: "127.0.0.1", port: 0 } };
+  const config = write(
+    "config.json",
+    JSON.stringify({ genesis: "genesis.json", keyFile: "keys.json", dataDirectory: "data", ...addresses }),
+  );
   const check = (...more: string[]) => runValidatorScript(["--config", config, "--check", ...more]);
   t.match(await check("--application", names), { code: 0 });
   t.match(await check(), { code: 1, errors: /--application/ });
-  t.match(await check("--application", other), { code: 1, errors: /declaration/ });
+  t.match(await check("--application", other), { code: 1, errors: /another declaration/ });
 });
 
 t.test("state sync: a full node loads the application's tables from a snapshot, and proves presence and absence", async (t) => {
@@ -122,7 +126,7 @@ t.test("testnet --application: a builder runs it too, and --data resumes it with
   t.match(JSON.parse(readFileSync(join(path, "network", "genesis.json"), "utf8")), { plan: { name: "names" } });
   t.match((await runScript("scripts/testnet.ts", ...common)).stdout, '"type":"goingOn"');
   writeFileSync(file, SOURCE.replace("t.text(48)", "t.text(64)"));
-  await t.rejects(runScript("scripts/testnet.ts", ...common), { code: 1, stderr: /declaration/ });
+  await t.rejects(runScript("scripts/testnet.ts", ...common), { code: 1, stderr: /another declaration/ });
 });
 
 t.test("the script of init: a sealed claim during a partition is proved by the validator that was cut off", async (t) => {
