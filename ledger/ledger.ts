@@ -3,31 +3,34 @@
  *  it gets them as a list and drives them through modules/hooks.ts (L27). The rules are in SPEC.md. */
 
 import { sha256 } from "../crypto/hashes.ts";
-import { type Application, createQuery, type ParseResult, type StateSnapshot, TRANSACTION_KINDS } from "../types/application.ts";
+import {
+  type Application,
+  createQuery,
+  type ParseResult,
+  type Queries,
+  type Query,
+  type StateSnapshot,
+  TRANSACTION_KINDS,
+} from "../types/application.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
-import { type AccountId, type ChainId, Height, type StateRoot } from "../types/ids.ts";
+import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { BlockExecutor } from "./block_executor.ts";
-import { accountKey, hasSystemAccounts } from "./genesis_state.ts";
+import { hasSystemAccounts } from "./genesis_state.ts";
 import { firstStateOf } from "./inherited_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import type { Inheritance } from "./modules/hooks.ts";
 import type { ModuleState, ModulesReader } from "./modules/interface.ts";
 import type { Suites, Switches } from "./modules/legacy.ts";
 import { createModulesReader } from "./modules/module_reader.ts";
-import { decodeAccountRecord } from "./proofs/account_proof.ts";
-import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_query.ts";
-import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
+import { createLedgerQueries, type LedgerQueries } from "./queries.ts";
 import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
-import type { TableSize } from "./tables/table_sizes.ts";
 import { createCodeNames } from "./transactions/result_codes.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction } from "./transactions/transaction_bytes.ts";
-
-export type { AccountAnswer };
 
 export interface LedgerOptions {
   readonly genesis: Genesis;
@@ -47,22 +50,11 @@ export interface LedgerOptions {
 }
 
 export interface Ledger extends Application {
-  queryAccount(query: { readonly account: AccountId; readonly asset: number }): AccountAnswer;
-  /** The same without a proof, which is most of its cost. */
-  readAccount(query: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
-  /** All accounts as they are now, for proofs against today's root at any later time. Cheap; see `RecordTable.freeze`. */
-  freezeAccounts(): FrozenAccounts;
-  /** What the account can pay as fees, below zero when an issuer overdrew it; 0 when it is not open. */
-  feeBalanceOf(account: AccountId): bigint;
-  /** Could a transaction with this nonce be taken now? (L3) */
-  isNonceFree(account: AccountId, nonce: number): boolean;
+  readonly query: Query<Queries & LedgerQueries>;
   /** The read interface of the module with this name, valid until the next `restore`. Undefined: the module is not active. */
   service(name: string): unknown;
   /** The declared modules and upgrade plans, after the last executed block. */
   readonly modules: ModulesReader;
-  /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
-  historyEdge(): readonly Uint8Array[] | undefined;
-  tableSizes(): readonly TableSize[];
 }
 
 export function createLedger(options: LedgerOptions): Ledger {
@@ -79,8 +71,8 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   if (genesis.plan !== undefined) executor.upgrades.applyGenesisPlan(genesis.plan);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
+  const reads = createLedgerQueries(() => ({ state, root }), parameters.feeAsset);
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
-  const senderSlot = (account: AccountId): number => state.accounts.find(accountKey(account, parameters.feeAsset));
 
   /** By the first byte. Key generation messages are parsed by the engine. */
   function parse(bytes: Uint8Array): ParseResult {
@@ -111,7 +103,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     takesBids: executor.dispatch.fees !== undefined,
     parse,
     check: (transaction, promised = 0n) => executor.transactions.check(transaction, promised),
-    query: createQuery(() => executor.dispatch.queries),
+    query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
       const result = executor.execute(block);
       root = result.stateRoot;
@@ -121,18 +113,8 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     snapshot: () => takeSnapshot(state, root),
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
-    freezeAccounts: () => freezeAccounts(state, root),
-    queryAccount: (query) => queryAccount(state, query, parameters.feeAsset),
-    readAccount: (query) => readAccount(state, query, parameters.feeAsset),
-    feeBalanceOf(account) {
-      const slot = senderSlot(account);
-      return slot === 0 ? 0n : decodeAccountRecord(state.accounts.table.record(slot)).available;
-    },
-    isNonceFree: (account, nonce) => state.nonces.judge(state.accounts.senderOf(senderSlot(account)), nonce) === "fresh",
     service: (name) => executor.dispatch.service(name),
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades })),
-    historyEdge: () => state.history?.edge(),
-    tableSizes: () => state.tableSizes(),
   };
 }
 

@@ -278,10 +278,16 @@ export const EMPTY_QUERIES: Queries = {
   missingModules: () => undefined,
 };
 
-/** Builds `Application.query` from the answers that an application has at the time of the call. */
-export function createQuery(answers: () => Partial<Queries>): Application["query"] {
-  const query = (name: keyof Queries, input: never): unknown => (answers()[name] ?? EMPTY_QUERIES[name])(input);
-  return query as Application["query"];
+/** Asks one of the queries `Q` by its name. An application may answer more than `Queries`, for those who know its type. */
+export type Query<Q> = <Name extends keyof Q>(name: Name, ...input: Parameters<Answer<Q[Name]>>) => ReturnType<Answer<Q[Name]>>;
+type Answer<T> = Extract<T, (...input: never[]) => unknown>;
+
+/** Builds `Application.query`. `answers` returns what the application can answer of `Queries` at the time of the call, and `own` holds the
+ *  queries that only this application has. */
+export function createQuery<Own extends object = object>(answers: () => Partial<Queries>, own?: Own): Query<Queries & Own> {
+  const defaults: Queries = { ...EMPTY_QUERIES, ...own };
+  const query = (name: keyof Queries, ...input: [never]): unknown => (answers()[name] ?? defaults[name])(...input);
+  return query as unknown as Query<Queries & Own>;
 }
 
 export interface Application {
@@ -300,7 +306,7 @@ export interface Application {
    *  built. */
   check(transaction: ParsedTransaction, promised?: bigint): CheckResult;
   /** Answers from the state after `height`, and leaves that state as it is. */
-  query<Name extends keyof Queries>(name: Name, ...input: Parameters<Queries[Name]>): ReturnType<Queries[Name]>;
+  readonly query: Query<Queries>;
   /** Executes the next height. Asserts that `block.height` follows `height`. */
   execute(block: ExecutableBlock): ExecutionResult;
   /** The name of a result code, for people and receipts. */

@@ -1,9 +1,10 @@
 /** The hooks of the running modules, arranged for execution: finding the handler of an operation or a transaction is one array lookup (L27). */
 
-import type { Queries } from "../../types/application.ts";
+import { type Queries, TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { OpenModule } from "../ledger_state.ts";
 import { idWords } from "../tables/record_layout.ts";
+import { isKernelOperation } from "../transactions/transaction_bytes.ts";
 import { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { FeeHandler, ModuleHooks, OperationHandler, TransactionHandler } from "./hooks.ts";
 
@@ -31,8 +32,11 @@ export class Dispatch {
       const hooks = store.start(this.reader);
       this.#byName.set(api.name, hooks);
       this.hooks.splice(position, 0, hooks);
-      for (const kind of api.legacy?.operationKinds ?? []) claim(this.operations, kind, hooks.operations);
-      for (const kind of api.legacy?.transactionKinds ?? []) claim(this.transactions, kind, hooks.transactions?.get(kind));
+      const { operationKinds = [], transactionKinds = [] } = api.legacy ?? {};
+      const isKernels = operationKinds.some(isKernelOperation) || transactionKinds.some((kind) => kind <= TRANSACTION_KINDS.keygen);
+      assert(!isKernels, "L27: no module claims the kernel's own kinds");
+      for (const kind of operationKinds) claim(this.operations, kind, hooks.operations);
+      for (const kind of transactionKinds) claim(this.transactions, kind, hooks.transactions?.get(kind));
       if (hooks.operations?.forget !== undefined) this.#caching.push(hooks.operations);
       if (hooks.reservedAccount !== undefined) this.reservedAccounts.push(idWords(hooks.reservedAccount));
       assert(this.fees === undefined || hooks.fees === undefined, "L27: one module takes part in the fee step");

@@ -1,4 +1,4 @@
-/** What a node reads of declared modules and upgrade plans, between blocks: `ledger.modules`, and `modules` of `ledger.freezeAccounts()`. */
+/** What a node reads of declared modules and upgrade plans, between blocks: `ledger.modules`, and `modules` of `ledger.query("frozenState")`. */
 
 import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";

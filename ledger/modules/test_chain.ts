@@ -64,7 +64,7 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
   const chain: TestChain = {
     as: (name) => mapValues(run.module.api.operations, (layout) => (input: Values) => run.operate(account(name), layout, input)),
     account,
-    balanceOf: (name) => run.ledger.feeBalanceOf(account(name)),
+    balanceOf: (name) => run.ledger.query("feeBalance", account(name)),
     get tables() {
       return run.module.tables;
     },

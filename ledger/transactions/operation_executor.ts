@@ -15,7 +15,7 @@ import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "./result_codes.ts";
-import { OPERATION, PAYLOAD } from "./transaction_bytes.ts";
+import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
 
 /** Receipts of transactions whose operations all succeeded share one list per length. */
@@ -142,7 +142,7 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#admit(at) || this.#transfer(at);
     if (this.#isLong(operation) && this.#long.hasPlan) return this.#long.execute(operation, end, this.#transaction);
     const handler = this.#handlers[kind];
-    if (handler === undefined && !isKernelKind(kind, this.#rules)) return CODES.unknownKind;
+    if (handler === undefined && (!isKernelOperation(kind) || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
     const refusal = this.#admit(at);
     if (refusal !== CODES.ok) return refusal;
@@ -300,12 +300,6 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
   const isReleased = accounts.release(payer, payee, amount, recordOffset(slot) + PENDING.amount);
   assert(isReleased, "L8: what is pending was reserved on both sides");
   pendings.resolve(slot, endState, undefined);
-}
-
-/** The kinds between `void` and `closeAccount` are left to modules. */
-function isKernelKind(kind: number, rules: ProtocolRules): boolean {
-  if (kind < OPERATION_KINDS.openAccount || kind > KINDS_MAX[rules]) return false;
-  return kind <= OPERATION_KINDS.void || kind >= OPERATION_KINDS.closeAccount;
 }
 
 function allOk(count: number): readonly number[] {

@@ -10,7 +10,7 @@ import { plainBytes, toHex } from "../../types/bytes.ts";
 import { createSlabs } from "../../types/collections/slab.ts";
 import { Height } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
-import { OPERATION_BYTES, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { OPERATION_BYTES, OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 
 /** Where the payload begins, and its operations. */
@@ -75,6 +75,12 @@ export function parseTransaction(given: Uint8Array): ParseResult {
   };
   const signature = bytes.subarray(SIGNATURE_AT, PAYLOAD_AT);
   return { ok: true, transaction, signature: { publicKey: sender, message: signingMessage(bytes), signature } };
+}
+
+/** Whether the kernel executes operations of this kind itself. The kinds between `void` and `closeAccount` are left to modules. */
+export function isKernelOperation(kind: number): boolean {
+  if (kind === OPERATION_KINDS.closeAccount || kind === OPERATION_KINDS.closeAsset) return true;
+  return kind >= OPERATION_KINDS.openAccount && kind <= OPERATION_KINDS.void;
 }
 
 /** Is the reference of the operation at this offset below 2^53? */

@@ -73,7 +73,8 @@ export function createBuilderParts(options: {
   });
   const ingress = startIngress({ replica, application, workers, builder, onTaken: agent.onArrival });
   const { builderBondMin: bondMin, feeAsset: asset } = identity.genesis.parameters;
-  const isOpen = (owner: AccountId): boolean => machine.application.ledger?.readAccount({ account: owner, asset }).record !== undefined;
+  const isOpen = (owner: AccountId): boolean =>
+    machine.application.ledger?.query("account", { account: owner, asset }).record !== undefined;
   const core: BuilderCore = {
     account,
     get registered() {

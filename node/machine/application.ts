@@ -130,7 +130,7 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 function ledgerApplication(ledger: Ledger): NodeApplication {
-  const certified = createCertifiedAccounts(() => ledger.freezeAccounts());
+  const certified = createCertifiedAccounts(() => ledger.query("frozenState"));
   return {
     ...observed(ledger),
     ledger,

@@ -137,7 +137,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
 function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {
   const look = () => readDiskUsage(dataDirectory, fileKinds);
   const disk = watchDiskUsage(look, () => performance.now());
-  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: application.ledger?.tableSizes };
+  const { ledger } = application;
+  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: ledger && (() => ledger.query("tableSizes")) };
 }
 
 const epochsCoreOf = (

@@ -70,7 +70,7 @@ export function demand({ expect }: Stage, what: string, verifyHeldSignatures: bo
 
 export const nodeOf = ({ cluster }: Stage, node: number): SimulatedValidator => cluster.nodes[node] as SimulatedValidator;
 const ledgerOf = (stage: Stage): Ledger => nodeOf(stage, 0).application as Ledger;
-export const balanceOf = (stage: Stage, account: AccountId): bigint => ledgerOf(stage).feeBalanceOf(account);
+export const balanceOf = (stage: Stage, account: AccountId): bigint => ledgerOf(stage).query("feeBalance", account);
 export const memberOf = (stage: Stage, node: number): Member | undefined =>
   ledgerOf(stage)
     .query("candidates")

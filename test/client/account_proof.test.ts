@@ -27,7 +27,7 @@ const named = header({ executedRoot: ledger.root });
 const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
 
 function certified(query: { readonly account: AccountId; readonly asset: number }, change: Partial<CertifiedAccount> = {}) {
-  const { proof } = ledger.queryAccount(query);
+  const { proof } = ledger.query("accountProof", query);
   return { ...query, certified: { proof, header: blockHeaderCodec.encode(named), certificate, ...change } };
 }
 
@@ -78,7 +78,7 @@ t.test("CL6: verifyAccount: agrees with the ledger's verifier on proofs of any a
   });
   const change = fc.option(fc.record({ at: fc.nat(), by: fc.integer({ min: 1, max: 255 }) }), { nil: undefined });
   const property = fc.property(queries, queries, change, (asked, shown, changed) => {
-    const { proof } = ledger.queryAccount(shown);
+    const { proof } = ledger.query("accountProof", shown);
     const bytes = proof.slice();
     if (changed !== undefined) bytes[changed.at % bytes.length] = (bytes[changed.at % bytes.length] as number) ^ changed.by;
     const ours = verifyAccount({ ...certified(asked, { proof: bytes }), ...asked }, { ...trust, bls });

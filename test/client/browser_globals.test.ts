@@ -27,7 +27,7 @@ t.test("client: without the globals of Node it verifies, signs, seals and bundle
   const named = header({ executedRoot: ledger.root });
   const query = { account: account.id, asset: FEE_ASSET };
   const certified = {
-    proof: ledger.queryAccount(query).proof,
+    proof: ledger.query("accountProof", query).proof,
     header: blockHeaderCodec.encode(named),
     certificate: certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] })),
   };

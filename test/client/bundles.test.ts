@@ -144,9 +144,9 @@ t.test(
     t.strictSame(await rpc.submitBundle(bundle), { ok: true, value: bundle.id });
     t.strictSame(await rpc.bundle(bundle.id), { ok: true, value: { type: "pending", last: undefined } });
     t.strictSame(await rpc.bundle(bundle.id), { ok: true, value: { type: "offered", height: 3, sequence: 1, value: VALUE } });
-    const before = node.ledger.feeBalanceOf(builder.id);
+    const before = node.ledger.query("feeBalance", builder.id);
     t.match(await rpc.bundle(bundle.id), { ok: true, value: { type: "included", height: 3, group: 0, blockHash: /^[0-9a-f]{64}$/ } });
-    t.equal(node.ledger.feeBalanceOf(builder.id), before + 20n + 2n * 7n, "the tip, and the fees on top");
+    t.equal(node.ledger.query("feeBalance", builder.id), before + 20n + 2n * 7n, "the tip, and the fees on top");
     for (const [position, { hash }] of bundle.transactions.entries()) {
       const place = { lane: "bundle", position, builder: builder.id, paid: VALUE };
       t.match(await rpc.transaction(hash), { ok: true, value: { type: "executed", height: 3, code: 0, ...place } });

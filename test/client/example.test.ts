@@ -65,8 +65,8 @@ t.test("CL1 CL6: the first example: pays under seal, and stops at a node of anot
   const given = { baseUrl: "http://node.test", chainId: chainIdOf(node.genesis), seed, to: bob, amount: 250n, fetch: node.fetch };
   for (const round of [1, 2]) {
     t.match(await paySealed(given), { type: "executed", status: { code: 0, codeName: "ok", operationCodes: [0], lane: "sealed" } });
-    t.equal(node.ledger.feeBalanceOf(bob), 10_000n + 250n * BigInt(round));
-    t.equal(node.ledger.feeBalanceOf(alice), 10_000n - (250n + 13n) * BigInt(round));
+    t.equal(node.ledger.query("feeBalance", bob), 10_000n + 250n * BigInt(round));
+    t.equal(node.ledger.query("feeBalance", alice), 10_000n - (250n + 13n) * BigInt(round));
   }
   t.equal(await paySealed({ ...given, chainId: "11".repeat(32) as ChainId }), "this node runs another chain");
   const young = createFakeNode({ accounts: [alice, bob], isGenerating: true });
@@ -85,13 +85,13 @@ t.test("the first example: payments of one account at once are all paid", async 
   };
   const paid = await Promise.all([1n, 20n, 300n].map((amount) => paySealed({ ...given, amount })));
   for (const result of paid) t.match(result, { type: "executed", status: { code: 0 } });
-  t.equal(node.ledger.feeBalanceOf(bob), 10_321n);
+  t.equal(node.ledger.query("feeBalance", bob), 10_321n);
 });
 
 t.test("CL7: the second example: pays both and the builder, or nobody; stops at a node that is no builder's", async (t) => {
   const { payBoth } = await loadExample<BundleExample>(t, { exporting: "payBoth" });
   const node = createFakeNode({ accounts: [alice, bob, carol.id], builder: carol });
-  const balances = () => [alice, bob, carol.id].map((id) => node.ledger.feeBalanceOf(id));
+  const balances = () => [alice, bob, carol.id].map((id) => node.ledger.query("feeBalance", id));
   const [, , bonded = 0n] = balances();
   const given = {
     ...{ builderUrl: "http://builder.test", chainId: chainIdOf(node.genesis), seed, fetch: node.fetch },

@@ -230,7 +230,7 @@ export function createFakeNode(options: {
   }
 
   function account(id: string): Json {
-    const answer = ledger.queryAccount({ account: id as AccountId, asset: FEE_ASSET });
+    const answer = ledger.query("accountProof", { account: id as AccountId, asset: FEE_ASSET });
     const record = answer.record === undefined ? null : { available: answer.record.available.toString() };
     return { account: id, asset: FEE_ASSET, record, nonces: answer.nonces ?? null };
   }

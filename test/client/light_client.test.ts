@@ -57,7 +57,7 @@ function client(lies: { now: Lies }, nowMs = () => NOW_MS) {
     certificate: (height: Height) => ok(shown(height)),
     blockTransactions: () => ok(lies.now.transactions ?? transactions),
     account: (query: { readonly account: AccountId; readonly asset: number }) => {
-      const { proof } = ledger.queryAccount(query);
+      const { proof } = ledger.query("accountProof", query);
       return ok({ ...query, certified: { ...shown(heightNow()), proof: lies.now.flips === "proof" ? flipped(proof) : proof } });
     },
     transaction: () => ok({ type: "executed", height: Height.of(12), index: 1 }),

@@ -92,7 +92,12 @@ export function showChain({ headers = [FIRST], over, say }: ShownChain = {}): Fe
     }
     if (kind === "accounts") {
       const query = { account: payer.id, asset: FEE_ASSET };
-      return { ...query, nonces: { base: 0, used: [] }, proof: toHex(ledger.queryAccount(query).proof), ...hexOf(certified(FIRST)) };
+      return {
+        ...query,
+        nonces: { base: 0, used: [] },
+        proof: toHex(ledger.query("accountProof", query).proof),
+        ...hexOf(certified(FIRST)),
+      };
     }
     if (kind !== "transactions" || part === "proof") return undefined;
     if (name === undefined) return { hash: PAYMENT.hash, status: "accepted" };

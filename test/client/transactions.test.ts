@@ -73,7 +73,7 @@ t.test("L24: closeAccount, closeAsset: the ledger takes both, and the deposits c
   const deposits = { accountDeposit: 10n, assetDeposit: 100n };
   const costly: Genesis = { ...genesis, parameters: { ...genesis.parameters, ...deposits } };
   const own = createLedger({ genesis: costly, modules: STATES, chainId: chainIdOf(costly) });
-  const before = own.feeBalanceOf(alice.id);
+  const before = own.query("feeBalance", alice.id);
   const steps = [
     [registerAsset({ asset: 9, decimals: 4 }), openAccount({ account: bob.id, asset: FEE_ASSET })],
     [closeAsset({ asset: 9 }), closeAccount({ asset: FEE_ASSET, to: bob.id })],
@@ -86,8 +86,8 @@ t.test("L24: closeAccount, closeAsset: the ledger takes both, and the deposits c
     t.match(own.execute({ ...place, transactions: [parsed.transaction], opened: [] }).receipts, [{ code: 0 }]);
   }
   const fees = 2 * costly.parameters.feePerTransaction + 4 * costly.parameters.feePerOperation;
-  t.equal(own.feeBalanceOf(bob.id), before - BigInt(fees) - 2n * 10n, "but for Bob's own account");
-  t.equal(own.feeBalanceOf(alice.id), 0n);
+  t.equal(own.query("feeBalance", bob.id), before - BigInt(fees) - 2n * 10n, "but for Bob's own account");
+  t.equal(own.query("feeBalance", alice.id), 0n);
 });
 
 t.test("accountFromSeed: names the account by its public key, signs as verifiers expect, and takes 32 bytes only", async (t) => {

@@ -114,7 +114,7 @@ export function ledgerGolden(): LedgerGolden {
     { account: ALICE, asset: FEE_ASSET },
     { account: ALICE, asset: 2 },
   ];
-  const proofs = queries.map((query) => toHex(sha256(world.ledger.queryAccount(query).proof)));
+  const proofs = queries.map((query) => toHex(sha256(world.ledger.query("accountProof", query).proof)));
   const [built, bundled] = [builtGolden(), bundledGolden()];
   return { chainId: world.chainId, genesisRoot, blocks, built, bundled, proofs, manifest: toHex(sha256(world.ledger.snapshot().manifest)) };
 }

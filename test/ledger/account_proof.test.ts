@@ -29,7 +29,7 @@ function verdict(world: LedgerWorld, query: { readonly account: AccountId; reado
 }
 
 for (const count of [0, 1, 3, 505, 506, 507, 508, 1_200]) {
-  t.test(`L10: queryAccount, ${count + 5} accounts: presence and absence verify, at both ends too`, async (t) => {
+  t.test(`L10: accountProof, ${count + 5} accounts: presence and absence verify, at both ends too`, async (t) => {
     const world = worldOf(count);
     const queries = [
       [ALICE, FEE_ASSET, "present"],
@@ -43,7 +43,7 @@ for (const count of [0, 1, 3, 505, 506, 507, 508, 1_200]) {
       [account(`holder ${count - 1}`), FEE_ASSET, count > 0 ? "present" : "absent"],
     ] as const;
     for (const [id, asset, expected] of queries) {
-      const answer = world.ledger.queryAccount({ account: id, asset });
+      const answer = world.ledger.query("accountProof", { account: id, asset });
       t.equal(verdict(world, { account: id, asset }, answer.proof), expected);
       t.equal(answer.record === undefined ? "absent" : "present", expected);
       if (answer.record !== undefined) t.equal(answer.record.available, world.model.account(id, asset)?.creditsPosted);
@@ -55,7 +55,7 @@ t.test("L10: verifyAccountProof: the root names the block; an older root refuses
   const world = worldOf(10);
   const old = world.ledger.root;
   world.run([world.payload(ALICE, [operation("openAccount", { asset: 9, account: BOB })])]);
-  const { proof } = world.ledger.queryAccount({ account: BOB, asset: 9 });
+  const { proof } = world.ledger.query("accountProof", { account: BOB, asset: 9 });
   t.equal(verdict(world, { account: BOB, asset: 9 }, proof), "present");
   t.strictSame(verifyAccountProof({ root: old, account: BOB, asset: 9, proof }), { ok: false, reason: "wrongRoot" });
 });
@@ -64,8 +64,8 @@ t.test("L10: verifyAccountProof: any changed byte, cut or extension is refused",
   const world = worldOf(600);
   const absent = { account: account("nobody"), asset: FEE_ASSET };
   const proofs = [
-    { query: { account: ALICE, asset: FEE_ASSET }, proof: world.ledger.queryAccount({ account: ALICE, asset: FEE_ASSET }).proof },
-    { query: absent, proof: world.ledger.queryAccount(absent).proof },
+    { query: { account: ALICE, asset: FEE_ASSET }, proof: world.ledger.query("accountProof", { account: ALICE, asset: FEE_ASSET }).proof },
+    { query: absent, proof: world.ledger.query("accountProof", absent).proof },
   ];
   const property = fc.property(fc.constantFrom(...proofs), fc.nat(), fc.integer({ min: 1, max: 255 }), ({ query, proof }, at, change) => {
     const changed = proof.slice();
@@ -83,7 +83,7 @@ t.test("L10: verifyAccountProof: true records do not prove the absence of an acc
   const keys = world.model.state.accounts.flatMap((each) =>
     each === undefined ? [] : [{ account: each.id as AccountId, asset: each.asset }],
   );
-  const leaves = keys.map((key) => accountProofCodec.decode(world.ledger.queryAccount(key).proof));
+  const leaves = keys.map((key) => accountProofCodec.decode(world.ledger.query("accountProof", key).proof));
   const forged: string[] = [];
   for (const [index, victim] of keys.entries()) {
     for (const left of leaves) {
@@ -103,7 +103,7 @@ t.test("L10: verifyAccountProof: true records do not prove the absence of an acc
 t.test("L10: verifyAccountProof: reasons name what is wrong", async (t) => {
   const world = worldOf(40);
   const nobody = { account: account("nobody"), asset: FEE_ASSET };
-  const decoded = accountProofCodec.decode(world.ledger.queryAccount(nobody).proof);
+  const decoded = accountProofCodec.decode(world.ledger.query("accountProof", nobody).proof);
   if (!decoded.ok) throw new Error("the ledger's own proof decodes");
   const [before, after] = decoded.value.records;
   if (before === undefined || after === undefined) throw new Error("absence between keys takes two records");
@@ -115,10 +115,10 @@ t.test("L10: verifyAccountProof: reasons name what is wrong", async (t) => {
   t.equal(verdict(world, nobody, prove([{ ...before, record: after.record }])), "wrongRoot");
   t.equal(verdict(world, nobody, prove([{ ...before, siblings: before.siblings.slice(1) }])), "malformed");
   t.equal(verdict(world, nobody, new Uint8Array(0)), "malformed");
-  t.equal(toHex(accountProofCodec.encode(decoded.value)), toHex(world.ledger.queryAccount(nobody).proof), "one encoding only");
+  t.equal(toHex(accountProofCodec.encode(decoded.value)), toHex(world.ledger.query("accountProof", nobody).proof), "one encoding only");
 });
 
-t.test("L10: freezeAccounts: proves what was, whatever is opened and paid later", async (t) => {
+t.test("L10: frozenState: proves what was, whatever is opened and paid later", async (t) => {
   const names = Array.from({ length: 40 }, (_, index) => account(`name ${index}`));
   const step = fc.array(fc.nat({ max: names.length - 1 }), { maxLength: 6 });
   const property = fc.property(fc.constantFrom(0, 500, 1_100), fc.array(step, { minLength: 2, maxLength: 5 }), (count, steps) => {
@@ -129,8 +129,8 @@ t.test("L10: freezeAccounts: proves what was, whatever is opened and paid later"
     }));
     const frozen = [];
     for (const opened of steps) {
-      const now = queries.map((query) => world.ledger.queryAccount(query).record);
-      frozen.push({ accounts: world.ledger.freezeAccounts(), was: now, root: world.ledger.root, height: world.ledger.height });
+      const now = queries.map((query) => world.ledger.query("accountProof", query).record);
+      frozen.push({ accounts: world.ledger.query("frozenState"), was: now, root: world.ledger.root, height: world.ledger.height });
       const open = opened.map((index) => operation("openAccount", { asset: FEE_ASSET, account: names[index] as AccountId }));
       const pay = operation("transfer", { asset: FEE_ASSET, account: BOB, amount: 1n });
       world.run([world.payload(ALICE, [...open, pay])]);
@@ -148,13 +148,13 @@ t.test("L10: freezeAccounts: proves what was, whatever is opened and paid later"
   holds(t, property, 25);
 });
 
-t.test("L10: freezeAccounts: a simulation before it leaves no trace", async (t) => {
+t.test("L10: frozenState: a simulation before it leaves no trace", async (t) => {
   const world = new LedgerWorld({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
   const paid = world.parse(world.payload(ALICE, [operation("transfer", { asset: FEE_ASSET, account: BOB, amount: 7n })]));
   const place = { height: Height.next(world.ledger.height), timeMs: TimestampMs.of(2_000_000), payee: BOB, rules: 2 } as const;
   const simulated = world.ledger.query("dryRun", { ...place, groups: [{ transactions: [paid], isAllOrNone: true }] });
   t.equal(simulated?.[0]?.result.isIncluded, true);
   const query = { account: BOB, asset: FEE_ASSET };
-  const { record, proof } = world.ledger.freezeAccounts().prove(query);
+  const { record, proof } = world.ledger.query("frozenState").prove(query);
   t.strictSame(verifyAccountProof({ root: world.ledger.root, ...query, proof }), { ok: true, record });
 });

@@ -31,7 +31,7 @@ export const PEOPLE = [ALICE, BOB, CAROL, ISSUER, ERIN, VALIDATOR_ACCOUNT, FEE_A
 export const register = (fields: Partial<Operation> = {}): Operation =>
   operation("builderRegister", { account: CAROL, amount: 5_000n, asset: 0xc0a80102, index: 8_080, ...fields });
 export const openAccount = (id: AccountId, asset = FEE_ASSET): Operation => operation("openAccount", { asset, account: id });
-export const available = (ledger: Ledger, id: AccountId): bigint => ledger.feeBalanceOf(id);
+export const available = (ledger: Ledger, id: AccountId): bigint => ledger.query("feeBalance", id);
 export const builtBy = (builder: AccountId, fields: Partial<BuiltBlock> = {}): BuiltBlock => ({
   builder,
   value: 0n,

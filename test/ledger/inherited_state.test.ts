@@ -25,7 +25,7 @@ t.test("E16: createLedger: an origin, money, nonces and holdings are as they wer
   const ledger = inherit();
   const query = { account: ALICE, asset: FEE_ASSET };
   t.equal(ledger.height, 0);
-  t.same({ ...ledger.queryAccount(query), proof: 0 }, { ...old.ledger.queryAccount(query), proof: 0 });
+  t.same({ ...ledger.query("accountProof", query), proof: 0 }, { ...old.ledger.query("accountProof", query), proof: 0 });
   t.same(marketsOf(ledger)?.holding({ owner: ALICE, number: 0, asset: CASH }), old.holding(ALICE, CASH));
   const block = { ...old.block({ open: [[BOB, order(1, "sell", 100, 10)]] }), height: Height.of(1) };
   t.same(describe(ledger.execute(block)).codes, [["wrongChain"]]);
@@ -54,6 +54,10 @@ t.test("E16: createLedger: old members had bonds, their owners get all back, by 
   const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
   const begin = (members: Uint8Array | undefined) =>
     createLedger({ genesis: next, modules: STATES, suites, chainId: chainIdOf(next), readInheritance: () => ({ ...last, members }) });
-  t.same([MEMBER_BOND_ACCOUNT, idOf(1), idOf(2)].map(begin(chain.ledger.query("candidates").encode()).feeBalanceOf), [0n, FUNDS, FUNDS]);
+  const successor = begin(chain.ledger.query("candidates").encode());
+  t.same(
+    [MEMBER_BOND_ACCOUNT, idOf(1), idOf(2)].map((account) => successor.query("feeBalance", account)),
+    [0n, FUNDS, FUNDS],
+  );
   for (const wrong of [outdated, undefined]) t.throws(() => begin(wrong), WrongInheritance);
 });

@@ -138,7 +138,7 @@ function disagreement(world: LedgerWorld): string | undefined {
   for (const id of [...people, FEE_ACCOUNT, ZERO_ACCOUNT]) {
     for (const number of [FEE_ASSET, 9, 0, 1, 2 ** 32 - 1]) {
       const expected = world.model.account(id, number);
-      const answer = world.ledger.queryAccount({ account: id, asset: number });
+      const answer = world.ledger.query("accountProof", { account: id, asset: number });
       // Proofs cost most: one account in each block, in turn.
       if ((world.ledger.height + number) % people.length === people.indexOf(id)) {
         const proved = verifyAccountProof({ root: world.ledger.root, account: id, asset: number, proof: answer.proof });

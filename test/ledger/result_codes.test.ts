@@ -312,11 +312,11 @@ for (const row of SEALED_ROWS) {
       const world = row.code === "feeOverflow" ? new LedgerWorld({ genesis: issuedOut }) : new LedgerWorld();
       const sealed = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], ...row.plan });
       const verdict = world.ledger.check(sealed.transaction);
-      const before = world.ledger.feeBalanceOf(FEE_ACCOUNT);
+      const before = world.ledger.query("feeBalance", FEE_ACCOUNT);
       const { receipts } = world.run([], 10, [sealed, sealed]);
       t.equal(describeCode(receipts[0]?.code ?? -1), row.code);
       t.equal(describeCode(receipts[1]?.code ?? -1), row.usesNonce ? "nonceReplayed" : row.code, "the same bytes again in the same lane");
-      t.equal(world.ledger.feeBalanceOf(FEE_ACCOUNT) - before, BigInt(row.paid));
+      t.equal(world.ledger.query("feeBalance", FEE_ACCOUNT) - before, BigInt(row.paid));
       t.equal(verdict.ok, row.paid > 0, "admission cannot see the content and says the rest");
       if (!verdict.ok) t.match(verdict.refusal, { code: row.code, advice: /\w/ });
       t.equal(world.ledger.root, world.model.root());

@@ -27,7 +27,7 @@ import {
 } from "./ledger_world.ts";
 
 const available = (world: LedgerWorld, account: AccountId, asset = FEE_ASSET): bigint | undefined =>
-  world.ledger.queryAccount({ account, asset }).record?.available;
+  world.ledger.query("accountProof", { account, asset }).record?.available;
 
 const pend = (amount: bigint, timeToLiveMs: number): Operation =>
   operation("pend", { asset: FEE_ASSET, account: BOB, amount, reference: timeToLiveMs });
@@ -67,7 +67,7 @@ t.test("L3: nonce window: 256 nonces in flight become final in any order, each o
   const again = world.run(payloads);
   t.ok(again.receipts.every(({ code }) => code === TX.nonceReplayed || code === TX.nonceTooOld));
   t.equal(world.ledger.root, world.model.root());
-  const window = world.ledger.queryAccount({ account: ALICE, asset: FEE_ASSET }).nonces;
+  const window = world.ledger.query("accountProof", { account: ALICE, asset: FEE_ASSET }).nonces;
   t.equal(window?.base, 256);
   t.equal(window?.used.length, 256);
 });

@@ -30,7 +30,7 @@ import {
 const FAILURES = ["badSeed", "badBody", "contentMalformed"] as const;
 const people = [ALICE, BOB, CAROL, ISSUER];
 const openCarol = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
-const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.feeBalanceOf(id);
+const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
 
 const amount = fc.oneof({ weight: 9, arbitrary: fc.bigInt({ min: 1n, max: 60_000n }) }, { weight: 1, arbitrary: fc.constantFrom(0n, 1n) });
 const flags = fc.oneof({ weight: 4, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: fc.constant(1) });
@@ -203,11 +203,11 @@ t.test("L16: checkSealed: the fees that a sender promised already must be payabl
   t.equal(codeWith(2n ** 66n), "insufficientForFee");
   t.equal(available(world, ALICE), 100_000n);
   t.equal(available(world, account("stranger")), 0n);
-  t.equal(world.ledger.isNonceFree(ALICE, 0), true);
-  t.equal(world.ledger.isNonceFree(account("stranger"), 511), true);
+  t.equal(world.ledger.query("isNonceFree", ALICE, 0), true);
+  t.equal(world.ledger.query("isNonceFree", account("stranger"), 511), true);
   world.run([], 10, [world.sealed({ sender: ALICE, content: "badSeed", nonce: 0 })]);
-  t.equal(world.ledger.isNonceFree(ALICE, 0), false);
-  t.equal(world.ledger.isNonceFree(ALICE, 512), false, "too far");
+  t.equal(world.ledger.query("isNonceFree", ALICE, 0), false);
+  t.equal(world.ledger.query("isNonceFree", ALICE, 512), false, "too far");
 });
 
 t.test("L12 L13: restore: a ledger with another index seed takes the same lane to the same root", async (t) => {

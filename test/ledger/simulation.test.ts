@@ -176,13 +176,13 @@ t.test("L9 L10 L12 L22: simulations that grow the tables by pages: proofs, snaps
   const block = world.block({ payloads: [world.payload(ALICE, [transfer(BOB, 1n), openAccount(account("new 3/3"))], { nonce: 99 })] });
   t.equal(world.ledger.execute(block).stateRoot, twin.execute(block).stateRoot);
   const query = { account: account("new 3/3"), asset: FEE_ASSET };
-  t.strictSame(world.ledger.queryAccount(query), twin.queryAccount(query));
+  t.strictSame(world.ledger.query("accountProof", query), twin.query("accountProof", query));
 });
 
 /** Everything that can be read of a ledger. */
 function copyOf(ledger: Ledger) {
   const { manifest, chunks } = ledger.snapshot();
-  const answers = PEOPLE.flatMap((id) => [FEE_ASSET, 9, 1].map((asset) => ledger.queryAccount({ account: id, asset })));
+  const answers = PEOPLE.flatMap((id) => [FEE_ASSET, 9, 1].map((asset) => ledger.query("accountProof", { account: id, asset })));
   const builders = [...buildersOf(ledger)];
   return {
     root: ledger.root,

@@ -32,7 +32,7 @@ t.test("L12: snapshot, two pages of accounts: restores root, height, records, pr
   t.equal(twin.root, world.ledger.root);
   t.equal(twin.height, world.ledger.height);
   const query = { account: account("holder 699"), asset: FEE_ASSET };
-  t.strictSame(twin.queryAccount(query), world.ledger.queryAccount(query));
+  t.strictSame(twin.query("accountProof", query), world.ledger.query("accountProof", query));
   const { stateRoot } = world.run([], 1_000);
   const timeMs = world.genesis.timeMs;
   t.equal(

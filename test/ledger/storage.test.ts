@@ -37,7 +37,7 @@ const DEPOSITS = { rules: 2, accountDeposit: ACCOUNT_DEPOSIT, assetDeposit: ASSE
 
 const open = (id: AccountId, asset = FEE_ASSET): Operation => operation("openAccount", { asset, account: id });
 const close = (heir: AccountId, asset = FEE_ASSET): Operation => operation("closeAccount", { asset, account: heir });
-const funds = (world: LedgerWorld, id: AccountId): bigint => world.ledger.feeBalanceOf(id);
+const funds = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
 const newWorld = (options: Parameters<typeof testGenesis>[0] = {}): LedgerWorld =>
   new LedgerWorld({ genesis: testGenesis({ ...DEPOSITS, ...options }), limits: { ...TEST_LIMITS, accountsMax: 20 } });
 
@@ -72,10 +72,10 @@ t.test("L3 L24: an account that is closed and opened again: no transaction of it
   run(world, ALICE, [open(CAROL), transfer(CAROL, 500n)]);
   t.equal(world.run([paid]).receipts[0]?.code, TX.nonceReplayed);
   t.equal(run(world, CAROL, [close(ALICE)], 4), TX.nonceReplayed);
-  const window = world.ledger.queryAccount({ account: CAROL, asset: FEE_ASSET }).nonces;
+  const window = world.ledger.query("accountProof", { account: CAROL, asset: FEE_ASSET }).nonces;
   t.strictSame(window, { base: 0, used: [3, 4] });
   const twin = world.twin();
-  t.equal(twin.isNonceFree(CAROL, 3), false, "nor after a restart from a snapshot");
+  t.equal(twin.query("isNonceFree", CAROL, 3), false, "nor after a restart from a snapshot");
   t.equal(run(world, CAROL, [transfer(BOB, 1n)], 5), TX.ok);
 });
 
@@ -86,7 +86,7 @@ t.test("L12 L24: a snapshot taken while an account is closed: its nonces are kno
   const twin = world.twin();
   const block = world.block({ payloads: [world.payload(ALICE, [open(CAROL), open(account("dave"))])] });
   t.equal(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
-  t.equal(twin.isNonceFree(CAROL, 9), false);
+  t.equal(twin.query("isNonceFree", CAROL, 9), false);
 });
 
 t.test("L24: slots: the lowest that is free is taken again, and a linked chain that fails leaves all as it was", async (t) => {
@@ -169,11 +169,11 @@ t.test("L10 L24: the record of a closed account: proves nothing about accounts t
   const slot = world.model.state.accounts.indexOf(undefined) + 1;
   t.ok(slot > 0);
   const { root } = world.ledger;
-  const absent = world.ledger.queryAccount({ account: ALICE, asset: 9 });
+  const absent = world.ledger.query("accountProof", { account: ALICE, asset: 9 });
   t.strictSame(verifyAccountProof({ root, account: ALICE, asset: 9, proof: absent.proof }), { ok: true, record: undefined });
   const chunks = world.ledger.snapshot().chunks.map(bytesOfChunk);
   const record = (chunks[0] as Uint8Array).slice(slot * 128, slot * 128 + 128);
-  const honest = accountProofCodec.decode(world.ledger.queryAccount({ account: BOB, asset: FEE_ASSET }).proof);
+  const honest = accountProofCodec.decode(world.ledger.query("accountProof", { account: BOB, asset: FEE_ASSET }).proof);
   if (!honest.ok) throw new Error("the ledger's own proof decodes");
   const siblings = siblingsOf(chunks[0] as Uint8Array, slot);
   for (const id of [BOB, ISSUER, names[0] as AccountId]) {

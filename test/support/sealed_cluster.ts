@@ -1,6 +1,7 @@
 /** The simulator's cluster over the ledger, where funded users send open and sealed transactions. */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
 import { createFastEd25519 } from "../../simulator/cluster/fast_signatures.ts";
 import type { World } from "../../simulator/cluster/world.ts";
 import type { SealingPlan } from "../../simulator/scenario/manifest.ts";
@@ -113,8 +114,8 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
       return parsed.transaction.hash;
     },
     balanceOf({ application }: ClusterNode, user: number): bigint {
-      if (!("feeBalanceOf" in application) || typeof application.feeBalanceOf !== "function") throw new Error("not a ledger");
-      return application.feeBalanceOf(userOf(user));
+      if (application.name !== "ledger") throw new Error("not a ledger");
+      return (application as Ledger).query("feeBalance", userOf(user));
     },
   });
 }

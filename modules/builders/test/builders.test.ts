@@ -44,7 +44,7 @@ const builtBy = (builder: AccountId, fields: Partial<BuiltBlock> = {}): BuiltBlo
   failed: false,
   ...fields,
 });
-const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.feeBalanceOf(id);
+const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
 const isActiveAt = (world: LedgerWorld, height: number): boolean | undefined =>
   world.ledger.query("builder", BOB)?.isActiveAt(Height.of(height));
 
@@ -77,7 +77,7 @@ t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the
 t.test("L10 L17: account proofs hold beside a table of builders, for bonds as for any account", async (t) => {
   const world = builderWorld();
   for (const id of [BUILDER_BOND_ACCOUNT, VALIDATOR_ACCOUNT, BOB, account("nobody")]) {
-    const { proof, record } = world.ledger.queryAccount({ account: id, asset: FEE_ASSET });
+    const { proof, record } = world.ledger.query("accountProof", { account: id, asset: FEE_ASSET });
     const verdict = verifyAccountProof({ root: world.ledger.root, account: id, asset: FEE_ASSET, proof });
     t.strictSame(verdict, { ok: true, record });
   }

@@ -31,7 +31,7 @@ function newWorld(): LedgerWorld {
 
 /** What the block paid, and what builder and recipient have more or less afterwards. */
 function run(world: LedgerWorld, plan: Omit<Parameters<LedgerWorld["runBundle"]>[0], "built">, terms: Partial<BuiltBlock> = {}) {
-  const worth = (): bigint => bond(world) + world.ledger.feeBalanceOf(CAROL);
+  const worth = (): bigint => bond(world) + world.ledger.query("feeBalance", CAROL);
   const before = worth();
   const { result, bundle } = world.runBundle({ ...plan, built: builtBy(BOB, { value: VALUE, share, ...terms }) });
   if (world.ledger.root !== world.model.root()) throw new Error("root differs from the model's");
@@ -47,12 +47,12 @@ t.test("L26: a group with a tip that runs: the proposer gets its share, the buil
 
 t.test("L26: a searcher that empties its account in the sealed lane: the builder pays its certain value and no more", async (t) => {
   const world = newWorld();
-  const proposer = world.ledger.feeBalanceOf(VALIDATOR_ACCOUNT);
+  const proposer = world.ledger.query("feeBalance", VALIDATOR_ACCOUNT);
   const group = [world.payload(ALICE, [transfer(CAROL, TIP)], { nonce: 7 })];
   const lane = [world.sealed({ sender: ALICE, content: [transfer(ISSUER, 99_900n)], fee: 50 })];
   const { paid, change, ran } = run(world, { groups: [group], lane });
   t.strictSame({ paid, change, ran }, { paid: VALUE, change: -VALUE, ran: [false] });
-  t.equal(world.ledger.feeBalanceOf(VALIDATOR_ACCOUNT) - proposer, VALUE);
+  t.equal(world.ledger.query("feeBalance", VALIDATOR_ACCOUNT) - proposer, VALUE);
 });
 
 t.test("L26: what rests on one group is not owed because another ran: less comes in, so less is shared", async (t) => {

@@ -73,14 +73,14 @@ export function startMarkets(context: ServiceContext): MarketsService {
 
   function openIfDue(): typeof kept {
     if (isSettled) return kept;
-    isSettled = activation !== undefined || ledger.historyEdge() !== undefined || ledger.modules.upgrades.pending !== undefined;
+    isSettled = activation !== undefined || ledger.query("historyEdge") !== undefined || ledger.modules.upgrades.pending !== undefined;
     if (isSettled) kept = openHistory(context, historyChainId(context.chainId, configured));
     return kept;
   }
 
   openIfDue();
   return {
-    beforeBlock: (height) => openIfDue()?.recorder.prepare(height, ledger.historyEdge),
+    beforeBlock: (height) => openIfDue()?.recorder.prepare(height, () => ledger.query("historyEdge")),
     onExecuted: (block, result) => kept?.recorder.note(block, result, marketsOf(ledger)),
     beforeSnapshot: () => kept?.recorder.flush(),
     onFinal: () => kept?.index.noteFinal(),
@@ -97,7 +97,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       return kept?.bytes() ?? 0;
     },
     get receipts() {
-      return ledger.historyEdge() && { history: openIfDue()?.history, certified: context.certified() };
+      return ledger.query("historyEdge") && { history: openIfDue()?.history, certified: context.certified() };
     },
     get current() {
       const reader = marketsOf(ledger);

@@ -38,7 +38,7 @@ const allow = (key: AccountId, rights: "none" | "cancel" | "trade", fields: obje
 });
 
 const balanceOf = (world: MarketWorld, account: AccountId, asset: number): bigint | undefined =>
-  world.ledger.queryAccount({ account, asset }).record?.available;
+  world.ledger.query("accountProof", { account, asset }).record?.available;
 
 t.test("X1: grains: a deposit moves 10^grainDigits smallest units for each into the vault, a withdrawal as many back", async (t) => {
   const world = new MarketWorld();

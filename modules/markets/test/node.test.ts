@@ -186,7 +186,7 @@ t.test("createMarketRecorder: a file that cannot be written holds up no block, a
   const runTo = (height: number): void => {
     while (world.ledger.height < height) {
       const block = world.block({});
-      recorder.prepare(block.height, world.ledger.historyEdge);
+      recorder.prepare(block.height, () => world.ledger.query("historyEdge"));
       recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
     }
     recorder.flush();
@@ -222,7 +222,7 @@ t.test(
     const runTo = (height: number): void => {
       while (world.ledger.height < height) {
         const block = world.block({ open: [[BOB, place("sell", { id: world.ledger.height })]] });
-        recorder.prepare(block.height, world.ledger.historyEdge);
+        recorder.prepare(block.height, () => world.ledger.query("historyEdge"));
         recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
       }
     };

@@ -52,7 +52,7 @@ export class TradedNode {
 
   run(plan: BlockPlan, built?: BuiltBlock): Height {
     const block = { ...this.world.block(plan), built };
-    this.#recorder.prepare(block.height, this.world.ledger.historyEdge);
+    this.#recorder.prepare(block.height, () => this.world.ledger.query("historyEdge"));
     const result = this.world.ledger.execute(block);
     this.#recorder.note(block, result, marketsOf(this.world.ledger));
     this.world.results.push(result);
@@ -75,7 +75,7 @@ export class TradedNode {
   core(): CurrentMarkets {
     const { ledger } = this.world;
     const reader = marketsOf(ledger);
-    const frozen = ledger.freezeAccounts();
+    const frozen = ledger.query("frozenState");
     const markets = frozenMarketsOf(frozen);
     if (reader === undefined || markets === undefined) throw new Error("the chain has markets");
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });

@@ -11,7 +11,10 @@ const unbond = (amount: bigint) => ({ type: "unbond", amount }) as const;
 
 t.test("E14, E20: the first members bond the least amount where they have it; weights end at 16, with sealing at 1", async (t) => {
   const [open, sealed] = [new MemberChain({ bondMin }), new MemberChain({ bondMin, sealingSuite: 1 })];
-  t.same([MEMBER_BOND_ACCOUNT, idOf(1)].map(open.ledger.feeBalanceOf), [5_000n, FUNDS - bondMin]);
+  t.same(
+    [MEMBER_BOND_ACCOUNT, idOf(1)].map((account) => open.ledger.query("feeBalance", account)),
+    [5_000n, FUNDS - bondMin],
+  );
   for (const chain of [open, sealed]) chain.block([chain.request(1, bond(1_999n)), chain.request(2, bond(50_000n))]);
   t.same(
     [open, sealed].map((chain) => [1, 2, 3].map((each) => chain.member(each)?.weight)),
@@ -39,7 +42,7 @@ t.test("E14: requests that cannot be granted move nothing", async (t) => {
   ] as const) {
     t.equal(chain.ask(owner, operation), code);
   }
-  t.equal(chain.ledger.feeBalanceOf(MEMBER_BOND_ACCOUNT), 5_000n);
+  t.equal(chain.ledger.query("feeBalance", MEMBER_BOND_ACCOUNT), 5_000n);
 });
 
 t.test("E14: what is unbonded is paid evidenceMs after the last seat that rests on it, to the owner of that day", async (t) => {
@@ -48,9 +51,12 @@ t.test("E14: what is unbonded is paid evidenceMs after the last seat that rests 
   chain.ask(1, { type: "owner", owner: idOf(6) }, { afterMs: 2 * FIGURES.evidenceMs });
   chain.block([], { seated: [2, 3, 4, 5] });
   chain.block([], { afterMs: FIGURES.evidenceMs - 1 });
-  t.equal(chain.ledger.feeBalanceOf(idOf(6)), FUNDS);
+  t.equal(chain.ledger.query("feeBalance", idOf(6)), FUNDS);
   chain.block([]);
-  t.same([idOf(6), MEMBER_BOND_ACCOUNT].map(chain.ledger.feeBalanceOf), [FUNDS + bondMin, 4_000n]);
+  t.same(
+    [idOf(6), MEMBER_BOND_ACCOUNT].map((account) => chain.ledger.query("feeBalance", account)),
+    [FUNDS + bondMin, 4_000n],
+  );
 });
 
 t.test("E14: a seat in the set that waits holds the bond too; who has left gets all back and is forgotten", async (t) => {
@@ -63,7 +69,7 @@ t.test("E14: a seat in the set that waits holds the bond too; who has left gets 
   t.match(chain.member(6), { bond: 1_000n, payableMs: 0 });
   chain.next = undefined;
   for (const afterMs of [1, 1, FIGURES.evidenceMs, 1]) chain.block([], { afterMs });
-  t.same([chain.member(6), chain.ledger.feeBalanceOf(idOf(6))], [undefined, FUNDS]);
+  t.same([chain.member(6), chain.ledger.query("feeBalance", idOf(6))], [undefined, FUNDS]);
 });
 
 t.test("E14: money for an owner without an account waits", async (t) => {

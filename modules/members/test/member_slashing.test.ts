@@ -21,7 +21,7 @@ for (const type of ["doubleVote", "doubleProposal"] as const) {
       ["ok", "reportVoid", "reportVoid"],
     );
     t.match(chain.member(2), { bond: 1_900n, unbonding: 950n, weight: 1 });
-    t.equal(chain.ledger.feeBalanceOf(FEE_ACCOUNT), 150n);
+    t.equal(chain.ledger.query("feeBalance", FEE_ACCOUNT), 150n);
     t.same(convicted(chain), [2]);
     const twin = chain.twin();
     t.ok(

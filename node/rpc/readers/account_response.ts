@@ -1,6 +1,6 @@
 /** An account in one asset, with a proof against the newest certified state. */
 
-import type { AccountAnswer as LedgerAccount } from "../../../ledger/ledger.ts";
+import type { AccountAnswer as LedgerAccount } from "../../../ledger/proofs/account_query.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { CertifiedState, LedgerReader } from "../../modules/service.ts";
 import type { AccountResponse } from "../core.ts";
@@ -11,10 +11,10 @@ export function accountResponseOf(
   given: { readonly ledger: LedgerReader; readonly certified: CertifiedState | undefined; readonly waitingNonces: readonly number[] },
 ): AccountResponse {
   const { ledger, certified } = given;
-  const { record, nonces } = ledger.readAccount(query);
+  const { record, nonces } = ledger.query("account", query);
   // Until a header names a state, the proof leads to the newest root, which nobody has certified.
   const { root, height } = certified?.frozen ?? ledger;
-  const { proof } = certified?.frozen.prove(query) ?? ledger.queryAccount(query);
+  const { proof } = certified?.frozen.prove(query) ?? ledger.query("accountProof", query);
   return {
     ...query,
     record: record ?? null,

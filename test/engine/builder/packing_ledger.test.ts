@@ -81,7 +81,7 @@ function createWorld() {
     },
     /** Executes the block; by how much it raised the recipient's balance, and whether everything in it ran. */
     execute({ tail, groups }: Packed) {
-      const before = ledger.feeBalanceOf(RECIPIENT);
+      const before = ledger.query("feeBalance", RECIPIENT);
       const { receipts, bundle = [] } = ledger.execute({
         height: HEIGHT,
         rules: LATEST_RULES,
@@ -92,7 +92,7 @@ function createWorld() {
         ...(groups.length === 0 ? {} : { bundle: groups.map((group) => group.bundle.transactions) }),
       });
       return {
-        raised: ledger.feeBalanceOf(RECIPIENT) - before,
+        raised: ledger.query("feeBalance", RECIPIENT) - before,
         areGroupsIncluded: bundle.every(({ isIncluded }) => isIncluded) && bundle.length === groups.length,
         arePaid: receipts.every(({ operationCodes }) => operationCodes.length > 0),
       };

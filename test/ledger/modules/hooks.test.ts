@@ -116,9 +116,9 @@ t.test("MK14: price sets the fee at admission, in the pools and in a block, and 
     withHooks(second, () => ({ price: (fee, slots) => (slots === 3 ? 50_001 : fee + 1) })),
   );
   const paidFor = (slots: number): bigint => {
-    const before = world.ledger.feeBalanceOf(ALICE);
+    const before = world.ledger.query("feeBalance", ALICE);
     world.send(Array(slots).fill(operation("void")));
-    return before - world.ledger.feeBalanceOf(ALICE);
+    return before - world.ledger.query("feeBalance", ALICE);
   };
   const priced = BigInt(2 * (FEE_PER_TRANSACTION + FEE_PER_OPERATION) + 1);
   t.equal(paidFor(1), priced);

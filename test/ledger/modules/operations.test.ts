@@ -52,11 +52,11 @@ t.test("MK1: every payload comes back from its slots, which are as few as its le
 t.test("MK1, MK12, MK13: an operation writes its table, takes money and emits, and pays for each slot", (t) => {
   const world = ModuleWorld.withNotes();
   const slots = write(5, "é".repeat(100));
-  const before = world.ledger.feeBalanceOf(ALICE);
+  const before = world.ledger.query("feeBalance", ALICE);
   t.same(world.send(slots), Array(slots.length).fill("ok"));
   t.same(world.module().tables.pages.get({ number: 5 }), { owner: ALICE, text: "é".repeat(100) });
-  t.equal(before - world.ledger.feeBalanceOf(ALICE), feeOf(slots.length) + BigInt(RENT));
-  t.equal(world.ledger.feeBalanceOf(VAULT), BigInt(RENT));
+  t.equal(before - world.ledger.query("feeBalance", ALICE), feeOf(slots.length) + BigInt(RENT));
+  t.equal(world.ledger.query("feeBalance", VAULT), BigInt(RENT));
   const [{ payload, ...event }, ...others] = world.result.moduleEvents;
   t.same([event, others], [{ module: 7, version: 1, event: 0, transaction: world.result.receipts[0].hash }, []]);
   t.same(notes.events.written.decode(payload, 0), { owner: ALICE, number: 5 });
@@ -122,7 +122,7 @@ t.test("MK2: the last slot of a run links it, and a chain fails as one", (t) => 
   const slots = write(1).length;
   const results = world.send([...linkedToNext(write(1)), ...linkedToNext(write(2, "x", "refuse")), transfer(BOB, 1n), ...erase(1)]);
   t.same(results, [...Array(slots).fill("linkedOperationFailed"), ...Array(slots).fill("refused"), "linkedOperationFailed", "notFound"]);
-  t.same([world.result.moduleEvents, world.ledger.feeBalanceOf(VAULT)], [undefined, 0n]);
+  t.same([world.result.moduleEvents, world.ledger.query("feeBalance", VAULT)], [undefined, 0n]);
   t.equal(world.resultOf(linkedToNext(write(1))), "linkedChainOpen");
   t.equal(world.resultOf([...changed(write(1), 0, { flags: 1 }), ...erase(2)]), "ok,notFound", "the flag of an earlier slot links nothing");
   t.end();
@@ -134,7 +134,7 @@ t.test("MK3: before the first plan, each slot is an operation of an unknown kind
   t.same(world.send(slots), ["unknownKind", "linkedOperationFailed", "unknownKind", "ok"]);
   other.send(slots.map((slot) => (slot.kind >= 128 ? { ...slot, kind: 200 } : slot)));
   t.equal(world.ledger.root, other.ledger.root);
-  t.same([world.ledger.freezeAccounts().modules, world.ledger.snapshot().manifest[0], world.result.events], [undefined, 2, undefined]);
+  t.same([world.ledger.query("frozenState").modules, world.ledger.snapshot().manifest[0], world.result.events], [undefined, 2, undefined]);
   t.end();
 });
 
@@ -191,13 +191,13 @@ t.test("MK12: the bank's codes, and nobody sends from a module's account", (t) =
   const refund = (to: string, amount: bigint): string => world.resultOf(call(notes, "refund", { to, amount }));
   t.equal(refund(BOB, 1n), "insufficientFunds", "the account is not open yet");
   t.equal(world.resultOf(write(1), CAROL), "insufficientFunds", "`take` ends the handler");
-  t.same([world.module().tables.pages.count, world.ledger.readAccount({ account: VAULT, asset: FEE_ASSET }).record], [0, undefined]);
+  t.same([world.module().tables.pages.count, world.ledger.query("account", { account: VAULT, asset: FEE_ASSET }).record], [0, undefined]);
   world.send(write(1));
   t.same(
     [refund(VAULT, 1n), refund("12".repeat(32), 1n), refund(BOB, 101n), refund("12".repeat(32), 0n)],
     ["sameAccount", "payeeNotFound", "insufficientFunds", "ok"],
   );
-  t.same([refund(BOB, 40n), world.ledger.feeBalanceOf(BOB), world.ledger.feeBalanceOf(VAULT)], ["ok", 100_040n, 60n]);
+  t.same([refund(BOB, 40n), world.ledger.query("feeBalance", BOB), world.ledger.query("feeBalance", VAULT)], ["ok", 100_040n, 60n]);
   t.match(world.ledger.check(world.transaction([transfer(BOB, 1n)], VAULT)), { ok: false, refusal: { code: "unknownSender" } });
   t.end();
 });

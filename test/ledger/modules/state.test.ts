@@ -150,7 +150,7 @@ t.test("UP8: a chain that inherits a state keeps modules, tables and money, and 
     t.same([world.module().fromHeight, world.module().tables.pages.get({ number: 9 })], [0, { owner: ALICE, text: "hi" }]);
     for (let used = 0; used < 2; used++) world.nextNonce(ALICE);
     t.equal(world.resultOf([...erase(9), ...write(1)]), "ok");
-    t.equal(world.ledger.feeBalanceOf(moduleAccountOf(notes.id)), BigInt(4 * RENT));
+    t.equal(world.ledger.query("feeBalance", moduleAccountOf(notes.id)), BigInt(4 * RENT));
     t.ok(world.ledger.restore(world.ledger.snapshot()));
   }
   t.end();

@@ -48,7 +48,7 @@ t.test("MK5, MK9, MK10, MK17: random chains of writes give the table of a Map, i
       if (twin.execute(world.block(transactions)).stateRoot !== world.execute(transactions).stateRoot) return false;
       const listed = allEntries(world.module().tables.pages, 3).map(({ key, value }) => [key.number, value.text]);
       if (JSON.stringify(listed) !== JSON.stringify([...model].sort(([left], [right]) => left - right))) return false;
-      frozen.push({ state: world.ledger.freezeAccounts(), model });
+      frozen.push({ state: world.ledger.query("frozenState"), model });
     }
     return frozen.every(({ state, model: then }) =>
       [0, 50, 300, 700, 1_300, 9_999].every((number) => {
@@ -67,7 +67,7 @@ t.test("MK6, MK9: a full table refuses a new key, takes a known one, and reuses 
   t.equal(world.resultOf(write(99)), "tableFull");
   t.equal(world.resultOf([...write(3, "again"), ...erase(4), ...write(99)]), "ok");
   t.same(
-    world.ledger.tableSizes().find(({ table }) => table === "notes.pages"),
+    world.ledger.query("tableSizes").find(({ table }) => table === "notes.pages"),
     { table: "notes.pages", count: 10, countMax: 10 },
   );
   t.end();
@@ -101,7 +101,7 @@ function shapesWorld() {
     return world.resultOf(call(shapes, "run"));
   };
   const verify = (name: string, key) => {
-    const { root, modules } = world.ledger.freezeAccounts();
+    const { root, modules } = world.ledger.query("frozenState");
     const proof = modules.prove("shapes", name, key)?.proof;
     return proof && verifyTableProof({ root, api: shapes, table: shapes.tables[name], key, proof });
   };
@@ -179,9 +179,9 @@ t.test("MK9, MK17: a table without a key has one entry or none", (t) => {
 t.test("MK17: verifyTableProof refuses proofs that are forged from true records", (t) => {
   const world = ModuleWorld.withNotes();
   world.send([10, 20, 30, 40].flatMap((number) => write(number, "")).concat(call(notes, "bump", { step: 1, isDoubled: false })));
-  const earlier = world.ledger.freezeAccounts();
+  const earlier = world.ledger.query("frozenState");
   world.send(erase(40));
-  const { root, modules } = world.ledger.freezeAccounts();
+  const { root, modules } = world.ledger.query("frozenState");
   const proofOf = (number: number): TableProof => tableProofCodec.decode(modules.prove("notes", "pages", { number }).proof).value;
   const reasonOf = (number: number, proof: TableProof, more = {}): string | undefined =>
     verifyTableProof({ root, api: notes, table: notes.tables.pages, key: { number }, proof: tableProofCodec.encode(proof), ...more })
@@ -217,6 +217,9 @@ t.test("MK17: verifyTableProof refuses proofs that are forged from true records"
     reason: "malformed",
   });
   const query = { account: ALICE, asset: FEE_ASSET };
-  t.ok(verifyAccountProof({ root, ...query, proof: world.ledger.queryAccount(query).proof }).ok, "MK15: an account's proof is as before");
+  t.ok(
+    verifyAccountProof({ root, ...query, proof: world.ledger.query("accountProof", query).proof }).ok,
+    "MK15: an account's proof is as before",
+  );
   t.end();
 });

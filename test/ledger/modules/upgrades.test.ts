@@ -198,7 +198,7 @@ function worldAtVersion1(states = [notesState, notes2State]): ModuleWorld {
 
 t.test("UP6: version 2 keeps the table that is declared alike, and migrates the other", (t) => {
   const world = worldAtVersion1();
-  const before = world.ledger.freezeAccounts();
+  const before = world.ledger.query("frozenState");
   t.equal(world.upgrade(plannedModuleOf(notes2, { shouldFail: false })), true);
   t.match(world.result.moduleEvents, [{ module: 7, version: 2 }]);
   for (const { modules } of [world.ledger, world.twin()]) {
@@ -218,7 +218,7 @@ t.test("UP6: a plan with the active version changes its parameters and keeps its
   const world = worldAtVersion1();
   t.equal(world.upgrade(plannedModuleOf(notes, { rent: 5 })), true);
   world.send(write(2));
-  t.same([world.module().tables.pages.count, world.ledger.feeBalanceOf(moduleAccountOf(7))], [2, BigInt(RENT + 5)]);
+  t.same([world.module().tables.pages.count, world.ledger.query("feeBalance", moduleAccountOf(7))], [2, BigInt(RENT + 5)]);
   t.end();
 });
 
@@ -241,7 +241,7 @@ t.test("UP6: a plan that cannot be applied is dropped whole, and the chain goes 
       [notes],
     );
     t.same(
-      [world.result.moduleEvents, world.module().tables.counters.count, world.ledger.feeBalanceOf(moduleAccountOf(7))],
+      [world.result.moduleEvents, world.module().tables.counters.count, world.ledger.query("feeBalance", moduleAccountOf(7))],
       [undefined, 1, BigInt(RENT)],
     );
     t.equal(world.resultOf(write(2)), "ok");
@@ -284,7 +284,7 @@ t.test("UP9: a plan starts the markets as the configuration would, and a restore
   const configured = new ModuleWorld({ ledger: { switches: { markets: { fromHeight: 3, parameters } } } });
   configured.advanceTo(3);
   t.same(world.ledger.snapshot().names.slice(5), configured.ledger.snapshot().names.slice(5), "the tables of the markets");
-  t.same(world.ledger.historyEdge(), configured.ledger.historyEdge());
+  t.same(world.ledger.query("historyEdge"), configured.ledger.query("historyEdge"));
   const twin = world.twin();
   t.ok(marketsOf(twin));
   t.equal(twin.execute(world.block()).stateRoot, world.execute().stateRoot);

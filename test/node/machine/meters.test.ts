@@ -46,7 +46,7 @@ t.test("createMeters, tableSizes: results by code, and what stays in the tables"
       [BOB, place("sell", { market: 9 })],
     ],
   });
-  meters.execution.beforeBlock(block.height, world.ledger.historyEdge);
+  meters.execution.beforeBlock(block.height, () => world.ledger.query("historyEdge"));
   const result = world.ledger.execute(block);
   const bundled = { hash: block.transactions[0]?.hash as never, code: 0, operationCodes: [0] };
   const bundle = [
@@ -59,6 +59,6 @@ t.test("createMeters, tableSizes: results by code, and what stays in the tables"
   t.same(named("transactions"), { ok: 2, operationsFailed: 1 });
   t.same(named("operations"), { ok: 3, marketNotFound: 1 });
   t.match(meters.executions(), { count: 1, sumMs: 2 });
-  const counts = Object.fromEntries(world.ledger.tableSizes().map(({ table, count }) => [table, count]));
+  const counts = Object.fromEntries(world.ledger.query("tableSizes").map(({ table, count }) => [table, count]));
   t.has(counts, { senders: 5, assets: 3, builders: 0, markets: 1, subaccounts: 5, holdings: 10, orders: 2 });
 });

@@ -1,0 +1,50 @@
+/** The reads and proofs that the ledger's `query` answers beside the engine's `Queries` (L29). None of them changes the state. */
+
+import type { AccountId, StateRoot } from "../types/ids.ts";
+import { accountKey } from "./genesis_state.ts";
+import type { LedgerState } from "./ledger_state.ts";
+import { decodeAccountRecord } from "./proofs/account_proof.ts";
+import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_query.ts";
+import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
+import type { TableSize } from "./tables/table_sizes.ts";
+
+export interface LedgerQueries {
+  account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
+  /** The same with a proof against the current root, which is most of its cost. */
+  accountProof(key: { readonly account: AccountId; readonly asset: number }): AccountAnswer;
+  /** The state as it is now, for proofs against its root at any later time. It is cheap; see `RecordTable.freeze`. */
+  frozenState(): FrozenAccounts;
+  /** What the account can pay as fees. It is 0 if the account is not open, and negative for an issuer that has overdrawn it. */
+  feeBalance(account: AccountId): bigint;
+  /** L3: whether a transaction with this nonce could be accepted now. */
+  isNonceFree(account: AccountId, nonce: number): boolean;
+  /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
+  historyEdge(): readonly Uint8Array[] | undefined;
+  tableSizes(): readonly TableSize[];
+}
+
+/** `current` returns the state after the last executed block, which a restore replaces. */
+export function createLedgerQueries(
+  current: () => { readonly state: LedgerState; readonly root: StateRoot },
+  feeAsset: number,
+): LedgerQueries {
+  return {
+    account: (key) => readAccount(current().state, key, feeAsset),
+    accountProof: (key) => queryAccount(current().state, key, feeAsset),
+    frozenState() {
+      const { state, root } = current();
+      return freezeAccounts(state, root);
+    },
+    feeBalance(account) {
+      const { accounts } = current().state;
+      const slot = accounts.find(accountKey(account, feeAsset));
+      return slot === 0 ? 0n : decodeAccountRecord(accounts.table.record(slot)).available;
+    },
+    isNonceFree(account, nonce) {
+      const { accounts, nonces } = current().state;
+      return nonces.judge(accounts.senderOf(accounts.find(accountKey(account, feeAsset))), nonce) === "fresh";
+    },
+    historyEdge: () => current().state.history?.edge(),
+    tableSizes: () => current().state.tableSizes(),
+  };
+}
