@@ -2,4 +2,9 @@
 
 declare const brand: unique symbol;
 
-export type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
+/** An exported interface, so that the package's declaration files can name a brand in an inferred type. */
+export interface Branded<Name extends string> {
+  readonly [brand]: Name;
+}
+
+export type Brand<Base, Name extends string> = Base & Branded<Name>;
