@@ -13,6 +13,7 @@ import { createNullApplication } from "../../ledger/null_application.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionCodeName } from "../../ledger/transactions/result_codes.ts";
+import { missingModulesOf } from "../../ledger/upgrades/known_modules.ts";
 import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
 import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -105,6 +106,8 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
       'genesis: builders need the application "ledger"; set parameters.builderBondMin to "0" for another one',
     );
   }
+  const missing = genesis.plan && missingModulesOf(modules, genesis.plan);
+  if (missing !== undefined) throw new CommandFailure("usage", missing.message);
   const error = findGenesisError(genesis, modules);
   if (error !== undefined)
     throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${error}): ${genesisAdviceOf(error, modules)}`);

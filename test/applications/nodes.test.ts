@@ -23,7 +23,7 @@ import { openFileStore } from "../../storage/file_store.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
-import { runValidatorScript } from "../node/validator_script.ts";
+import { runBuilderScript, runValidatorScript } from "../node/validator_script.ts";
 import { MODULES } from "../support/modules.ts";
 import { createFolder } from "./folder.ts";
 
@@ -125,6 +125,8 @@ t.test("testnet --application: a builder runs it too, and --data resumes it with
   t.match(first.stderr, `--application ${file}`, "the advice for running a validator by hand");
   t.match(JSON.parse(readFileSync(join(path, "network", "genesis.json"), "utf8")), { plan: { name: "names" } });
   t.match((await runScript("scripts/testnet.ts", ...common)).stdout, '"type":"goingOn"');
+  const builder = await runBuilderScript(["--config", join(path, "network", "b0", "config.json"), "--check"]);
+  t.match(builder, { code: 1, errors: /pass its file with --application/ });
   writeFileSync(file, SOURCE.replace("t.text(48)", "t.text(64)"));
   await t.rejects(runScript("scripts/testnet.ts", ...common), { code: 1, stderr: /another declaration/ });
 });
