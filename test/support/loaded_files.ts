@@ -4,8 +4,9 @@ import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 
-/** Static and dynamic imports. Imports of types are not loaded, nor is the `sim` part of the module list, which only simulations call. */
-const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |(?<!\bsim: \(\) => )import\()"(\.[^"]+)"/gm;
+/** Static and dynamic imports. Imports of types are not loaded. Nor are the `sim` and `testnet` parts of the module list: only code
+ *  in `simulator/` and `testnet/` calls them. */
+const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |(?<!\b(?:sim|testnet): \(\) => )import\()"(\.[^"]+)"/gm;
 
 export function loadedFrom(entry: string): ReadonlySet<string> {
   const loaded = new Set([join(PROJECT_ROOT, entry)]);
