@@ -26,6 +26,7 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  plannedGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -35,6 +36,8 @@ import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec
 import { memberTableCodec } from "../../types/members/member_table.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
+import { tableProofCodec } from "../../types/modules/table_proof.ts";
+import { signedPlanCodec, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
 import { envelopeSigningBytes, feeClassOf, labelOf, sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
 import {
@@ -66,6 +69,8 @@ import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as building from "./bid_samples.ts";
 import * as epochs from "./epoch_samples.ts";
 import { handoverMessage, keygenMessages } from "./keygen_samples.ts";
+import * as modules from "./module_samples.ts";
+import { modulesGolden } from "./modules_golden.ts";
 import * as opening from "./opening_samples.ts";
 import * as samples from "./samples.ts";
 import * as sealed from "./sealed_samples.ts";
@@ -147,6 +152,13 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
     epochs.memberRequests.map((request, index) => ({ request, signature: samples.counting(64, 0x90 + index) })),
   ),
   codecCases(signedReadinessProofCodec, [epochs.seatAnswer]),
+  codecCases(upgradePlanCodec, modules.plans),
+  codecCases(signedPlanCodec, modules.signedPlans),
+  codecCases(tableProofCodec, [modules.tableProof]),
+  codecCases(
+    plannedGenesisCodec,
+    [samples.genesis, { ...samples.genesis, origin: samples.origin }].map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),
+  ),
 ];
 
 export const GOLDEN_MESSAGES: readonly Message[] = [
@@ -171,6 +183,7 @@ export function goldenFiles(): ReadonlyMap<string, Json> {
     ["hashes.json", toJson(hashes())],
     ["signatures.json", toJson(signatures())],
     ["key_file.json", toJson(keyFile())],
+    ["modules.json", toJson(modulesGolden())],
   ]);
 }
 

@@ -13,7 +13,11 @@ const SEED_MAX = 2 ** 32 - 1;
 const OPTIONS = {
   seconds: { type: "string", value: "N", about: `how long to go on; 0 makes one round over the targets (${SECONDS})` },
   seed: { type: "string", value: "N", about: "decides every mutation (a random one)" },
-  target: { type: "string", value: "TEXT", about: "only targets whose names contain it: wire, transaction, snapshot, store, text, client" },
+  target: {
+    type: "string",
+    value: "TEXT",
+    about: "only targets whose names contain it: wire, transaction, snapshot, modules, store, text, client",
+  },
   case: { type: "string", value: "N", about: "replays one case of --seed and --target" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;

@@ -11,6 +11,7 @@ import {
   marketParametersCodec,
   marketsGenesisCodec,
   membersGenesisCodec,
+  plannedGenesisCodec,
   successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
@@ -20,6 +21,8 @@ import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec
 import { memberTableCodec } from "../../types/members/member_table.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
+import { tableProofCodec } from "../../types/modules/table_proof.ts";
+import { signedPlanCodec, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
 import { sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { inclusionListCodec, inclusionListsCodec } from "../../types/sealing/inclusion_list.ts";
 import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
@@ -44,6 +47,7 @@ import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as epochs from "../conformance/epoch_samples.ts";
 import { HASHED_MEMBERS_PARAMETERS } from "../conformance/epoch_samples.ts";
 import { handoverMessage } from "../conformance/keygen_samples.ts";
+import * as modules from "../conformance/module_samples.ts";
 import { origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
@@ -159,6 +163,13 @@ export const CODECS: readonly WireType[] = [
     fc.constantFrom(...epochs.memberRequests).map((request) => ({ request, signature: epochs.seatAnswer.signature })),
   ),
   wireType(signedReadinessProofCodec, fc.constant(epochs.seatAnswer)),
+  wireType(upgradePlanCodec, fc.constantFrom(...modules.plans)),
+  wireType(signedPlanCodec, fc.constantFrom(...modules.signedPlans)),
+  wireType(tableProofCodec, fc.constant(modules.tableProof)),
+  wireType(
+    plannedGenesisCodec,
+    arbitraries.marketsGenesisFiles.map((genesis) => ({ ...genesis, plan: modules.genesisPlan })),
+  ),
 ];
 
 export const WIRE_TYPES: readonly WireType[] = [...CODECS, frame];

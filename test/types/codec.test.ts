@@ -74,7 +74,7 @@ t.test("defineCodec: a version that is no byte or zero, assertion", async (t) =>
 
 t.test("defineCodec: every codec of types/, in the table of these tests", async (t) => {
   const folder = path.resolve(import.meta.dirname, "..", "..", "types");
-  const sources = readdirSync(folder)
+  const sources = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".ts"))
     .map((name) => readFileSync(path.join(folder, name), "utf8"));
   const defined = sources.flatMap((source) =>

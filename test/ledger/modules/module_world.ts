@@ -145,11 +145,11 @@ export class ModuleWorld {
     return nonce;
   }
 
-  transaction(operations: readonly Operation[], sender: AccountId = ALICE): ParsedTransaction {
+  transaction(operations: readonly Operation[], sender: AccountId = ALICE, nonce = this.nextNonce(sender)): ParsedTransaction {
     const payload = {
       chainId: this.chainId,
       sender,
-      nonce: this.nextNonce(sender),
+      nonce,
       expiryHeight: Height.of(100_000),
       feeMax: 50_000n,
       operations,
