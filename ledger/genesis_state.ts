@@ -8,6 +8,7 @@ import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "./limits.ts";
 import type { ModuleState } from "./modules/interface.ts";
+import type { KernelState } from "./modules/kernel_state.ts";
 import type { GenesisAccounts } from "./modules/legacy.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
@@ -31,7 +32,7 @@ export const GENESIS_ADVICE = {
 
 type Modules = readonly ModuleState[];
 
-/** So that no number of deposits outgrows the 128 bits of their account within the life of a chain. */
+/** Bounded so that all deposits together cannot overflow the 128 bits of their account. */
 const DEPOSIT_MAX = 2n ** 64n - 1n;
 const ZERO_ID = "0".repeat(64);
 
@@ -140,11 +141,11 @@ export function openFeeAssetAccounts(state: LedgerState, genesis: Genesis, modul
 }
 
 /** Slot of an account in the fee asset. L24: one that an inherited state has closed continues its nonces. */
-export function ensureAccount(state: LedgerState, key: Uint32Array): number {
+export function ensureAccount(state: KernelState, key: Uint32Array): number {
   return state.accounts.find(key) || state.openAccount(key, { isIssuer: false, sender: state.nonces.find(key) });
 }
 
-/** L23. */
+/** L23: whether accounts or assets cost a deposit. */
 export function takesDeposits({ accountDeposit, assetDeposit }: Pick<ChainParameters, "accountDeposit" | "assetDeposit">): boolean {
   return accountDeposit > 0n || assetDeposit > 0n;
 }

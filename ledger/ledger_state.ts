@@ -13,6 +13,7 @@ import { PendingStore } from "./bank/pending_store.ts";
 import type { LedgerLimits } from "./limits.ts";
 import type { ModuleStore } from "./modules/hooks.ts";
 import type { ModuleState } from "./modules/interface.ts";
+import type { KernelState } from "./modules/kernel_state.ts";
 import type { Activation, Suites, Switches } from "./modules/legacy.ts";
 import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
@@ -47,7 +48,7 @@ export interface OpenModule {
 const SUM_WORDS = 8;
 const PENDING_SUM = 4;
 
-export class LedgerState {
+export class LedgerState implements KernelState {
   readonly undo = new UndoLog();
   readonly accounts: AccountStore;
   readonly nonces: NonceStore;

@@ -5,7 +5,7 @@ import { TREE_DEPTH_MAX } from "./tables/pair_hasher.ts";
 
 export interface LedgerLimits {
   readonly accountsMax: number;
-  /** Ids that have left nonces, which stay for ever (L24): with as many, no new one gets an account that can send. */
+  /** Nonce windows stay for ever (L24). At this number, no new id gets an account that can send. */
   readonly sendersMax: number;
   readonly assetsMax: number;
   readonly pendingsMax: number;

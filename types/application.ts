@@ -36,13 +36,13 @@ export interface ParsedTransaction {
   readonly sealed?: SealedEnvelope | undefined;
   /** Set when this is a message of the key generation. */
   readonly keygen?: SignedKeygenMessage | undefined;
-  /** Set when a member asks for something (E13). */
+  /** Set when this is a request of a member's owner (E13). */
   readonly member?: MemberRequest | undefined;
-  /** Set when this is the answer of a validator that is about to get a seat (E2). */
+  /** Set when this is the readiness proof of a validator of the next set (E2). */
   readonly seatAnswer?: SignedSeatAnswer | undefined;
-  /** Set when a validator brings evidence, or is back (E21, E23). */
+  /** Set when a validator submits evidence, or reports that it is back (E21, E23). */
   readonly report?: Report | undefined;
-  /** Our share of it, where it was computed before it is needed. Not part of `bytes`. */
+  /** This node's decryption share, if it was computed in advance. It is not part of `bytes`. */
   readonly ownShare?: OwnShare | undefined;
 }
 
@@ -74,7 +74,7 @@ export interface Refusal {
   readonly code: string;
   readonly canRetry: boolean;
   readonly advice: string;
-  /** With `canRetry`, where it is known: earlier it is no use. */
+  /** With `canRetry`, if known: the time before which a retry is useless. */
   readonly retryAfterMs?: number | undefined;
 }
 
@@ -95,10 +95,10 @@ export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly
 export interface ExecutableBlock {
   readonly height: Height;
   readonly timeMs: TimestampMs;
-  /** R15: what executing it follows. */
+  /** R15: the protocol rules under which the block is executed. */
   readonly rules: ProtocolRules;
   readonly transactions: readonly ParsedTransaction[];
-  /** What each sealed transaction turned out to be, in the same order; as many as there are sealed ones. */
+  /** The result of opening each sealed transaction, in the same order. */
   readonly opened: readonly OpenResult[];
   /** Undefined: its proposer built the block itself. */
   readonly built?: BuiltBlock | undefined;
@@ -109,22 +109,22 @@ export interface ExecutableBlock {
   readonly epoch?: EpochUpdate | undefined;
 }
 
-/** What the application is told of epochs with a block. */
+/** What the application learns about epochs with a block. */
 export interface EpochUpdate {
-  /** Over where the change of epochs stands after the block, 32 bytes: part of the state. */
+  /** The hash of the epoch state after the block, 32 bytes. It becomes part of the application's state. */
   readonly digest: Uint8Array;
-  /** The members that have seats from here on; absent: the same as before. */
+  /** The members that are active from here on. Absent: the same as before. */
   readonly seated?: readonly AccountId[] | undefined;
   readonly seats: ValidatorSetUpdate;
 }
 
-/** Who answers for a block and for those after it (E21, E23). */
+/** The validator sets that are responsible for a block and for those after it (E21, E23). */
 export interface ValidatorSetUpdate extends Pick<BlockHeader, "view" | "parentView" | "proposer"> {
-  /** Of the block's epoch. */
+  /** The set of the block's epoch. */
   readonly before: ValidatorSetContext;
-  /** Another one after a closing block. */
+  /** The set of the next block. It differs from `before` only after a closing block. */
   readonly after: ValidatorSetContext;
-  /** The set that waits to take over. */
+  /** The set that has been selected and waits to take over. */
   readonly next: ValidatorSetContext | undefined;
 }
 
@@ -136,10 +136,10 @@ export interface CandidateTable {
   readonly all: readonly Member[];
   /** E22: oldest first. */
   readonly convictions: readonly SlashRecord[];
-  /** What `EpochUpdate` said last; undefined before it said anything. */
+  /** The digest of the last `EpochUpdate`; undefined before the first. */
   readonly epochDigest: Uint8Array | undefined;
   encode(): Uint8Array;
-  /** After `restore` of the state that the table belongs to; false unless that state names it. */
+  /** Call it after the application's own `restore`. Returns false unless that state holds the hash of these bytes. */
   restore(bytes: Uint8Array): boolean;
 }
 
@@ -177,7 +177,7 @@ export interface ExecutionResult {
   readonly paid?: bigint | undefined;
   /** Builders whose record this block changed, each once, with what it was before; absent where there are none. */
   readonly builders?: readonly BuilderChange[] | undefined;
-  /** The block's entry in the history, with what happened in the markets; absent on a chain that keeps no history. */
+  /** The block's entry in the history. Absent on a chain that keeps no history. */
   readonly events?: BlockEvents | undefined;
   /** MK13: the events of declared modules, in order; absent where there are none. */
   readonly moduleEvents?: readonly ModuleEvent[] | undefined;
@@ -206,12 +206,12 @@ export interface Simulation {
   readonly rules: ProtocolRules;
   /** Takes the fees, as the fee recipient of a builder does. */
   readonly payee: AccountId;
-  /** Not all or none: each of its transactions stands or fails alone, as in the open part of a block. */
+  /** A group that is not all or none runs like the tail of a block: each transaction succeeds or fails alone. */
   readonly groups: readonly { readonly transactions: readonly ParsedTransaction[]; readonly isAllOrNone: boolean }[];
 }
 
 export interface SimulatedGroup {
-  /** Of a group that is not all or none always included, with a receipt for each transaction. */
+  /** A group that is not all or none is always included, with a receipt for each transaction. */
   readonly result: GroupResult;
   /** By how much the group would change what `payee` has available in the fee asset. */
   readonly gain: bigint;
@@ -229,7 +229,7 @@ export interface StateSnapshot {
 
 export type ChunkName = Brand<string, "ChunkName">;
 
-/** What a manifest that somebody sent asks for. */
+/** The chunks that a peer's manifest lists, and how to check them. */
 export interface SnapshotPlan {
   readonly names: readonly ChunkName[];
   /** Is this the chunk at `index`? */
@@ -238,7 +238,7 @@ export interface SnapshotPlan {
   readonly epochs?: EpochDigests | undefined;
 }
 
-/** By what the state names the part that snapshots carry beside it (E27): SHA-256 of where the change of epochs stands, and of the table of members. */
+/** E27: the SHA-256 hashes that commit the state to the part of a snapshot beside it: the epoch state, and the candidate table. */
 export interface EpochDigests {
   readonly state: Uint8Array;
   readonly members: Uint8Array;

@@ -1,6 +1,6 @@
-/** Accounts: one record for each (account id, asset), moved only in pairs, a debit here and the same credit there (L1). Knows funds
- *  and overflow (L7) and keeps the chain of next keys (L10). The lowest slot that a closed account left is taken first (L24). Never decides
- *  which code a failure gets. */
+/** The account table, with one record for each (account id, asset). Balances change only in pairs of a debit and an equal credit (L1).
+ *  The store checks funds and overflow (L7), links the records in key order (L10), and reuses the lowest free slot first (L24). Callers
+ *  choose the result codes. */
 
 import { TABLE_DEPTHS } from "../limits.ts";
 import type { HashBatch } from "../tables/hash_batch.ts";
@@ -17,12 +17,12 @@ const ACTION_TAKEN = 2;
 const ACTION_OPENED = 3;
 const ACTION_CLOSED = 4;
 
-/** What a new account's record says beside its key. */
+/** The fields of a new account beside its key. */
 export interface AccountTerms {
   readonly flags: number;
-  /** Slot of the nonces that its id has used already; 0: none, or it is in another asset than that of fees. */
+  /** The slot of the nonce window that this id already has; 0 if it has none, or if the account is not in the fee asset. */
   readonly sender: number;
-  /** Slot of the nonces of who paid its deposit; 0: nobody did. */
+  /** The slot of the nonce window of whoever paid the deposit; 0 if there was no deposit. */
   readonly depositor: number;
 }
 
@@ -31,11 +31,11 @@ export class AccountStore implements Undoable {
   readonly #index: RecordIndex;
   readonly #order: KeyOrder;
   readonly #undo: UndoLog;
-  /** Slots of closed accounts: a queue in which all are due at once. */
+  /** The slots of closed accounts, lowest first. */
   readonly #free = new ExpiryQueue();
   /** Open accounts by asset. */
   readonly #counts = new Map<number, number>();
-  /** Grows whenever an account was closed, or its closing taken back: slots that somebody remembers may be others' now. */
+  /** Increases whenever an account is closed or a closing is rolled back. A cached slot may then belong to another account. */
   closings = 0;
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
@@ -86,8 +86,8 @@ export class AccountStore implements Undoable {
     return slot;
   }
 
-  /** Takes an account without funds out of the chain of keys. The record that stays names itself as the next one, which no account does: else it would
-   *  prove that others are not open (L10). */
+  /** Unlinks an account without funds. The free record links to itself, which no account does. Otherwise it could prove the absence of
+   *  open accounts (L10). */
   close(slot: number): void {
     const { table } = this;
     const at = recordOffset(slot);
@@ -137,7 +137,7 @@ export class AccountStore implements Undoable {
     return isCovered(words, fields, amount, from);
   }
 
-  /** Writes posted credits − posted debits to `rest`; 0 of an issuer, which owes all that others own. */
+  /** Writes posted credits − posted debits to `rest`. For an issuer, whose balance is negative, it writes 0. */
   readRest(slot: number, rest: Uint32Array): void {
     const words = this.table.words(slot);
     const at = recordOffset(slot);
@@ -164,17 +164,17 @@ export class AccountStore implements Undoable {
     return isSumInRange(this.table.words(slot), at + ACCOUNT.creditsPosted, at + ACCOUNT.creditsPending, amount, from);
   }
 
-  /** Moves an amount that was found to be covered and in range. Returns false on a carry, which the caller asserts against. */
+  /** Moves an amount. The caller has checked funds and overflow, and asserts that this returns true (no carry). */
   move(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
     return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && this.#add(payee, ACCOUNT.creditsPosted, amount, from);
   }
 
-  /** Pends an amount on both sides. */
+  /** Adds an amount to the pending balances of both accounts. */
   reserve(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
     return this.#add(payer, ACCOUNT.debitsPending, amount, from) && this.#add(payee, ACCOUNT.creditsPending, amount, from);
   }
 
-  /** Takes a pended amount off both sides. */
+  /** Subtracts an amount from the pending balances of both accounts. */
   release(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
     return this.#subtract(payer, ACCOUNT.debitsPending, amount, from) && this.#subtract(payee, ACCOUNT.creditsPending, amount, from);
   }
@@ -187,7 +187,7 @@ export class AccountStore implements Undoable {
     return ((this.table.words(slot)[recordOffset(slot) + ACCOUNT.flags] as number) & ACCOUNT_FLAG_ISSUER) !== 0;
   }
 
-  /** Rebuilds what stands beside a loaded table from its chain of keys; false when the chain is not one ascending walk over all that are open. */
+  /** Rebuilds the indexes of a loaded table. Returns false unless the links form one ascending chain over all open accounts. */
   rebuild(): boolean {
     const { table } = this;
     const key = new Uint32Array(ACCOUNT.keyWords);

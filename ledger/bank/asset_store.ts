@@ -18,7 +18,7 @@ export class AssetStore implements Undoable {
   readonly table: RecordTable;
   readonly #slots = new Map<number, number>();
   readonly #undo: UndoLog;
-  /** Slots of closed assets: a queue in which all are due at once. */
+  /** The slots of closed assets, lowest first. */
   readonly #free = new ExpiryQueue();
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog }) {
@@ -71,7 +71,7 @@ export class AssetStore implements Undoable {
     }
   }
 
-  /** Finds the assets of a loaded table; false when a number appears twice. */
+  /** Rebuilds the index of a loaded table. Returns false if an asset number appears twice. */
   rebuild(): boolean {
     for (let slot = 1; slot < this.table.count; slot++) {
       if (this.#isFree(slot)) this.#free.insert(slot, 0);

@@ -35,7 +35,8 @@ export class ExpiryQueue {
     return true;
   }
 
-  /** Sees to it that the slot comes up at this time or before: whoever takes it out then looks again. So times that mostly grow cost nothing here. */
+  /** Makes the slot due at this time or earlier. The caller must check the real time when it pops the slot. So postponing a deadline
+   *  costs nothing. */
   bringForward(slot: number, timeMs: number): void {
     const position = (this.#positions[slot] ?? 0) - 1;
     if (position >= 0) {
@@ -45,7 +46,7 @@ export class ExpiryQueue {
     this.insert(slot, timeMs);
   }
 
-  /** Of the first slot; call only when there is one. */
+  /** The time of the first slot. The queue must not be empty. */
   get firstTimeMs(): number {
     return this.#times[0] as number;
   }

@@ -108,7 +108,7 @@ export class PendingStore implements Undoable {
     else this.#expiries.insert(slot, this.expiresAtMs(slot));
   }
 
-  /** Rebuilds index and expiry queue of a loaded table; false when a record cannot be one of ours. */
+  /** Rebuilds the index and the expiry queue of a loaded table. Returns false if a record is invalid. */
   rebuild(accountCount: number): boolean {
     for (let slot = 1; slot < this.table.count; slot++) {
       const state = this.field(slot, PENDING.state);

@@ -1,5 +1,5 @@
-/** Accounts and assets come and go. L23 who makes a record that stays lays down a deposit for it. L24 closing gives the deposit back to who paid it, and
- *  the record's place to the next. Each operation checks everything before it changes anything, in the order of the codes (L5). */
+/** Opens and closes accounts and assets. L23: creating a permanent record takes a deposit. L24: closing it refunds the depositor and
+ *  frees the slot. Each operation checks everything before it changes anything, in the order of the codes (L5). */
 
 import { assert } from "../../types/assert.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
@@ -13,7 +13,7 @@ import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { AMOUNT_WORDS, copyWords, isAmountZero, writeAmount } from "./amounts.ts";
 
-/** Where the deposits stand among the amounts: of one record, of an account that can send, of an asset with its issuer's account. */
+/** Offsets in `#deposits`: the deposit for an account, for an account that can send, and for an asset with its issuer's account. */
 const ACCOUNT_ONLY = 0;
 const ACCOUNT_AND_NONCES = AMOUNT_WORDS;
 const ASSET_AND_ACCOUNT = 2 * AMOUNT_WORDS;
@@ -28,7 +28,7 @@ export class StorageExecutor {
   /** Slot of STORAGE_DEPOSIT_ACCOUNT; 0 on a chain that takes no deposits. */
   readonly #depositSlot: number;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
-  /** In the fee asset: of who pays a deposit, or gets it back. */
+  /** The key of the depositor's account in the fee asset. */
   readonly #depositorKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #rest = new Uint32Array(AMOUNT_WORDS);
 
@@ -47,7 +47,7 @@ export class StorageExecutor {
     assert(!takesDeposits(parameters) || this.#depositSlot !== 0, "the deposit account is open since genesis");
   }
 
-  /** Slot of the account that is nobody's to send from; 0: there is none. */
+  /** The slot of the deposit account, which cannot send; 0 if there is none. */
   get depositSlot(): number {
     return this.#depositSlot;
   }
@@ -93,7 +93,8 @@ export class StorageExecutor {
     return CODES.ok;
   }
 
-  /** What is left goes to the account that is named. `isLast`: no operation of the transaction follows, for which the sender would need its account. */
+  /** Closes an account and sends its balance to the named account. `isLast` says that no later operation of the transaction needs the
+   *  sender's account. */
   closeAccount(at: number, isLast: boolean): number {
     const words = this.#words;
     const reader = this.#reader;
@@ -111,7 +112,7 @@ export class StorageExecutor {
     if (asset === this.#feeAsset && !isLast) return CODES.closesTooEarly;
     if (accounts.isIssuer(slot)) return CODES.issuerAccount;
     if (accounts.hasPending(slot)) return CODES.accountPending;
-    // The nonces of who has sent stay, and what was laid down for them.
+    // The nonce window of an account that has sent stays for ever, and so does its half of the deposit.
     const deposit = asset === this.#feeAsset && accounts.senderOf(slot) === 0 ? ACCOUNT_AND_NONCES : ACCOUNT_ONLY;
     const depositor = accounts.depositorOf(slot);
     this.#move(slot, heir, this.#rest, 0);
@@ -120,7 +121,7 @@ export class StorageExecutor {
     return CODES.ok;
   }
 
-  /** By its issuer, when nobody else has an account in it: then there is none of it left. */
+  /** The issuer closes an asset in which nobody else has an account, so that none of it exists. */
   closeAsset(at: number): number {
     const words = this.#words;
     const reader = this.#reader;
@@ -139,7 +140,7 @@ export class StorageExecutor {
     return CODES.ok;
   }
 
-  /** Can the sender lay it down? */
+  /** Checks that the sender can pay the deposit. */
   #validateDeposit(deposit: number): number {
     if (isAmountZero(this.#deposits, deposit)) return CODES.ok;
     const { accounts } = this.#state;
@@ -149,7 +150,8 @@ export class StorageExecutor {
     return accounts.canCredit(this.#depositSlot, this.#deposits, deposit) ? CODES.ok : CODES.creditsOverflow;
   }
 
-  /** Returns the slot of the payer's nonces, by which it is known for as long as the chain lasts; 0: there was nothing to pay. */
+  /** Takes the deposit. Returns the slot of the payer's nonce window, which identifies it for the life of the chain; 0 if the deposit is
+   *  zero. */
   #takeDeposit(deposit: number): number {
     if (isAmountZero(this.#deposits, deposit)) return 0;
     const payer = this.#payer();
@@ -159,7 +161,8 @@ export class StorageExecutor {
     return depositor;
   }
 
-  /** To who laid it down, while its account in the fee asset is open and has room; else to FEE_ACCOUNT. Where that has no room either, it stays. */
+  /** Refunds a deposit. If the depositor's account is closed or would overflow, FEE_ACCOUNT gets it. If that would overflow too, it stays
+   *  in the deposit account. */
   #giveBack(deposit: number, depositor: number): void {
     if (depositor === 0) return;
     const { accounts, nonces } = this.#state;

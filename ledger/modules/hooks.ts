@@ -12,12 +12,12 @@ import type {
   TransactionReceipt,
 } from "../../types/application.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
-import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
 import type { RecordTable } from "../tables/record_table.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
-import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import type { FeeEnvelope, TransactionReader } from "../transactions/transaction_reader.ts";
 
 /** The height, time and protocol rules of the block or dry run that is being executed. */
 export interface BlockContext {
@@ -89,15 +89,6 @@ export interface OperationHandler {
   forget?(): void;
   /** The most of the fee asset that the operation at byte `at` takes from its sender. */
   spendingOf(view: DataView, at: number): bigint;
-}
-
-/** The signed fields by which the kernel charges a transaction (L2 to L4). */
-export interface FeeEnvelope {
-  readonly chainId: ChainId;
-  readonly sender: AccountId;
-  readonly nonce: number;
-  readonly expiryHeight: number;
-  readonly feeMax: bigint;
 }
 
 /** A transaction kind with its own encoding. */

@@ -4,8 +4,8 @@
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
-import type { LedgerState } from "../ledger_state.ts";
 import type { ModuleStore } from "./hooks.ts";
+import type { KernelState } from "./kernel_state.ts";
 
 export interface Activation<Parameters = unknown> {
   /** The first height with the module; 0 is genesis. */
@@ -23,7 +23,7 @@ export interface Suites {
 }
 
 export interface LegacyContext<Parameters> {
-  readonly state: LedgerState;
+  readonly state: KernelState;
   readonly genesis: Genesis;
   /** Undefined: nothing activates the module on this chain. Only a resident module is opened without one. */
   readonly activation: Activation<Parameters> | undefined;

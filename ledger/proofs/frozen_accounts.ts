@@ -1,7 +1,6 @@
-/** The accounts as they were after one height, for proofs against its root (L10) while execution goes on: a header names a root only when later
- *  heights are executed already, and some roots are named by none.
- *
- *  An account is found by today's order of keys and read from the frozen chain of next keys, so whatever was opened or closed since does not count. */
+/** A view of the accounts after one height, for proofs against that height's root (L10) while execution continues. A header certifies a
+ *  root only after later heights are executed, and some roots are never certified. A lookup starts from the current key order and then
+ *  follows the frozen links, so accounts that were opened or closed since do not count. */
 
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
 import { accountKey } from "../genesis_state.ts";

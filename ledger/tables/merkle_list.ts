@@ -1,4 +1,5 @@
-/** Roots over what a block leaves behind (X58, X59): SSZ lists, hashed in batches, and the list of all heights, of which only the right edge is kept. */
+/** The roots of a block's events and receipts (X58, X59), as SSZ lists that are hashed in batches, and the history of all heights, of
+ *  which only the right edge is kept. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
@@ -41,7 +42,7 @@ function levelsFor(leaves: number): readonly [Uint8Array, Uint8Array] {
   return [new Uint8Array((leaves + 1) * HASH_BYTES), new Uint8Array((Math.ceil(leaves / 2) + 1) * HASH_BYTES)];
 }
 
-/** What `rootOfPairs` takes of receipts: the transaction's hash, and the hash of its codes, for each. */
+/** The input of `rootOfPairs` for receipts: each transaction's hash, and the hash of its codes. */
 export function receiptPairs(receipts: readonly TransactionReceipt[]): Uint8Array {
   const pairs = new Uint8Array(receipts.length * 2 * HASH_BYTES);
   for (const [index, { hash, code, operationCodes }] of receipts.entries()) {
@@ -117,7 +118,7 @@ export class HistoryList {
     return listRoot(node, { fromDepth: HISTORY_DEPTH, depth: HISTORY_DEPTH, count: this.#count }, this.#hashPair);
   }
 
-  /** The nodes that count, from the leaves up: for a snapshot. */
+  /** The nodes of the right edge, from the leaves up, as a snapshot holds them. */
   edge(): readonly Uint8Array[] {
     return this.#edge.filter((_, depth) => hasBit(this.#count, depth));
   }

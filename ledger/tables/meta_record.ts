@@ -1,5 +1,5 @@
-/** The record outside the tables: chain, height and time that the state stands at, and the ends of the queue of resolved
- *  pending transfers. Part of the root, so roots of different chains and heights never meet. */
+/** The record beside the tables: the chain id, height and time of the state, and the ends of the queue of resolved pending transfers. It
+ *  is part of the root, so different chains and heights never share a root. */
 
 import { readInteger, writeInteger } from "../bank/amounts.ts";
 import { idWords, META, RECORD_WORDS } from "./record_layout.ts";

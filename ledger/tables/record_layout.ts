@@ -8,8 +8,9 @@ export const RECORD_BYTES = 128;
 export const RECORD_WORDS = 32;
 export const ID_WORDS = 8;
 
-/** Key: account id and asset. `next`: slot of the next key in order (L10). `sender`: slot of the nonce window (L3), fee asset only. `depositor`: the
- *  same of who paid the deposit; 0: nobody did (L23). A record that a closed account left is zero but for `next`, which names itself (L24). */
+/** Key: account id and asset. `next` is the slot of the next key in order (L10). `sender` is the slot of the nonce window (L3), in the
+ *  fee asset only. `depositor` is the nonce window of whoever paid the deposit, or 0 (L23). A closed account's record is zero except for
+ *  `next`, which links to itself (L24). */
 export const ACCOUNT = {
   id: 0,
   asset: 8,
@@ -56,8 +57,8 @@ export const POOLED = { nextFree: 30, status: 31 } as const;
 /** An ended record is freed at the end of the block. A module may use higher values for records that are in use. */
 export const RECORD_STATUS = { free: 0, open: 1, ended: 2 } as const;
 
-/** The one record outside the tables: where the state stands, and the ends of the queue of resolved pending transfers. On a chain whose validator set can
- *  change, as well hashes over where the change of epochs stands and over the members, and a mark of how it got them (E38). */
+/** The record beside the tables: chain id, height, time, and the queue of resolved pending transfers. On a chain whose validator set can
+ *  change, it also holds the hashes of the epoch state and of the candidate table, and the mark of E38. */
 export const META = {
   chainId: 0,
   height: 8,

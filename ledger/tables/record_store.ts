@@ -1,5 +1,5 @@
-/** Records that come and go (X5): found by key, taken from the chain of free ones, and freed at the end of the block in which they end, so that within a
- *  block a slot is one thing's alone. Decides nothing: what a record means stands with its layout. */
+/** A table whose records are found by key and reused through a free list (X5). A record is freed only at the end of the block in which it
+ *  ends, so a slot has one meaning within a block. The owner defines the layout. */
 
 import { copyWords, writeInteger } from "../bank/amounts.ts";
 import { type HashBatch, NodeList } from "./hash_batch.ts";
@@ -22,11 +22,11 @@ export interface StoreOptions {
 
 export interface StoreLayout {
   readonly depth: number;
-  /** 0: records are known by their slots. */
+  /** 0: the records have no key and are addressed by slot. */
   readonly keyWords: number;
-  /** Word of the meta record that names the last freed one. */
+  /** The word of the meta record that holds the head of the free list. */
   readonly freeHead: number;
-  /** First words that a freed record keeps until it is taken again. */
+  /** The number of leading words that a free record keeps until it is reused. */
   readonly keptWords?: number;
 }
 
@@ -55,7 +55,7 @@ export class RecordStore implements Undoable {
     return this.#index.find(key);
   }
 
-  /** A record for a key that has none; zero but for the key. */
+  /** Adds a record for a key that has none. It is zero except for the key and the status. */
   add(key: Uint32Array, status: number = RECORD_STATUS.open): number {
     const slot = this.#take();
     const words = this.table.prepare(slot);
@@ -68,7 +68,7 @@ export class RecordStore implements Undoable {
     return slot;
   }
 
-  /** Nobody finds it any more; what it says stays until the end of the block. */
+  /** Removes a record from the index. Its content stays until the end of the block. */
   end(slot: number): void {
     this.#index.remove(slot);
     this.#undo.saveAction(this, ACTION_UNINDEXED, slot);
@@ -122,7 +122,8 @@ export class RecordStore implements Undoable {
     }
   }
 
-  /** Finds the records of a loaded table; false when a key appears twice, or when the chain of free ones is not all of them. */
+  /** Rebuilds the index of a loaded table. Returns false if a key appears twice, or if the free list does not hold exactly the free
+   *  records. */
   rebuild(): boolean {
     const { table } = this;
     const { keyWords } = this.#layout;

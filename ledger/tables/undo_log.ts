@@ -1,8 +1,6 @@
-/** What may have to be taken back exactly: a linked chain (L6), a group of a bundle (L21), a simulation (L22). Records are saved whole
- *  before each change; changes of structures beside the records (index, order, queue) are saved as actions. Undone in reverse.
- *
- *  Scopes nest: a simulation holds groups, and a group holds linked chains. What an inner scope keeps is the outer one's to take back.
- *  The log never outgrows what the outermost scope may change: limits of transactions, groups and blocks bound it. */
+/** The undo log, for rolling back a linked chain (L6), a group of a bundle (L21) or a dry run (L22). A record is saved whole before each
+ *  change, and a change of an index or a queue is saved as an action. Scopes nest, and an outer scope can roll back what an inner one
+ *  kept. The limits of transactions, groups and blocks bound its size. */
 
 import { assert } from "../../types/assert.ts";
 import { copyWords } from "../bank/amounts.ts";
@@ -11,7 +9,7 @@ import { RECORD_WORDS } from "./record_layout.ts";
 import { type RecordTable, recordOffset } from "./record_table.ts";
 
 export interface Undoable {
-  /** Takes one action back; saves nothing itself. */
+  /** Reverts one action, and saves nothing itself. */
   undo(action: number, value: number): void;
 }
 
@@ -61,7 +59,7 @@ export class UndoLog {
     if (this.isOpen) this.#save(target, action, value);
   }
 
-  /** Ends the innermost scope and takes back everything since it was opened. */
+  /** Ends the innermost scope and reverts everything since it was opened. */
   rollBack(): void {
     assert(this.isOpen, "only an open scope is taken back");
     const start = this.#scopes.items[this.#scopes.count - 1] as number;

@@ -1,5 +1,5 @@
-/** Groups of open transactions, all or none: those of a block's bundle (L21), and those that a builder tries on the state before it offers
- *  them (L22). A group that fails is taken back through the undo log, fees and nonces included. Never judges a transaction itself. */
+/** Executes atomic groups of open transactions: those of a block's bundle (L21), and those of a dry run (L22). A group that fails is
+ *  rolled back through the undo log, fees and nonces included. */
 
 import type { GroupResult, ParsedTransaction, SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -31,7 +31,7 @@ export class GroupExecutor {
     return groups.map((group) => this.#runGroup(group));
   }
 
-  /** L22: what the groups would do, one after the other, on the state as it stands. Leaves nothing behind. */
+  /** L22: runs the groups in order on the current state, and rolls everything back. */
   simulate({ height, timeMs, rules, payee, groups }: Simulation): readonly SimulatedGroup[] {
     const { undo, meta } = this.#state;
     assert(height > meta.height, "L22: what is executed is not simulated");
@@ -67,7 +67,7 @@ export class GroupExecutor {
     return { isIncluded: true, receipts };
   }
 
-  /** As in the open part of a block: each stands or fails alone. */
+  /** Each transaction succeeds or fails alone, as in the tail of a block. */
   #runEach(transactions: readonly ParsedTransaction[]): GroupResult {
     return { isIncluded: true, receipts: transactions.map((transaction) => this.#executor.execute(transaction)) };
   }

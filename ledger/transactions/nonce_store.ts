@@ -1,6 +1,6 @@
-/** Nonce windows (L3): for each sender, which of the 256 nonces of [base, base + 256) are used. Whatever lies below is used or given
- *  up, so no transaction can run twice, ever; up to 256 may be in flight and become final in any order. Records stay when accounts are
- *  closed, and are found again by the sender's id. */
+/** Nonce windows (L3). For each sender, a bitmap records which nonces of [base, base + 256) are used. Lower nonces can never be used, so
+ *  no transaction runs twice, and up to 256 may be in flight in any order. A window outlives its account and is found again by the
+ *  sender's id. */
 
 import { assert } from "../../types/assert.ts";
 import { copyWords, readInteger, writeInteger } from "../bank/amounts.ts";
@@ -37,7 +37,7 @@ export class NonceStore implements Undoable {
     return (words[at + bitmapWord(nonce)] as number) & bitOf(nonce) ? "replayed" : "fresh";
   }
 
-  /** Slot of the nonces that the account with this id has used, whether it is open now or not; 0: none. */
+  /** The slot of this id's nonce window, whether its account is open or not; 0 if it has none. */
   find(sender: Uint32Array): number {
     return this.#index.find(sender);
   }
@@ -74,7 +74,7 @@ export class NonceStore implements Undoable {
     this.table.removeNewest();
   }
 
-  /** Finds the senders of a loaded table; false when an id appears twice. */
+  /** Rebuilds the index of a loaded table. Returns false if an id appears twice. */
   rebuild(): boolean {
     const id = new Uint32Array(ID_WORDS);
     for (let slot = 1; slot < this.table.count; slot++) {

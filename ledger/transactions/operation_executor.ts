@@ -45,7 +45,7 @@ export class OperationExecutor {
   /** Slot of the sender's account in `#payerAsset`, remembered across operations; −1 asks again. */
   #payerAsset = -1;
   #payer = 0;
-  /** Of the last chain that failed: which operation, with which code. */
+  /** The position and the code of the operation that made the last linked chain fail. */
   #failedAt = 0;
   #failure = 0;
 
@@ -150,7 +150,7 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.pend) return this.#pend(at, operation);
     if (kind === OPERATION_KINDS.post) return this.#post(at);
     if (kind === OPERATION_KINDS.void) return this.#void(at);
-    // An account of the sender may come, go, or stand in another's slot.
+    // The remaining kinds may open or close an account of the sender, so the cached slot is dropped.
     this.#payerAsset = -1;
     if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at);
     if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
@@ -243,7 +243,7 @@ export class OperationExecutor {
     return expiresAtMs !== 0 && expiresAtMs <= this.#nowMs ? CODES.pendingExpired : CODES.ok;
   }
 
-  /** Conditions on amount and parties of a transfer or pend, by number. Leaves the payer's slot in `#payer`. */
+  /** Validates the amount and the parties of a transfer or pend, in the order of the codes. Leaves the payer's slot in `#payer`. */
   #validateParties(at: number, payee: number): number {
     const words = this.#words;
     if (isAmountZero(words, at + OPERATION.amount)) return CODES.amountZero;
@@ -307,5 +307,5 @@ function allOk(count: number): readonly number[] {
   return ALL_OK[count];
 }
 
-/** Of codes that `run` returned. */
+/** Whether all operations succeeded. `codes` must be a result of `run`. */
 export const isAllOk = (codes: readonly number[]): boolean => codes === ALL_OK[codes.length];

@@ -1,6 +1,6 @@
-/** Sealed transactions from their bytes (L11): the envelope by its codec, then what needs no state: the gas limit, and that the
- *  sealed part is the one that was signed. Opened messages with the same acceptance as `decodeContent`, by fixed offsets.
- *  Never opens anything and never throws; signature and seal are checked by whoever calls. */
+/** Parses sealed transactions (L11): the envelope by its codec, then the gas limit and the hash of the sealed part. It also reads opened
+ *  messages at fixed offsets, and accepts exactly what `decodeContent` accepts. It never decrypts and never throws. The caller verifies
+ *  signature and seal. */
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import type { ParseResult, Refusal } from "../../types/application.ts";

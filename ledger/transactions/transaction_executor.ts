@@ -13,7 +13,7 @@ import { StorageExecutor } from "../bank/storage_executor.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
-import type { BlockContext, FeeEnvelope, TransactionHandler } from "../modules/hooks.ts";
+import type { BlockContext, TransactionHandler } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { isModuleAccount } from "../modules/module_bank.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
@@ -21,7 +21,7 @@ import type { NonceVerdict } from "./nonce_store.ts";
 import { isAllOk, OperationExecutor } from "./operation_executor.ts";
 import { TRANSACTION_CODES as CODES, refusalOf, type TransactionCodeName } from "./result_codes.ts";
 import { PAYLOAD } from "./transaction_bytes.ts";
-import type { TransactionReader } from "./transaction_reader.ts";
+import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
 const OK: CheckResult = { ok: true };
@@ -47,12 +47,12 @@ export class TransactionExecutor {
   readonly #feeSlot: number;
   #payer = 0;
   #context: BlockContext = { height: 0, timeMs: 0, rules: 1 };
-  /** L19: whose account takes the fees of bundle and tail, and its slot when the block began; 0: #feeSlot takes them. */
+  /** L19: the key of the account that receives the fees of bundle and tail, and its slot when the block began. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
   #recipient = 0;
-  /** Was it open before the block? */
+  /** Whether that account was open before the block. If not, `#feeSlot` receives the fees. */
   #hasRecipient = false;
-  /** `closings` of the accounts when the block began: while it is the same, every slot is whose it was. */
+  /** `closings` of the accounts when the block began. While it is unchanged, cached slots are valid. */
   #closingsBefore = 0;
 
   constructor(state: LedgerState, parameters: Genesis["parameters"], dispatch: Dispatch, long: LongExecutor) {
@@ -98,7 +98,7 @@ export class TransactionExecutor {
     this.#hasRecipient = this.#recipient !== 0;
   }
 
-  /** Anything but a sealed transaction. Key generation messages have no effect here. */
+  /** Executes any transaction but a sealed one. Key generation messages have no effect here. */
   execute(transaction: ParsedTransaction): TransactionReceipt {
     const { hash } = transaction;
     assert(transaction.sealed === undefined, "L14: every sealed transaction of a block was opened");
@@ -110,7 +110,7 @@ export class TransactionExecutor {
     return handler === undefined ? this.#run(hash) : { hash, ...handler.execute(transaction, this.#context) };
   }
 
-  /** Uses the nonce and takes the fee. Anything but "ok" is the receipt: nothing of the transaction runs. */
+  /** Uses the nonce and takes the fee. Any result but "ok" is the transaction's code, and nothing of it runs. */
   charge(transaction: ParsedTransaction, feeEnvelope?: FeeEnvelope): TransactionCodeName {
     this.#reader.load(transaction, feeEnvelope);
     const envelope = this.#validateEnvelope(this.#context.height);
@@ -145,7 +145,7 @@ export class TransactionExecutor {
     return { hash, code: isAllOk(operationCodes) ? CODES.ok : CODES.operationsFailed, operationCodes };
   }
 
-  /** Everything that leaves the state untouched when it fails (L4), in order of the codes. Leaves the payer's slot behind. */
+  /** The checks of L4, in the order of the codes. They change no state. Leaves the payer's slot in `#payer`. */
   #validateEnvelope(height: number): TransactionCodeName {
     const reader = this.#reader;
     for (let word = 0; word < ID_WORDS; word++) {
@@ -183,7 +183,7 @@ export class TransactionExecutor {
     nonces.use(sender, this.#reader.nonce);
   }
 
-  /** L24: all of a lane are charged before the first content runs, which may close the account of a later one's sender. */
+  /** L24: the whole lane is charged before any content runs, and an earlier content may have closed this sender's account. */
   #isSenderOpen(): boolean {
     const { accounts } = this.#state;
     if (accounts.closings === this.#closingsBefore) return true;
@@ -192,7 +192,7 @@ export class TransactionExecutor {
     return accounts.find(this.#key) !== 0;
   }
 
-  /** L25: the part of an open transaction's fee that goes to FEE_ACCOUNT whoever built the block; leaves the rest in `#fee`. */
+  /** L25: moves a part of an open transaction's fee to FEE_ACCOUNT, whoever built the block. Leaves the rest in `#fee`. */
   #burn(): void {
     const { accounts } = this.#state;
     // Exact: a fee is below 2^44.
@@ -204,11 +204,11 @@ export class TransactionExecutor {
     assert(isExact, "L25: a part of a fee is no more than the fee");
   }
 
-  /** L19: a recipient whose account has no room for a fee leaves it to FEE_ACCOUNT, so that no builder can make fees fail. */
+  /** L19: if the recipient's account would overflow, FEE_ACCOUNT gets the fee. So a builder cannot make fees fail. */
   #payee(): number {
     if (!this.#hasRecipient || this.#reader.isSealed) return this.#feeSlot;
     const { accounts } = this.#state;
-    // Its account may be gone, or open again, or both taken back with a group.
+    // The account may have been closed or reopened in this block, and that may have been rolled back.
     const recipient = accounts.closings === this.#closingsBefore ? this.#recipient : accounts.find(this.#recipientKey);
     return recipient !== 0 && accounts.canCredit(recipient, this.#fee, 0) ? recipient : this.#feeSlot;
   }

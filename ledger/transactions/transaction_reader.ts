@@ -1,25 +1,34 @@
-/** One transaction at a time as aligned words, in the layout of an open payload, so that one executor serves both kinds: an open
- *  transaction is copied from its bytes; of a sealed one the clear part is laid out first, and the content when it is run. */
+/** Holds the current transaction as aligned words in the layout of an open payload, so that one executor serves open and sealed
+ *  transactions. A sealed one is loaded in two steps: first its envelope, and its content when that runs. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import { isAmountZero, readInteger, writeInteger } from "../bank/amounts.ts";
-import type { FeeEnvelope } from "../modules/hooks.ts";
 import { ID_WORDS } from "../tables/record_layout.ts";
 import { CONTENT_AT, contentCountOf } from "./sealed_bytes.ts";
 import { OPERATION, OPERATIONS_AT, PAYLOAD, PAYLOAD_AT } from "./transaction_bytes.ts";
 
+/** The signed fields by which the kernel charges a transaction (L2 to L4). */
+export interface FeeEnvelope {
+  readonly chainId: ChainId;
+  readonly sender: AccountId;
+  readonly nonce: number;
+  readonly expiryHeight: number;
+  readonly feeMax: bigint;
+}
+
 export class TransactionReader {
   readonly words = new Uint32Array(PAYLOAD.operations + TRANSACTION_OPERATIONS_MAX * OPERATION.words);
   readonly #bytes = new Uint8Array(this.words.buffer);
-  /** Of a sealed transaction the gas limit, until its content is loaded. */
+  /** For a sealed transaction this is the gas limit until its content is loaded. */
   operationCount = 0;
   isSealed = false;
 
-  /** Takes a transaction that the ledger parsed. Of a module's own kind, only its `envelope` is loaded. */
+  /** Loads a transaction that the ledger parsed. For a module's own kind, only `envelope` is loaded. */
   load(transaction: ParsedTransaction, envelope?: FeeEnvelope): void {
     const { bytes, operationCount, sealed } = transaction;
     this.operationCount = operationCount;
@@ -33,7 +42,7 @@ export class TransactionReader {
     this.#bytes.set(bytes.subarray(PAYLOAD_AT));
   }
 
-  /** Lays the operations of the opened message behind the envelope that is loaded, or says why it cannot run (L15). */
+  /** Loads the operations of an opened message after the current envelope, or returns why it cannot run (L15). */
   loadContent(message: Uint8Array): "ok" | "contentMalformed" | "gasLimitExceeded" {
     assert(this.isSealed, "content belongs to a sealed transaction");
     const count = contentCountOf(message);
@@ -52,12 +61,12 @@ export class TransactionReader {
     return readInteger(this.words, PAYLOAD.expiryHeight);
   }
 
-  /** Of a sealed transaction the fee itself. Rounded above 2^53, which is enough to compare it with a fee below 2^44. */
+  /** For a sealed transaction this is the fee itself. It is rounded above 2^53, which is enough to compare it with a fee below 2^44. */
   get feeMax(): number {
     return readInteger(this.words, PAYLOAD.feeMax);
   }
 
-  /** Of the operation at this word, here and below: does it say anything in the field? */
+  /** This and the next methods return whether a field of the operation at word `at` is not zero. */
   hasIndex(at: number): boolean {
     return (this.words[at] as number) >>> 16 !== 0;
   }
@@ -75,7 +84,7 @@ export class TransactionReader {
     return ((this.words[at + OPERATION.reference] as number) | (this.words[at + OPERATION.reference + 1] as number)) !== 0;
   }
 
-  /** Is the id whose words begin here the sender's? */
+  /** Whether the id at word `at` is the sender's. */
   isSender(words: Uint32Array, at: number): boolean {
     for (let word = 0; word < ID_WORDS; word++) if (words[at + word] !== this.words[PAYLOAD.sender + word]) return false;
     return true;

@@ -3,8 +3,8 @@
 
 import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { BlockContext, FeeHandler, OperationHandler } from "../../../ledger/modules/hooks.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
@@ -29,7 +29,7 @@ interface Owing {
 }
 
 interface BuilderExecutorOptions {
-  readonly state: LedgerState;
+  readonly state: KernelState;
   readonly builders: BuilderStore;
   readonly buildersMax: number;
   readonly reader: TransactionReader;
@@ -39,7 +39,7 @@ interface BuilderExecutorOptions {
 export class BuilderExecutor implements OperationHandler, FeeHandler {
   readonly #builders: BuilderStore;
   readonly #buildersMax: number;
-  readonly #state: LedgerState;
+  readonly #state: KernelState;
   readonly #words: Uint32Array;
   readonly #feeAsset: number;
   readonly #bondMin = new Uint32Array(AMOUNT_WORDS);

@@ -4,7 +4,7 @@
 
 import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ACCOUNT, ID_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
@@ -26,7 +26,7 @@ import type { MarketParty } from "./party.ts";
 const { ok } = OPERATION_CODES;
 
 export class AccountExecutor {
-  readonly #ledger: LedgerState;
+  readonly #ledger: KernelState;
   readonly #state: MarketsState;
   readonly #reader: TransactionReader;
   readonly #words: Uint32Array;
@@ -41,7 +41,7 @@ export class AccountExecutor {
   #nowMs = 0;
 
   constructor(options: {
-    readonly ledger: LedgerState;
+    readonly ledger: KernelState;
     readonly state: MarketsState;
     readonly reader: TransactionReader;
     readonly party: MarketParty;

@@ -2,7 +2,7 @@
  *  (types/markets/market_proof.ts). */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { type HashPair, recordRoot } from "../../../ledger/proofs/state_root.ts";
 import { ZERO_ROOTS } from "../../../ledger/tables/pair_hasher.ts";
 import { idWords } from "../../../ledger/tables/record_layout.ts";
@@ -34,7 +34,7 @@ export interface FrozenMarkets {
 }
 
 /** Call between blocks, when the state's tree is up to date. */
-export function freezeMarkets({ fields, meta, hashPair }: LedgerState, markets: MarketsState): FrozenMarkets {
+export function freezeMarkets({ fields, meta, hashPair }: KernelState, markets: MarketsState): FrozenMarkets {
   const subaccounts = markets.subaccounts.table.freeze();
   const holdings = markets.holdings.records.table.freeze();
   const orders = markets.orders.records.table.freeze();

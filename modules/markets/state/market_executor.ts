@@ -1,7 +1,7 @@
 /** Dispatches the operations on markets to their executors (X7). It first checks what all kinds share: unused fields must be zero. */
 
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { OperationHandler } from "../../../ledger/modules/hooks.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
@@ -71,7 +71,7 @@ export class MarketExecutor implements OperationHandler {
   readonly #venue: VenueExecutor;
 
   constructor(options: {
-    readonly ledger: LedgerState;
+    readonly ledger: KernelState;
     readonly state: MarketsState;
     readonly reader: TransactionReader;
     readonly parameters: ChainParameters;

@@ -3,8 +3,8 @@
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../../../ledger/limits.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { OPERATION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -18,13 +18,13 @@ const { ok } = OPERATION_CODES;
 const STATES: readonly number[] = Object.values(MARKET_STATES);
 
 export class VenueExecutor {
-  readonly #ledger: LedgerState;
+  readonly #ledger: KernelState;
   readonly #state: MarketsState;
   readonly #words: Uint32Array;
   /** X1: with a larger unit the highest fee level could not be counted in grains. */
   readonly #unitMax: number;
 
-  constructor({ ledger, state, words }: { readonly ledger: LedgerState; readonly state: MarketsState; readonly words: Uint32Array }) {
+  constructor({ ledger, state, words }: { readonly ledger: KernelState; readonly state: MarketsState; readonly words: Uint32Array }) {
     this.#ledger = ledger;
     this.#state = state;
     this.#words = words;

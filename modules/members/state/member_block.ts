@@ -1,7 +1,7 @@
 /** The steps before and after the transactions of a block (E13, E14): members become active or inactive, unbonded funds are paid out, and
  *  members that have left are removed. */
 
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { ExecutableBlock, ValidatorSetUpdate } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -21,7 +21,7 @@ export interface Members {
 }
 
 interface MembersOptions {
-  readonly ledger: LedgerState;
+  readonly ledger: KernelState;
   readonly store: MemberStore;
   readonly genesis: Genesis;
   readonly rules: MemberRules;

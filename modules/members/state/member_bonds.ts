@@ -2,8 +2,8 @@
 
 import { AMOUNT_WORDS, writeAmount } from "../../../ledger/bank/amounts.ts";
 import { accountKey, ensureAccount } from "../../../ledger/genesis_state.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import { WrongInheritance } from "../../../ledger/modules/hooks.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { OPERATION_CODES as CODES } from "../../../ledger/transactions/result_codes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
@@ -18,7 +18,7 @@ const BOND_WEIGHT_MAX = 16n;
 
 interface BondParts {
   readonly store: MemberStore;
-  readonly state: LedgerState;
+  readonly state: KernelState;
   readonly parameters: MembersParameters;
   readonly chain: Pick<ChainParameters, "feeAsset" | "sealingSuite">;
 }
@@ -123,7 +123,7 @@ export class MemberBonds {
 
 /** E16: pays the bonds of the origin chain back to their owners, since no evidence can reach its members any more. An amount that would
  *  overflow the owner's account stays in the bond account. Throws WrongInheritance. */
-export function returnInheritedBonds(state: LedgerState, encoded: Uint8Array | undefined, feeAsset: number): void {
+export function returnInheritedBonds(state: KernelState, encoded: Uint8Array | undefined, feeAsset: number): void {
   const members = new MemberStore(state.meta, 0);
   if (members.epochDigest === undefined) return;
   if (encoded === undefined || !members.restore(encoded)) throw new WrongInheritance("its members are not those that the state names");

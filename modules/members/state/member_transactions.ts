@@ -2,8 +2,8 @@
  *  Parsing never throws and never reads the state (L11). The caller verifies the signatures. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import type { LedgerState } from "../../../ledger/ledger_state.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
+import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../../ledger/transactions/result_codes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -16,7 +16,7 @@ import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { MemberSlashing } from "./member_slashing.ts";
 
-export function requestHandler({ undo }: LedgerState, executor: MemberExecutor): TransactionHandler {
+export function requestHandler({ undo }: KernelState, executor: MemberExecutor): TransactionHandler {
   return {
     parse: parseMemberRequest,
     envelopeOf: requestOf,
@@ -32,7 +32,7 @@ export function requestHandler({ undo }: LedgerState, executor: MemberExecutor):
   };
 }
 
-export function reportHandler({ undo, meta }: LedgerState, slashing: MemberSlashing, chainId: ChainId): TransactionHandler {
+export function reportHandler({ undo, meta }: KernelState, slashing: MemberSlashing, chainId: ChainId): TransactionHandler {
   return {
     parse: (bytes) => parseReport(bytes, chainId),
     check: (transaction) => (slashing.isNew(reportOf(transaction), meta.timeMs) ? { ok: true } : { ok: false, refusal: REPORT_VOID }),
