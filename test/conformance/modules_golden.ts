@@ -21,7 +21,7 @@ export function modulesGolden() {
     const { stateRoot, receipts, moduleEvents } = world.execute([world.transaction(slots)]);
     return { codes: receipts[0].operationCodes.join(), moduleEvents, stateRoot };
   });
-  const { modules } = world.ledger.freezeAccounts();
+  const { modules } = world.ledger.query("frozenState");
   return {
     declaration: notes.bytes,
     planSigningBytes: planSigningBytes(domain.chainId, plans[0]),

@@ -65,7 +65,7 @@ function checkPage(page: Uint8Array): boolean {
 const BATCH = new HashBatch(wasmPairHasher);
 
 function proofTarget(world: ModuleWorld): Target {
-  const { root, modules } = world.ledger.freezeAccounts();
+  const { root, modules } = world.ledger.query("frozenState");
   const samples = [5, 10, 20, 50].map((number) => {
     const { value, proof: bytes } = modules.prove("notes", "pages", { number });
     const check = (proof: Uint8Array): boolean => {

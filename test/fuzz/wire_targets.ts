@@ -7,7 +7,7 @@ import { parseReadinessProof } from "../../engine/replica/epochs/readiness_flow.
 import { accountProofCodec } from "../../ledger/proofs/account_proof.ts";
 import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.ts";
 import { parseTransaction } from "../../ledger/transactions/transaction_bytes.ts";
-import { parseMemberRequest, parseReport } from "../../modules/members/state/member_bytes.ts";
+import { parseMemberRequest, parseReport } from "../../modules/members/state/member_transactions.ts";
 import { createFrameParser } from "../../p2p/links/frame_parser.ts";
 import * as wire from "../../p2p/wire.ts";
 import type { ParseResult } from "../../types/application.ts";

@@ -61,7 +61,7 @@ function reportOf({ report }: ParsedTransaction): Report {
   return report;
 }
 
-function parseMemberRequest(given: Uint8Array): ParseResult {
+export function parseMemberRequest(given: Uint8Array): ParseResult {
   const bytes = plainBytes(given).slice();
   const decoded = signedMemberRequestCodec.decode(bytes);
   if (!decoded.ok) return MALFORMED;
@@ -74,7 +74,7 @@ function parseMemberRequest(given: Uint8Array): ParseResult {
   };
 }
 
-function parseReport(given: Uint8Array, chainId: ChainId): ParseResult {
+export function parseReport(given: Uint8Array, chainId: ChainId): ParseResult {
   const bytes = plainBytes(given).slice();
   const decoded = reportCodec.decode(bytes);
   if (!decoded.ok || decoded.value.chainId !== chainId) return NO_REPORT;
