@@ -87,6 +87,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/released/routes.test.ts",
   "test/released/store.test.ts",
   "test/released/successor.test.ts",
+  "test/released/upgrades.test.ts",
   "test/engine/replica/blocks/catch_up.test.ts",
   "test/engine/replica/blocks/follower.test.ts",
   "test/engine/replica/blocks/long_range.test.ts",

@@ -56,7 +56,7 @@ export async function openRelease(test: Pick<typeof t, "teardown">): Promise<Rel
 const PORT = /(?<=\/tcp\/|"port": )\d+/g;
 
 /** The same port in two files stays one port. */
-async function moveToFreePorts(files: readonly string[]): Promise<void> {
+export async function moveToFreePorts(files: readonly string[]): Promise<void> {
   const texts = files.map((file) => readFileSync(file, "utf8"));
   const old = [...new Set(texts.flatMap((text) => text.match(PORT) ?? []))];
   const free = await chooseFreePorts(old.length);

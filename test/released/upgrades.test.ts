@@ -1,0 +1,160 @@
+/** Networks that releases left behind take upgrade plans by the commands of docs/operate/upgrades.md, and the SDK of release 9268fa6b still verifies
+ *  them. No configuration is edited, except that ports move to free ones. The networks in `released/` of a folder `shared` beside the checkout are
+ *  skipped where it is absent; one of them names a port on its chain, so they run on one runtime only. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t, { type Test } from "tap";
+import * as today from "../../client/index.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
+import { withApplication } from "../../node/modules/application_file.ts";
+import { application } from "../../scripts/examples/names.ts";
+import { fromHex } from "../../types/bytes.ts";
+import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
+import { MODULES } from "../support/modules.ts";
+import { runSealstone } from "../support/run_sealstone.ts";
+import { loadReleasedSdk } from "./client_9268fa6b.ts";
+import { jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
+import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
+
+t.setTimeout(900_000);
+
+const NAMES_FILE = join(PROJECT_ROOT, "scripts", "examples", "names.ts");
+const PAGE = readFileSync(join(PROJECT_ROOT, "docs", "operate", "upgrades.md"), "utf8");
+const blocksOf = (language: string): string[] => [...PAGE.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, code]) => code);
+const [NAMES_PLAN, MARKETS_PLAN] = blocksOf("json");
+const [SIGNING, SUBMITTING] = blocksOf("sh").map((block) => block.trim().split("\n"));
+/** Enough blocks to sign and submit on a busy machine. */
+const LEAD_HEIGHTS = 20;
+const BASE = 77;
+const EXECUTED = { type: "executed", status: { code: 0 } };
+const PATIENT = { checkpoint: "genesis", deadlineMs: 120_000 } as const;
+
+const released = await loadReleasedSdk(t);
+const modules = await withApplication(MODULES, NAMES_FILE);
+
+async function resume(t: Test, directory: string) {
+  const names = readdirSync(directory).filter((name) => /^v\d$/.test(name));
+  const nodes: LocalNode[] = [];
+  for (const name of names.sort()) nodes.push(await startLocal(t, join(directory, name, "config.json"), { modules }));
+  const [node] = nodes as [LocalNode];
+  const { chainId, genesis } = (await node.rpc.genesis()).value;
+  const { issuer, accounts } = JSON.parse(readFileSync(join(directory, "accounts.json"), "utf8"));
+  writeFileSync(join(directory, "payer.seed"), accounts[0].seed);
+  const [venue, buyer] = [issuer, accounts[0]].map(({ seed }) => today.accountFromSeed(fromHex(seed)));
+  await until("it seals", async () => (await node.rpc.sealing()).value?.type === "live");
+  return { directory, nodes, node, chainId, hasMarkets: genesis.markets !== undefined, venue, buyer };
+}
+
+type Network = Awaited<ReturnType<typeof resume>>;
+
+/** Runs a line of the page in the network's directory. */
+async function run({ directory, node }: Network, line: string) {
+  const located = (word: string): string => (word === "names.ts" ? NAMES_FILE : word.includes(".") ? join(directory, word) : word);
+  const words = line.split(" ").slice(1).map(located);
+  const outcome = await runSealstone(...words, ...(words[1] === "sign" ? [] : ["--node", node.rpcUrl]));
+  if (outcome.code !== 0) throw new Error(`${line}: ${outcome.stderr}`);
+  return outcome.json;
+}
+
+/** The page is written for four validators. Other networks get its first line for each validator. */
+function commandsFor({ nodes }: Network): readonly string[] {
+  if (nodes.length === 4) return [...SIGNING, ...SUBMITTING];
+  const signing = nodes.map((_, index) => SIGNING[0].replaceAll("v0", `v${index}`));
+  const files = nodes.map((_, index) => `v${index}.sig.json`).join(" ");
+  return [...signing, `sealstone upgrade submit ${files} --seed-file payer.seed`, "sealstone upgrade show"];
+}
+
+async function upgrade(t: Test, network: Network, planText: string): Promise<void> {
+  const { directory, nodes, venue } = network;
+  const { chainId, height, nextSequence } = await run(network, "sealstone upgrade show");
+  const plan = { ...JSON.parse(planText.replace("ACCOUNT", venue.id)), chainId, sequence: nextSequence, height: height + LEAD_HEIGHTS };
+  writeFileSync(join(directory, "plan.json"), JSON.stringify(plan));
+  for (const name of readdirSync(directory)) if (name.endsWith(".sig.json")) rmSync(join(directory, name));
+  const printed = [];
+  for (const line of commandsFor(network)) printed.push(await run(network, line));
+  if (nodes.length === 4) t.hasStrict(printed[3].proposal, { result: "planQuorum", signatures: { signedWeight: 2, neededWeight: 3 } });
+  t.hasStrict(printed.at(-1).pending, { name: plan.name, modules: [{ name: plan.modules[0].name, isInstalled: true }] });
+  for (const node of nodes) await until("the plan's height is reached", async () => (await jsonOf(node, "modules")).plan === null);
+  for (const node of nodes) t.hasStrict((await jsonOf(node, "modules")).lastPlan, { name: plan.name, isApplied: true });
+}
+
+/** The venue issues an asset, lists it, and sells one lot to a trader that runs `sdk`. Returns the height of the trade. */
+async function trade(t: Test, sdk: typeof today, { node, chainId, venue, buyer, hasMarkets }: Network) {
+  const send = (who, operations, by = today) =>
+    by.createTrader({ ...PATIENT, rpc: by.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId, account: who }).send(operations);
+  const admit = (asset: number, unit: number) => encodeMarketOperation({ type: "assetAdmit", asset, grainDigits: 0, unit });
+  const market = (await node.rpc.markets()).value.markets.length + 1;
+  const order = { subaccount: 9, market, id: 1, price: 20_000, size: 1_000 };
+  const selling = [
+    today.registerAsset({ asset: BASE, decimals: 0 }),
+    ...(hasMarkets ? [] : [admit(FEE_ASSET, 1_000_000)]),
+    admit(BASE, 0),
+    encodeMarketOperation({ type: "marketOpen", market, base: BASE, quote: FEE_ASSET, lot: 1_000, tickValue: 1 }),
+    today.openSubaccount(order),
+    today.deposit({ subaccount: 9, asset: BASE, grains: 1_000_000 }),
+    today.placeOrder({ ...order, side: "sell", mode: "postOnly" }),
+  ];
+  t.hasStrict(await send(venue, selling), { ...EXECUTED, status: { operationCodeNames: selling.map(() => "ok") } });
+  const money = [sdk.openSubaccount({ subaccount: 9 }), sdk.deposit({ subaccount: 9, asset: FEE_ASSET, grains: 100_000_000 })];
+  t.hasStrict(await send(buyer, money, sdk), EXECUTED);
+  const bought = await send(buyer, [sdk.placeOrder({ ...order, side: "buy" })], sdk);
+  t.hasStrict(bought, { ...EXECUTED, status: { code: 0, lane: "sealed" } });
+  return bought.status.height as number;
+}
+
+async function verifyWith(t: Test, sdk: typeof today, network: Network, claimed: { readonly hash: string; readonly height: number }) {
+  const { node, chainId, buyer } = network;
+  const height = await trade(t, sdk, network);
+  const rpc = sdk.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 });
+  const light = sdk.createLightClient({ rpc, chainId, checkpoint: "genesis", ageMsMax: 600_000 });
+  const own = { account: buyer.id, asset: FEE_ASSET };
+  await until("the trade is certified", async () => (await light.balance(own)).header?.executedHeight >= height);
+  t.hasStrict(await light.balance(own), { ok: true, value: (await rpc.account(own)).value.available });
+  t.hasStrict(await light.balance({ ...own, asset: BASE }), { ok: true, value: undefined }, "an account that is not open");
+  t.hasStrict(await light.receipt(claimed.hash), { ok: true, value: { height: claimed.height, codes: { operationCodes: [128, 128] } } });
+  await until("the fill is indexed", async () => (await rpc.fills({ account: buyer.id })).value?.toHeight >= height);
+  const [fill] = (await rpc.fills({ account: buyer.id })).value.fills;
+  const shown = (await rpc.marketEvent(fill)).value;
+  const proven = sdk.verifyFill(fill, shown, (await light.trustOf(shown)).trust);
+  t.hasStrict(proven, { ok: true, value: { height, event: { type: "fill", price: 20_000, size: 1_000 } } });
+}
+
+async function upgradeAndVerify(t: Test, directory: string): Promise<void> {
+  const network = await resume(t, directory);
+  const { nodes, chainId, buyer } = network;
+  if (!network.hasMarkets) await upgrade(t, network, MARKETS_PLAN);
+  await upgrade(t, network, NAMES_PLAN);
+  const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
+  const entry = { name: "ada", url: "https://example.org" };
+  t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });
+  const again = await names.claim(entry);
+  t.hasStrict(again, { reason: "taken" });
+  t.hasStrict(await names.entries.prove(entry), { ok: true, value: { owner: buyer.id } });
+  await t.test("the SDK of 9268fa6b verifies balances, receipts and fills", { skip: !released && "the commit is not in this checkout" }, (t) =>
+    verifyWith(t, released, network, again),
+  );
+  const { executedHeight } = (await network.node.rpc.status()).value;
+  const rootAt = async (node: LocalNode) => (await jsonOf(node, `blocks/${executedHeight}`)).stateRoot;
+  for (const node of nodes) await until("it has executed the block", async () => (await rootAt(node)) !== undefined);
+  t.equal(new Set(await Promise.all(nodes.map(rootAt))).size, 1, "the roots are equal");
+}
+
+t.test("UP6, UP9: the recorded network of release 35ac78c gets markets and an application, as the page says", async (t) =>
+  upgradeAndVerify(t, (await openRelease(t)).directory),
+);
+
+for (const name of ["network-35ac78c", "network-9268fa6b", "snapshot-9268fa6b"]) {
+  const archive = join(PROJECT_ROOT, "..", "shared", "released", `${name}.tar.xz`);
+  const skip = existsSync(archive) ? OWN_RUNTIME !== "node" && "upgraded on Node" : `${name}.tar.xz is not beside this checkout`;
+  t.test(`UP6: ${name} resumes and takes an upgrade plan`, { skip }, async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), "sealstone-released-"));
+    t.teardown(() => rmSync(directory, { recursive: true, force: true }));
+    execFileSync("tar", ["-xf", archive, "-C", directory]);
+    const configs = readdirSync(directory).map((each) => join(directory, each, "config.json"));
+    await moveToFreePorts(configs.filter(existsSync));
+    await upgradeAndVerify(t, directory);
+  });
+}
