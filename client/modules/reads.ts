@@ -58,7 +58,8 @@ export function createEventMethod(api: ModuleApi, event: Layout, read: Read): Ev
     const failure = checkFilters(event, filters);
     if (failure !== undefined) return failure;
     const given = { ...page, ...Object.fromEntries(filters.map(([name, value]) => [FILTER_PREFIX + name, value])) };
-    return read(options, async ({ call }, signal) =>
+    // An empty page must not mean that the node has not written the block yet.
+    return read({ minHeight: page.height, ...options }, async ({ call }, signal) =>
       resultOf(
         await call(route, given as Parameters<typeof call<typeof route>>[1], { signal }),
         ({ events, next, fromHeight }): EventPage => {

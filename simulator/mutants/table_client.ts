@@ -3,6 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const GATEWAY = "test/client/gateway_nodes.test.ts";
+const MODULES = "test/client/modules.test.ts";
 const TRUST = "test/client/trust_period.test.ts";
 
 export const CLIENT_MUTANTS: readonly Mutant[] = [
@@ -115,5 +116,25 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "A trader seals to the key of a node that shows no recent header.",
     test: TRUST,
+  },
+  {
+    name: "client-ignores-declaration",
+    rule: "CL14",
+    class: "certificates",
+    file: "client/modules/activation.ts",
+    find: "active?.declarationHash === hashes.get(api)",
+    replace: "active !== undefined",
+    what: "A client signs operations for a module whose declaration on the chain is another one.",
+    test: MODULES,
+  },
+  {
+    name: "read-before-own-write",
+    rule: "CL15",
+    class: "certificates",
+    file: "client/modules/client.ts",
+    find: "minHeight = session.writtenHeight",
+    replace: "minHeight = 0",
+    what: "A proof right after an operation shows the state before it.",
+    test: MODULES,
   },
 ];

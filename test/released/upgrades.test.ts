@@ -23,11 +23,12 @@ t.setTimeout(900_000);
 
 const NAMES_FILE = join(PROJECT_ROOT, "scripts", "examples", "names.ts");
 const PAGE = readFileSync(join(PROJECT_ROOT, "docs", "operate", "upgrades.md"), "utf8");
-const blocksOf = (language: string): string[] => [...PAGE.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, code]) => code);
+const blocksOf = (language: string): string[] =>
+  [...PAGE.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, code]) => code);
 const [NAMES_PLAN, MARKETS_PLAN] = blocksOf("json");
 const [SIGNING, SUBMITTING] = blocksOf("sh").map((block) => block.trim().split("\n"));
-/** Enough blocks to sign and submit on a busy machine. */
-const LEAD_HEIGHTS = 20;
+/** Enough blocks to sign and submit, also on the one chain that makes a block every 10 ms. */
+const leadOf = (heartbeatMs: number): number => (heartbeatMs < 1_000 ? 400 : 24);
 const BASE = 77;
 const EXECUTED = { type: "executed", status: { code: 0 } };
 const PATIENT = { checkpoint: "genesis", deadlineMs: 120_000 } as const;
@@ -45,7 +46,7 @@ async function resume(t: Test, directory: string) {
   writeFileSync(join(directory, "payer.seed"), accounts[0].seed);
   const [venue, buyer] = [issuer, accounts[0]].map(({ seed }) => today.accountFromSeed(fromHex(seed)));
   await until("it seals", async () => (await node.rpc.sealing()).value?.type === "live");
-  return { directory, nodes, node, chainId, hasMarkets: genesis.markets !== undefined, venue, buyer };
+  return { directory, nodes, node, chainId, hasMarkets: genesis.markets !== undefined, lead: leadOf(genesis.parameters.heartbeatMs), venue, buyer };
 }
 
 type Network = Awaited<ReturnType<typeof resume>>;
@@ -70,13 +71,17 @@ function commandsFor({ nodes }: Network): readonly string[] {
 async function upgrade(t: Test, network: Network, planText: string): Promise<void> {
   const { directory, nodes, venue } = network;
   const { chainId, height, nextSequence } = await run(network, "sealstone upgrade show");
-  const plan = { ...JSON.parse(planText.replace("ACCOUNT", venue.id)), chainId, sequence: nextSequence, height: height + LEAD_HEIGHTS };
+  const plan = { ...JSON.parse(planText.replace("ACCOUNT", venue.id)), chainId, sequence: nextSequence, height: height + network.lead };
   writeFileSync(join(directory, "plan.json"), JSON.stringify(plan));
   for (const name of readdirSync(directory)) if (name.endsWith(".sig.json")) rmSync(join(directory, name));
   const printed = [];
   for (const line of commandsFor(network)) printed.push(await run(network, line));
   if (nodes.length === 4) t.hasStrict(printed[3].proposal, { result: "planQuorum", signatures: { signedWeight: 2, neededWeight: 3 } });
   t.hasStrict(printed.at(-1).pending, { name: plan.name, modules: [{ name: plan.modules[0].name, isInstalled: true }] });
+  // Payments make blocks sooner than the heartbeat does.
+  const payer = today.createTrader({ ...PATIENT, rpc: network.node.rpc, chainId, account: network.buyer });
+  const payment = [today.transfer({ to: venue.id, asset: FEE_ASSET, amount: 1n })];
+  await until("the chain is at the plan's height", async () => (await payer.send(payment)).status?.height >= plan.height);
   for (const node of nodes) await until("the plan's height is reached", async () => (await jsonOf(node, "modules")).plan === null);
   for (const node of nodes) t.hasStrict((await jsonOf(node, "modules")).lastPlan, { name: plan.name, isApplied: true });
 }
@@ -84,7 +89,9 @@ async function upgrade(t: Test, network: Network, planText: string): Promise<voi
 /** The venue issues an asset, lists it, and sells one lot to a trader that runs `sdk`. Returns the height of the trade. */
 async function trade(t: Test, sdk: typeof today, { node, chainId, venue, buyer, hasMarkets }: Network) {
   const send = (who, operations, by = today) =>
-    by.createTrader({ ...PATIENT, rpc: by.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId, account: who }).send(operations);
+    by
+      .createTrader({ ...PATIENT, rpc: by.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId, account: who })
+      .send(operations);
   const admit = (asset: number, unit: number) => encodeMarketOperation({ type: "assetAdmit", asset, grainDigits: 0, unit });
   const market = (await node.rpc.markets()).value.markets.length + 1;
   const order = { subaccount: 9, market, id: 1, price: 20_000, size: 1_000 };
@@ -127,14 +134,17 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<void> {
   const { nodes, chainId, buyer } = network;
   if (!network.hasMarkets) await upgrade(t, network, MARKETS_PLAN);
   await upgrade(t, network, NAMES_PLAN);
+  await t.rejects(upgrade(t, network, MARKETS_PLAN), /planWouldBeDropped: "markets" is active already/);
   const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
   const entry = { name: "ada", url: "https://example.org" };
   t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });
   const again = await names.claim(entry);
   t.hasStrict(again, { reason: "taken" });
   t.hasStrict(await names.entries.prove(entry), { ok: true, value: { owner: buyer.id } });
-  await t.test("the SDK of 9268fa6b verifies balances, receipts and fills", { skip: !released && "the commit is not in this checkout" }, (t) =>
-    verifyWith(t, released, network, again),
+  await t.test(
+    "the SDK of 9268fa6b verifies balances, receipts and fills",
+    { skip: !released && "the commit is not in this checkout" },
+    (t) => verifyWith(t, released, network, again),
   );
   const { executedHeight } = (await network.node.rpc.status()).value;
   const rootAt = async (node: LocalNode) => (await jsonOf(node, `blocks/${executedHeight}`)).stateRoot;

@@ -8,6 +8,7 @@ import { MODULE_ID_MAX } from "../modules/limits.ts";
 import { PLAN_MODULES_MAX } from "../modules/upgrade_plan.ts";
 import { type Infer, t } from "../schema/index.ts";
 import { defineRoute, parameter } from "./route.ts";
+import { HEIGHT_MAX } from "./values.ts";
 
 export const PAGE_COUNT_MAX = 100;
 /** In front of the name of an indexed field, which could otherwise be taken for `count` or `height`. */
@@ -69,7 +70,7 @@ export const planCheckRoute = defineRoute({
   path: "/v1/upgrades/check",
   summary: "What the chain would answer to a signed upgrade plan in the next block. Nothing is submitted",
   body: { "application/octet-stream": { type: "string", format: "binary", description: "The SignedPlan encoding." } },
-  response: t.object({ result: t.string.describe('"ok", or the name of the error.'), advice: t.optional(t.string) }),
+  response: t.object({ result: t.string.describe('"ok", the name of the error, or "planWouldBeDropped".'), advice: t.optional(t.string) }),
   errors: { tooLarge: "the body exceeds its limit", notFound: "the chain's application is no ledger" },
 });
 
@@ -145,7 +146,7 @@ export function eventsRouteOf(api: Pick<ModuleApi, "name" | "events">, event: La
     path: `/v1/modules/${api.name}/events${event === undefined ? "" : `/${event.name}`}`,
     summary: `The events ${event === undefined ? `of ${api.name}` : `${api.name}.${event.name}`}, newest first`,
     parameters: {
-      height: parameter(height.describe("Only the events of this block."), { isOptional: true }),
+      height: parameter(t.integer<Height>(0, HEIGHT_MAX).describe("Only the events of this block."), { isOptional: true }),
       before: parameter(t.matching(/^\d{1,15}-\d{1,9}$/).describe("`next` of the page before."), { isOptional: true }),
       count,
       ...Object.fromEntries(filters),

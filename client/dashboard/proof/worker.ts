@@ -83,7 +83,11 @@ async function check(question: Question, { light, call }: Node): Promise<Checked
       if (proven.value === undefined) return NO_PROOF;
       const { sender, operations: slots } = proven.value;
       const apis = slots.some(({ kind }) => isLongKind(kind)) ? await declarationsOf(call) : undefined;
-      const operations = [...shownOperations(slots, apis)].map(({ fields }) => operationFields.write(fields));
+      const shown = [...shownOperations(slots, apis)];
+      // The node may have decoded an old operation by a version that is no longer active.
+      if (apis !== undefined && shown.some(({ position, fields }) => isLongKind(slots[position]?.kind ?? 0) && fields.slots === undefined))
+        return NO_PROOF;
+      const operations = shown.map(({ fields }) => operationFields.write(fields));
       return { ...proven, value: { sender, slotCount: slots.length, operations } };
     }
     default:

@@ -38,9 +38,24 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
     const signed = signedPlanCodec.decode(body);
     if (!signed.ok) return failureResponse(badRequest(`the body is no signed plan (${signed.reason})`, "send the SignedPlan encoding"));
     const result = ledger.modules.checkPlan(signed.value);
-    return result === "ok" ? { result } : { result, advice: PLAN_ADVICE[result] };
+    if (result !== "ok") return { result, advice: PLAN_ADVICE[result] };
+    const advice = findDropReason(signed.value.plan, ledger);
+    return advice === undefined ? { result } : { result: "planWouldBeDropped", advice };
   });
   return [list, check];
+}
+
+/** UP6: acceptance cannot depend on a node's declarations, so the chain accepts a plan that it must drop at its height. This finds the reasons that
+ *  show in the declarations, while the operators can still correct the plan. */
+function findDropReason({ modules }: UpgradePlan, ledger: ModulesCore["ledger"]): string | undefined {
+  const { known, active } = ledger.modules;
+  const runs = ({ id, name }: ModuleApi): boolean => active.some(({ api }) => api.id === id) || ledger.service(name) !== undefined;
+  for (const api of known.filter((each) => modules.some(({ declaration }) => declaration === declarationHashOf(each)))) {
+    if (api.legacy !== undefined && runs(api)) return `"${api.name}" is active already, and no plan can change it. Leave it out.`;
+    const needed = api.needs.find((each) => !runs(each) && !modules.some(({ id }) => id === each.id));
+    if (needed !== undefined) return `"${api.name}" needs "${needed.name}", which is not active. Add it to the plan.`;
+  }
+  return undefined;
 }
 
 const versionOf = (api: ModuleApi) => ({ id: api.id, name: api.name, version: api.version, declarationHash: declarationHashOf(api) });
