@@ -46,7 +46,16 @@ async function resume(t: Test, directory: string) {
   writeFileSync(join(directory, "payer.seed"), accounts[0].seed);
   const [venue, buyer] = [issuer, accounts[0]].map(({ seed }) => today.accountFromSeed(fromHex(seed)));
   await until("it seals", async () => (await node.rpc.sealing()).value?.type === "live");
-  return { directory, nodes, node, chainId, hasMarkets: genesis.markets !== undefined, lead: leadOf(genesis.parameters.heartbeatMs), venue, buyer };
+  return {
+    directory,
+    nodes,
+    node,
+    chainId,
+    hasMarkets: genesis.markets !== undefined,
+    lead: leadOf(genesis.parameters.heartbeatMs),
+    venue,
+    buyer,
+  };
 }
 
 type Network = Awaited<ReturnType<typeof resume>>;

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { TransactionHash } from "../../../types/ids.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { transactionRoute } from "../../../types/rpc/transactions.ts";
 import { select } from "../../../types/schema/index.ts";
 import { ask } from "../ask.ts";
@@ -75,11 +76,15 @@ function describe(response: NonNullable<ReturnType<typeof statusOf>>): string {
   return response.dropped === undefined ? "This node does not know it." : `It was dropped: ${response.dropped.advice}.`;
 }
 
+const hasActiveModules = (json: unknown): boolean => (modulesRoute.response.read(json)?.modules.length ?? 0) > 0;
+
 type FinalProps = TransactionProps & { readonly details: Details };
 
 /** X59: only some chains have results in their state. */
 function Result({ feed, node, hash, details }: FinalProps) {
-  const { hasMarkets: isProvable } = useStore(feed.state);
+  const { hasMarkets } = useStore(feed.state);
+  const hasModules = useAnswer(hasMarkets ? undefined : `${node}/v1/modules`, hasActiveModules);
+  const isProvable = hasMarkets || hasModules === true;
   const question = { type: "receipt", hash: hash as TransactionHash } as const;
   const checked = asShown(
     useProof<"receipt">(node, isProvable ? question : undefined, `${hash} ${isProvable}`),
