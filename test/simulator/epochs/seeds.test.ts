@@ -116,7 +116,7 @@ t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and cod
   const { checked: cluster, genesis, chainId } = createWorld(scenario, "fast");
 
   function audit(lie: (block: FinalizedBlock) => Partial<FinalizedBlock>): string | undefined {
-    const [outcomes] = createAuditor({ modules, cluster, scenario, genesis, chainId });
+    const outcomes = createAuditor({ modules, cluster, scenario, genesis, chainId }).find(({ invariant }) => invariant === "outcomes");
     for (const fact of facts) {
       const reported = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
       const violation = outcomes?.observe(reported);
