@@ -58,8 +58,7 @@ export function createModelBank(options: BankOptions): ObjectBank & WordBank {
       requireValid("bank.balanceOf", t.account.check(id) ?? t.u32.check(asset));
       calls.spend(WORK);
       const held = ledger.storage.account(id, asset);
-      const available = held === undefined ? 0n : held.creditsPosted - held.debitsPosted - held.debitsPending;
-      return available > 0n ? available : 0n;
+      return held === undefined ? 0n : held.creditsPosted - held.debitsPosted - held.debitsPending;
     },
     takeWords: (asset, amount, at) => take({ asset, amount: amountAt(amount, at) }),
     tryPayWords: (to, toAt, asset, amount, at) =>

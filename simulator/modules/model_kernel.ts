@@ -202,7 +202,7 @@ export class KernelModel {
     });
     if (!isApplied) {
       this.#active = before;
-      assert(this.#createAll(), "the modules that ran before a dropped plan are built again");
+      assert(this.#startAll(before), "the modules that ran before a dropped plan are built again");
     }
     this.#upgrades = { sequence: plan.sequence, pending: undefined, last: plan, isApplied };
     this.#options.ledger.run?.tally?.addResult("(plan at its height)", isApplied ? "applied" : "dropped");
@@ -224,24 +224,23 @@ export class KernelModel {
     const kept = before.filter(({ api }) => !modules.some(({ id }) => id === api.id));
     const rankOf = ({ api }: ModelModule): number => this.#known.findIndex(({ state }) => state.api.id === api.id);
     this.#active = [...kept, ...next].sort((left, right) => rankOf(left) - rankOf(right));
-    if (!this.#createAll()) return false;
-    return this.#active.every((module) => {
-      const previous = before.find(({ api }) => api.id === module.api.id);
-      if (previous === module) return true;
-      const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };
-      return this.#hook(module, "activate", () => module.handlers.activate?.(migration));
-    });
+    return this.#startAll(before);
   }
 
-  #createAll(): boolean {
-    return this.#active.every((module) => {
+  /** Builds the handlers of all active modules, and activates those that are not among `before`. */
+  #startAll(before: readonly ModelModule[]): boolean {
+    return this.#active.every((module, position) => {
+      const earlier = this.#active.slice(0, position);
       const needed = module.api.needs
         .filter(({ legacy }) => legacy === undefined)
-        .map(({ id }) => this.#active.find(({ api }) => api.id === id));
+        .map(({ id }) => earlier.find(({ api }) => api.id === id));
       if (!needed.every((each) => each !== undefined)) return false;
       module.create(Object.fromEntries(needed.map(({ api, handlers }) => [api.name, handlers.service])));
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
-      return this.#hook(module, "rebuild", () => module.handlers.rebuild?.());
+      const previous = before.find(({ api }) => api.id === module.api.id);
+      const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };
+      const isActive = previous === module || this.#hook(module, "activate", () => module.handlers.activate?.(migration));
+      return isActive && this.#hook(module, "rebuild", () => module.handlers.rebuild?.());
     });
   }
 

@@ -15,10 +15,10 @@ import type { CaseName, Finding, MutationCase } from "./protocol.ts";
 
 const EPOCHS_PREFIX = "epochs/";
 
-/** Known failures and Byzantine strategies find most bugs, so they come first. Sealing and builders are slow and rarely needed. */
+/** Known failures and Byzantine strategies find most bugs, so they come first. Sealing, builders and modules are slow and rarely needed. */
 function rankOf(name: string): number {
   if (/^(failure|strategy)/.test(name)) return 0;
-  return /^(sealed|builders)/.test(name) ? 2 : 1;
+  return /^(sealed|builders|modules)/.test(name) ? 2 : 1;
 }
 
 const rankedCorpusOf = (modules: readonly SimulatedModule[]): readonly string[] =>

@@ -1,4 +1,4 @@
-# An upgrade plan activates a module, and a second one migrates it while a validator is down: all have the same state, and nobody edits a configuration.
+# A plan activates a module, and a second one migrates it while a validator is down: all reach the same state by themselves.
 version: 1
 name: module_upgrade
 seed: 2605
