@@ -68,7 +68,7 @@ export function createSearchers(options: {
     const [actor, payee] = isFailing ? [searcher.wild, searcher.main] : [searcher.main, searcher.wild];
     const count = stream.between(1, GROUP_MAX);
     const transactions = Array.from({ length: count }, () => sign(actor, [transferOf(payee, BigInt(stream.between(1, 500)))]));
-    for (const operations of drawers.map((draw) => draw())) if (operations !== undefined) transactions.unshift(sign(actor, operations));
+    for (const operations of drawers.map((draw) => draw())) if (operations !== undefined) transactions.push(sign(actor, operations));
     const tip = stream.chance(TIP_CHANCE) ? BigInt(stream.between(1, 100)) : 0n;
     if (tip > 0n) transactions.push(sign(actor, [transferOf(accounts[at] as Actor, tip)]));
     if (isFailing) transactions.splice(stream.below(transactions.length + 1), 0, sign(actor, [transferOf(payee, FUNDS * 2n)]));

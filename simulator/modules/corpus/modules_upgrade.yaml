@@ -5,7 +5,7 @@ name: modules_upgrade
 seed: 2601
 protocol: { snapshotBlocks: 10 }
 sealing: { perSecond: 1, keygenWindowMs: 500 }
-builders: [{ bundlesPerSecond: 20 }]
+builders: [{ bundlesPerSecond: 10 }]
 modules:
   perSecond: 70
   upgrades:
