@@ -4,6 +4,8 @@
 import "./codecs.ts";
 
 import { hashTransaction, sha256 } from "../crypto/hashes.ts";
+import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
+import { createLagrange } from "../crypto/sealing/lagrange.ts";
 import { nobleGroup } from "../crypto/sealing/noble_group.ts";
 import { createSealingSuite } from "../crypto/sealing/suite.ts";
 import type { ChainId, Height } from "../types/ids.ts";
@@ -54,7 +56,7 @@ export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
   if (outside !== undefined) return outside;
   const content = paddedContent(options);
   if (content === undefined) return { ok: false, reason: "sizeClassOutOfRange" };
-  const suite = options.suite ?? nobleSealing();
+  const suite = options.suite ?? nobleSealer();
   if (!suite.isPublicKey(key.publicKey)) return { ok: false, reason: "badKey" };
   const bytes = buildEnvelope({
     fields: { chainId, keyId: key.keyId, sender: account.id, nonce, gasLimit, fee, expiryHeight },
@@ -77,7 +79,15 @@ export function feeFor(
   return parameters.feePerTransaction + parameters.feePerOperation * gasLimit;
 }
 
+let sealer: Sealer | undefined;
 let noble: SealingSuite | undefined;
+
+/** Only the encryption of the suite, so that a browser's bundle leaves out the validators' part. */
+function nobleSealer(): Sealer {
+  const isPublicKey = (publicKey: Uint8Array): boolean => nobleGroup.parsePoint(publicKey) !== undefined;
+  sealer ??= { suite: nobleGroup.suite, isPublicKey, ...createCiphertexts(nobleGroup, createLagrange(nobleGroup)) };
+  return sealer;
+}
 
 /** The suite on @noble/curves; built when it is first needed. */
 export function nobleSealing(): SealingSuite {

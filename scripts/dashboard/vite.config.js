@@ -1,4 +1,4 @@
-/** How the page is built, beside what its callers say (node/dashboard/files.ts): some packages have a smaller stand-in, and some parts are left out. */
+/** Build settings that keep the page small; node/dashboard/files.ts gives the others. Some packages have a smaller stand-in, and some parts are left out. */
 
 import { fileURLToPath } from "node:url";
 
@@ -21,12 +21,46 @@ const withoutTrees = {
   },
 };
 
+const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
+
+/** Vite would build the worker by itself. As a chunk of the page's build it shares the schemas and the route declarations with the page. */
+const workerAsChunk = {
+  name: "worker-as-chunk",
+  enforce: "pre",
+  transform(code) {
+    if (!code.includes(WORKER_URL)) return undefined;
+    const chunk = this.emitFile({ type: "chunk", id: fileOf("./worker.ts"), name: "worker" });
+    return code.replace(WORKER_URL, `import.meta.ROLLUP_FILE_URL_${chunk}`);
+  },
+};
+
+/** Only a node uses the descriptions and error texts of route declarations. */
+const withoutDescriptions = {
+  name: "without-descriptions",
+  enforce: "pre",
+  transform(code, id) {
+    if (!/\/types\/(rpc\/\w+|\w+\/routes)\.ts$/.test(id)) return undefined;
+    return code.replace(/\.(describe|named)\("[^"\\]*"\)/g, "").replace(/\b(summary|advice|error|notFound): "[^"\\]*"/g, '$1: ""');
+  },
+};
+
+/** Asserts at the top level of a file compare constants. Every node and test runs them, and in the page they would only keep unused codecs. */
+const withoutConstantChecks = {
+  name: "without-constant-checks",
+  enforce: "pre",
+  transform: (code, id) => (/\/types\/.*\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined),
+};
+
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  worker: {
-    plugins: () => [withoutTrees],
-    // Codecs that the page never uses are left out.
-    rolldownOptions: { shimMissingExports: true, treeshake: { manualPureFunctions: ["defineCodec", "eitherCodec", "ssz"] } },
+  plugins: [workerAsChunk, withoutTrees, withoutDescriptions, withoutConstantChecks],
+  build: {
+    modulePreload: { polyfill: false },
+    // Codecs and routes that the page never uses are left out.
+    rolldownOptions: {
+      shimMissingExports: true,
+      treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
+    },
   },
   resolve: {
     alias: [

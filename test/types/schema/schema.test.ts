@@ -1,3 +1,5 @@
+/** `t`: every field against its own bytes, JSON and text, and UTF-8 against the runtime's codec. */
+
 import { Buffer } from "node:buffer";
 import tap from "tap";
 import { toHex } from "../../../types/bytes.ts";
