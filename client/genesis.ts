@@ -15,8 +15,7 @@ import {
 } from "../types/genesis.ts";
 import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
-import { PARAMETERS_BYTES_MAX } from "../types/modules/limits.ts";
-import { PLAN_MODULES_MAX } from "../types/modules/upgrade_plan.ts";
+import { PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../types/modules/limits.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
 import { count, height, timestamp } from "../types/rpc/values.ts";

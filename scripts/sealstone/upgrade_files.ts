@@ -12,9 +12,9 @@ import { fromHex, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
+import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import {
   PLAN_BYTES_MAX,
-  PLAN_MODULES_MAX,
   PLAN_NAME_LENGTH_MAX,
   type PlannedModule,
   type PlanSignature,

@@ -30,3 +30,4 @@ export const OPERATION_BYTES_MAX = 50 + 1_022 * 52;
 export const TABLE_DEPTH_MIN = 4;
 export const TABLE_DEPTH_MAX = 28;
 export const TABLE_DEPTH_DEFAULT = 24;
+export const PLAN_MODULES_MAX = 32;

@@ -6,13 +6,12 @@ import type { ChainId } from "../ids.ts";
 import { VALIDATORS_MAX } from "../limits.ts";
 import type { Operation } from "../transactions/transaction.ts";
 import { TAGS } from "../votes/signing.ts";
-import { MODULE_ID_MAX, PARAMETERS_BYTES_MAX } from "./limits.ts";
+import { MODULE_ID_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "./limits.ts";
 import { encodeLongOperation, LONG_PAYLOAD_BYTES_MAX } from "./long_operation.ts";
 
 /** The kernel is module 0, and its only operation submits a plan. */
 export const KERNEL_ID = 0;
 export const SUBMIT_PLAN = 0;
-export const PLAN_MODULES_MAX = 32;
 export const PLAN_NAME_LENGTH_MAX = 64;
 export const PLAN_BYTES_MAX = 128 + PLAN_MODULES_MAX * (64 + PARAMETERS_BYTES_MAX);
 
