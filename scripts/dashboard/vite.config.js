@@ -13,6 +13,11 @@ const withoutTrees = {
     );
     return isTree ? "export {};" : undefined;
   },
+  /** Removes the methods of SSZ's types that work on trees, views or JSON. A bundler never removes a method by itself. */
+  transform(code, id) {
+    if (!id.includes("@chainsafe/ssz/lib/type/")) return undefined;
+    return code.replace(/^ {4}(tree_\w+|(get|commit|cacheOf)View(DU)?|(from|to)Json)\(.*\{\n( {5}.*\n)* {4}\}\n/gm, "");
+  },
   /** Whatever else is missing ends the build. */
   onLog(_level, { code, message }) {
     if (code !== "SHIMMED_EXPORT") return true;
