@@ -5,8 +5,6 @@
  *  submit inputs and the driver that steps them (`driver/input_queue.ts`), the network and the parts that take what it brings (`network/arrivals.ts`). */
 
 import type { Replica, ReplicaInput } from "../engine/replica/interface.ts";
-import { isAdoptable, type LoadedHistory, type OwnChain } from "../engine/replica/state_sync/interface.ts";
-import { followStoredSets } from "../engine/replica/state_sync/stored_sets.ts";
 import type { Network } from "../p2p/interface.ts";
 import { openFileStore } from "../storage/file_store.ts";
 import type { AccountId, Moment, ValidatorIndex } from "../types/ids.ts";
@@ -36,7 +34,6 @@ import {
   RECENT_SUMMARIES_MAX,
   RPC_LIMITS,
   SEALED_PROGRESS_LIMITS,
-  STATE_SYNC_DEADLINE_MS,
   SUMMARY_INTERVAL_MS,
   TRACKER_LIMITS,
 } from "./limits.ts";
@@ -63,7 +60,8 @@ import { createNodeCore } from "./rpc/node_core.ts";
 import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
 import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
 import { type Cleanup, createShutdown, type NodeExit, runCleanups, type Shutdown } from "./shutdown.ts";
-import { type Joining, startStateSync } from "./state_sync/state_sync.ts";
+import { startNodeStateSync } from "./state_sync/setup.ts";
+import type { Joining } from "./state_sync/state_sync.ts";
 
 export interface RunningNode {
   readonly rpcUrl: string;
@@ -120,7 +118,9 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
     cleanups.push({ name: "pruner", run: () => pruner.stop() });
   }
   const base: Base = {
-    ...{ openNetwork, wrapPerform, distances },
+    openNetwork,
+    wrapPerform,
+    distances,
     config,
     log,
     cleanups,
@@ -225,11 +225,18 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   const syncClient = patient(createSyncClient({ network, submit: take, onFailure: (detail) => log.debug({ detail }, "request failed") }));
   const { store, replica } = machine;
   const answer = createSyncServer({
-    ...{ store, replica, answerBytesMax: RANGE_BYTES_MAX, commonHeightsApart: base.distances.commonHeightsApart },
+    store,
+    replica,
+    answerBytesMax: RANGE_BYTES_MAX,
+    commonHeightsApart: base.distances.commonHeightsApart,
     currentStatus: () => ownStatusOf(machine),
   });
   const handlers = createNetworkHandlers({
-    ...{ submit: take, ingress, fromBatch, answer, activity },
+    submit: take,
+    ingress,
+    fromBatch,
+    answer,
+    activity,
     onLinkUp(validator) {
       inputs.submit({ type: "signaturesAsked", by: validator });
       for (const message of latest.all()) network.send(validator, message);
@@ -245,47 +252,6 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
   arrivals.deliverTo(handlers);
   return { network, builder, ingress, admissionControl, activity, syncClient, joining };
 }
-
-/** E30. */
-function startNodeStateSync(
-  base: Base,
-  { network, syncClient, driving }: { readonly network: Network; readonly syncClient: () => SyncClient; readonly driving: Driving },
-): Joining {
-  const { config, machine, log, ending, inputs, cleanups, distances } = base;
-  const { store, replica, application, identity } = machine;
-  const setAfter = followStoredSets(machine.validators, store);
-  const own = (): OwnChain => {
-    const { executedHeight: finalHeight, checkpointPages } = replica.status;
-    return { ...setAfter(finalHeight), finalHeight, checkpointPages, timeMs: Date.now() };
-  };
-  const onLoaded = async (history: LoadedHistory): Promise<void> => {
-    await driving.stop();
-    // Adopting closes the store: nothing may be left that reads it.
-    await runCleanups(cleanups, log, "store");
-    if (isAdoptable(history, own())) await store.adopt(history);
-    ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
-  };
-  const joining = startStateSync({
-    ...{ store, own, network, syncClient, log, submit: inputs.submit },
-    rules: {
-      planOf: application.application.planOf,
-      chainId: identity.chainId,
-      bls: identity.bls,
-      commonHeightsApart: distances.commonHeightsApart,
-      vouchersWanted: faultsOf(identity.genesis.validators.length) + 1,
-      leadMin: config.history === "all" ? undefined : distances.stateSyncLeadMin,
-      requestDeadlineMs: STATE_SYNC_DEADLINE_MS,
-      checkpoint: config.checkpoint,
-    },
-    onLoaded: (history) => void onLoaded(history).catch(ending.end),
-    onFailure: ending.end,
-  });
-  cleanups.push({ name: "joining", run: joining.stop });
-  return joining;
-}
-
-/** Of equals. */
-const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
 
 function watchForDuplicateNodes({ machine, ending, log }: Base, network: Network): DuplicateNodes {
   const { replica } = machine;
@@ -305,7 +271,16 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
   const { replica, store, signer, application, pacing } = machine;
   const follow = followValidators(base, { network, onRenewed: () => reportLinks(base, network), onFailure: (error) => ending.end(error) });
   const perform = createEffects({
-    ...{ signer, network, latest, ingress, admissionControl, tracker, sealed, syncClient: joining, store, log },
+    signer,
+    network,
+    latest,
+    ingress,
+    admissionControl,
+    tracker,
+    sealed,
+    syncClient: joining,
+    store,
+    log,
     onEpoch: () => undefined,
     onFinalized: (blocks) => {
       activity.onFinalized(blocks);
@@ -369,7 +344,9 @@ async function startRpc(base: Base, traffic: Traffic): Promise<RpcServer> {
     built,
     views,
     summaries: base.summaries,
-    ...{ meters: machine.meters, dataDirectory: config.dataDirectory, archives: config.rpc.archives },
+    meters: machine.meters,
+    dataDirectory: config.dataDirectory,
+    archives: config.rpc.archives,
     fileKinds: machine.modules.hosted.flatMap(({ node }) => node.fileKinds ?? []),
     epochs: machine.epochs,
     contents: history.contents,

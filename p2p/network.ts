@@ -178,9 +178,7 @@ class LibP2pNetwork implements Network {
     const { limits } = this.#options;
     // Own limits say no with a reason; those of libp2p stand just above them.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
-    await host.handle([...this.#inquiries.protocols], (stream, connection) => this.#inquiries.serve(stream, connection), {
-      maxInboundStreams: 1,
-    });
+    await host.handle([...this.#inquiries.protocols], this.#inquiries.serve, { maxInboundStreams: 1 });
     await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), {
       maxInboundStreams: 1,
     });

@@ -108,7 +108,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochs = createNodeEpochs(epochMachine, { identity, genesis: validators.set, store });
   const isPausedAt = (height: number): boolean => height >= 0 && sealing?.keygen.custody?.isPausedAt(Height.of(height)) === true;
   const pacing = createViewPacing({
-    ...{ fixedMs: config.proposeDelayMs, delayMsMax: genesis.parameters.deltaMsMin / 2 },
+    fixedMs: config.proposeDelayMs,
+    delayMsMax: genesis.parameters.deltaMsMin / 2,
     // The block that brings the lane back names the first height after the pause: sealed transactions wait for that one too.
     isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
   });
@@ -134,7 +135,17 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
   const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
   return options.wrapMachine({
-    ...{ identity, domain, validators, application, store, replica, signer, epochs, modules, pacing, meters },
+    identity,
+    domain,
+    validators,
+    application,
+    store,
+    replica,
+    signer,
+    epochs,
+    modules,
+    pacing,
+    meters,
     keygen: sealing?.keygen,
   });
 }

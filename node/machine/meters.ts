@@ -71,7 +71,10 @@ export function createMeters(elapsedMs: () => number): Meters {
   }
 
   return {
-    ...{ saves: saves.snapshot, syncs: syncs.snapshot, executions: executions.snapshot, writtenBytes: () => writtenBytes },
+    saves: saves.snapshot,
+    syncs: syncs.snapshot,
+    executions: executions.snapshot,
+    writtenBytes: () => writtenBytes,
     results: (of) => [...counts[of].entries()].filter(([code, times]) => code === 0 || times > 0),
     around: (files) => ({
       ...files,

@@ -50,7 +50,10 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       ...old,
       // E41: a new chain begins with epoch rules 2.
       ...(members === undefined ? {} : { members: { ...members, epochRules2FromHeight: 1 } }),
-      ...{ timeMs: last.timeMs, epoch: Epoch.ZERO, balances: [], origin: { chainId, height, stateRoot } },
+      timeMs: last.timeMs,
+      epoch: Epoch.ZERO,
+      balances: [],
+      origin: { chainId, height, stateRoot },
       parameters: { ...old.parameters, rules: last.rules },
       markets: old.markets ?? switched,
       // UP8: the state carries its modules, which may be later versions than the old genesis names.
@@ -83,8 +86,16 @@ async function execute(store: Store, genesis: Genesis, config: NodeConfig, modul
   const suite = takesSealed(genesis) ? await loadSealingSuite() : undefined;
   const sealing = suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } });
   await recoverFromStore({
-    ...{ store, application, verifyEd25519, chainId, log, validators: validators.set, directory: config.dataDirectory },
-    ...{ genesisTimeMs: genesis.timeMs, genesisRules: genesis.parameters.rules, commonHeightsApart: COMMON_HEIGHTS_APART },
+    store,
+    application,
+    verifyEd25519,
+    chainId,
+    log,
+    validators: validators.set,
+    directory: config.dataDirectory,
+    genesisTimeMs: genesis.timeMs,
+    genesisRules: genesis.parameters.rules,
+    commonHeightsApart: COMMON_HEIGHTS_APART,
     sealing,
     epochs: startEpochMachine(withMembers(genesis, config.members), validators.set, sealing?.keygen.custody),
   });

@@ -77,7 +77,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   }
 
   return {
-    ...{ chainId: identity.chainId, genesis: identity.genesis },
+    chainId: identity.chainId,
+    genesis: identity.genesis,
     submit: (transactions, connection) => ingress.fromClient(transactions, connection),
     get closed() {
       return parts.admissionControl.refusal;
@@ -86,7 +87,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
-    ...{ views: parts.views, viewsOf: (height) => parts.views.viewsOf(height), joining: parts.joining },
+    views: parts.views,
+    viewsOf: (height) => parts.views.viewsOf(height),
+    joining: parts.joining,
     blockAt: (height) => blockAt(store, height),
     recentSummary: parts.summaries.at,
     heightOf: (hash) => store.heightOf(hash),
@@ -95,7 +98,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get epochs() {
       return parts.epochs && epochsCoreOf(parts.epochs, parts);
     },
-    ...{ contents: parts.contents, history: parts.history, builder: parts.builder },
+    contents: parts.contents,
+    history: parts.history,
+    builder: parts.builder,
     get declared() {
       return application.ledger?.modules;
     },
@@ -130,7 +135,8 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     get opening() {
       return sealed.opening;
     },
-    ...{ identity: reportedIdentity(identity, application), usage: usageOf(parts) },
+    identity: reportedIdentity(identity, application),
+    usage: usageOf(parts),
   };
 }
 
@@ -145,7 +151,9 @@ const epochsCoreOf = (
   { machine, own }: NodeEpochs,
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
 ): EpochsCore => ({
-  ...{ machine, own, members: application.application.query("candidates").all },
+  machine,
+  own,
+  members: application.application.query("candidates").all,
   convictions: application.application.query("candidates").convictions,
   boundary: (epoch) => store.boundary(epoch),
 });

@@ -20,7 +20,7 @@ export interface Inquiries {
   answersOf(peer: Peer): Pick<PeerInfo, "clockAheadMs">;
   tick(nowMs: number): void;
   /** libp2p's handler of inbound streams. Never rejects. */
-  serve(stream: Stream, connection: Connection): Promise<void>;
+  readonly serve: (stream: Stream, connection: Connection) => Promise<void>;
 }
 
 interface Question<Answer> {

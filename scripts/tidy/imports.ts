@@ -36,6 +36,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
   "client/dashboard": { values: ["types", "client"], typesOnly: [] },
+  modules: { values: [...UP_TO_NODE, "node/cli", "simulator", "testnet"], typesOnly: [] },
   scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard"], typesOnly: [] },
   test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard", "scripts"], typesOnly: [] },
 };

@@ -23,7 +23,7 @@ export function partOf(path: string): ModulePart | undefined {
 
 /** The row of the map whose import rules a part follows outside `modules/`; it may import that row too. */
 export const ROWS_OF_PARTS: Readonly<Record<ModulePart, string>> = {
-  list: "testnet",
+  list: "modules",
   api: "crypto",
   state: "ledger",
   browser: "client/dashboard",

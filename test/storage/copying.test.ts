@@ -184,7 +184,7 @@ t.test("E32: copyStore: the node replaces all its snapshots while the logs are c
   await restored.close();
 });
 
-t.test("E32: copyStore, restoreStore: what happened in the markets comes along, since no block gives it back", async (t) => {
+t.test("E32, NM4: copyStore, restoreStore: what happened in the markets comes along, since no block gives it back", async (t) => {
   const root = temporary(t);
   const open = (name: string) => MarketEvents.open({ file: path.join(root, name, "markets.sqlite"), chainId: IDENTITY.chainId });
   const store = await openFileStore({ directory: path.join(root, "data"), identity: IDENTITY });

@@ -1,0 +1,72 @@
+/** E30: connects state sync to a node. When a snapshot has been loaded from peers, the node stops, adopts it and starts again. */
+
+import { isAdoptable, type LoadedHistory, type OwnChain } from "../../engine/replica/state_sync/interface.ts";
+import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
+import type { Network } from "../../p2p/interface.ts";
+import type { NodeConfig } from "../config/config.ts";
+import type { InputQueue } from "../driver/input_queue.ts";
+import { type HeightDistances, STATE_SYNC_DEADLINE_MS } from "../limits.ts";
+import type { Machine } from "../machine/machine.ts";
+import type { SyncClient } from "../network/sync_client.ts";
+import type { Logger } from "../operator/logger.ts";
+import { type Cleanup, runCleanups, type Shutdown } from "../shutdown.ts";
+import { type Joining, startStateSync } from "./state_sync.ts";
+
+interface NodeParts {
+  readonly config: NodeConfig;
+  readonly machine: Machine;
+  readonly log: Logger;
+  readonly ending: Shutdown;
+  readonly inputs: InputQueue;
+  readonly cleanups: Cleanup[];
+  readonly distances: HeightDistances;
+}
+
+export function startNodeStateSync(
+  base: NodeParts,
+  {
+    network,
+    syncClient,
+    driving,
+  }: { readonly network: Network; readonly syncClient: () => SyncClient; readonly driving: { stop(): Promise<void> } },
+): Joining {
+  const { config, machine, log, ending, inputs, cleanups, distances } = base;
+  const { store, replica, application, identity } = machine;
+  const setAfter = followStoredSets(machine.validators, store);
+  const own = (): OwnChain => {
+    const { executedHeight: finalHeight, checkpointPages } = replica.status;
+    return { ...setAfter(finalHeight), finalHeight, checkpointPages, timeMs: Date.now() };
+  };
+  const onLoaded = async (history: LoadedHistory): Promise<void> => {
+    await driving.stop();
+    // Adopting closes the store: nothing may be left that reads it.
+    await runCleanups(cleanups, log, "store");
+    if (isAdoptable(history, own())) await store.adopt(history);
+    ending.startAgain(`the state after height ${history.snapshot.height} was loaded from peers`);
+  };
+  const joining = startStateSync({
+    store,
+    own,
+    network,
+    syncClient,
+    log,
+    submit: inputs.submit,
+    rules: {
+      planOf: application.application.planOf,
+      chainId: identity.chainId,
+      bls: identity.bls,
+      commonHeightsApart: distances.commonHeightsApart,
+      vouchersWanted: faultsOf(identity.genesis.validators.length) + 1,
+      leadMin: config.history === "all" ? undefined : distances.stateSyncLeadMin,
+      requestDeadlineMs: STATE_SYNC_DEADLINE_MS,
+      checkpoint: config.checkpoint,
+    },
+    onLoaded: (history) => void onLoaded(history).catch(ending.end),
+    onFailure: ending.end,
+  });
+  cleanups.push({ name: "joining", run: joining.stop });
+  return joining;
+}
+
+/** How many of so many validators with equal weights may be faulty. */
+const faultsOf = (count: number): number => Math.floor((count - 1) / 3);
