@@ -15,7 +15,6 @@ import {
   ISSUER,
   LedgerWorld,
   operation,
-  TEST_LIMITS,
   testGenesis,
   transfer,
   VALIDATOR_ACCOUNT,
@@ -26,34 +25,9 @@ import { holds } from "../../../test/support/property.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, TimestampMs } from "../../../types/ids.ts";
 import { FIRST_RULES } from "../../../types/protocol_rules.ts";
-import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { buildersModelOf } from "../sim/model.ts";
-
-const BOND_MIN = 1_000n;
-const LIMITS = { ...TEST_LIMITS, accountsMax: 20 };
-const newWorld = (genesis = testGenesis({ builderBondMin: BOND_MIN })): LedgerWorld => new LedgerWorld({ genesis, limits: LIMITS });
-
-const register = (fields: Partial<Operation> = {}): Operation =>
-  operation("builderRegister", { account: CAROL, amount: 5_000n, asset: 0xc0a80102, index: 8_080, ...fields });
-const unbond = operation("builderUnbond");
-const withdraw = operation("builderWithdraw");
-const builtBy = (builder: AccountId, fields: Partial<BuiltBlock> = {}): BuiltBlock => ({
-  builder,
-  value: 0n,
-  proposer: VALIDATOR_ACCOUNT,
-  failed: false,
-  ...fields,
-});
-const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
-const isActiveAt = (world: LedgerWorld, height: number): boolean | undefined =>
-  world.ledger.query("builder", BOB)?.isActiveAt(Height.of(height));
-
-/** Bob is a builder, and Carol, who takes its fees, has an account. */
-function builderWorld(): LedgerWorld {
-  const world = newWorld();
-  world.run([world.payload(BOB, [register(), operation("openAccount", { asset: FEE_ASSET, account: CAROL })])]);
-  return world;
-}
+import { available, BOND_MIN, builderWorld, builtBy, isActiveAt, LIMITS, newWorld, register, unbond, withdraw } from "./builder_world.ts";
 
 t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the terms and takes unbonding back", async (t) => {
   const world = builderWorld();
