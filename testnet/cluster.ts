@@ -15,6 +15,8 @@ import { type RunDirectory, writeApplicationFile } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import type { Watch } from "./facts/watches.ts";
 import { launcherOf } from "./launcher_program.ts";
+import type { TestnetModule } from "./module_testnet.ts";
+import { activationPlanOf } from "./modules/activation.ts";
 import type { GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import type { ApplicationName } from "./options.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
@@ -71,6 +73,8 @@ export interface ClusterOptions {
   readonly takesBids: boolean;
   readonly runtime: RuntimeChoice;
   readonly application: ApplicationName;
+  /** Declared modules of the list that a new genesis activates. */
+  readonly activated?: readonly TestnetModule[] | undefined;
   /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
   readonly applicationFile?: string | undefined;
   readonly accounts: number;
@@ -268,11 +272,12 @@ export function createCluster(options: ClusterOptions): Cluster {
 }
 
 /** Also loads the file where no plan is needed, so that a mistake in it is reported once, and not as the crash of every validator. */
-async function applicationPlanOf({ applicationFile, chain, directory }: ClusterOptions): Promise<NetworkPlan["plan"]> {
-  if (applicationFile === undefined) return undefined;
+async function applicationPlanOf({ activated = [], applicationFile, chain, directory }: ClusterOptions): Promise<NetworkPlan["plan"]> {
+  const ofModules = await activationPlanOf(activated);
+  if (applicationFile === undefined) return ofModules;
   const { genesisPlanOf, loadApplication } = await import("../node/modules/application_file.ts");
   const loaded = await loadApplication(applicationFile);
-  return directory.kept !== undefined || (chain !== undefined && "plan" in chain) ? undefined : genesisPlanOf(loaded);
+  return directory.kept !== undefined || (chain !== undefined && "plan" in chain) ? undefined : genesisPlanOf(loaded, ofModules);
 }
 
 /** `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */

@@ -3,6 +3,7 @@
 
 import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
+import type { ModuleApi, Values } from "../types/modules/declaration.ts";
 import type { KeptNetwork } from "./directory.ts";
 import type { FundedAccount, NetworkFiles } from "./network_files.ts";
 
@@ -12,6 +13,8 @@ export interface ModuleTestnet<Settings = unknown> {
   readonly options: OptionTable;
   /** An example for `testnet --help`, and a line for `testnet up --help`. */
   readonly help: { readonly example: string; readonly up: string };
+  /** The parameters with which `--module NAME` activates a declared module. By default they are drawn from their field types. */
+  readonly parameters?: Values;
   /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** Resolves when the traffic runs. Called after the first final block. */
@@ -74,19 +77,18 @@ export interface ModuleReport {
 
 /** The part of an entry of the module list that the testnet needs. */
 export interface TestnetModuleEntry {
-  readonly api: { readonly name: string };
-  readonly testnet?: () => Promise<{ readonly testnet: ModuleTestnet }>;
+  readonly api: ModuleApi;
+  readonly testnet?: () => Promise<{ readonly testnet: Partial<ModuleTestnet> }>;
 }
 
-export type TestnetModule = ModuleTestnet & { readonly name: string };
+export type TestnetModule = Partial<ModuleTestnet> & { readonly name: string; readonly api: ModuleApi };
 
-export async function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
-  const loaded = await Promise.all(entries.map(async ({ api, testnet }) => testnet && { ...(await testnet()).testnet, name: api.name }));
-  return loaded.filter((each) => each !== undefined);
+export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
+  return Promise.all(entries.map(async ({ api, testnet }) => ({ ...(await testnet?.())?.testnet, name: api.name, api })));
 }
 
 export function moduleOptionsOf(modules: readonly TestnetModule[]): OptionTable {
-  return Object.fromEntries(modules.flatMap(({ options }) => Object.entries(options)));
+  return Object.fromEntries(modules.flatMap(({ options = {} }) => Object.entries(options)));
 }
 
 /** The plans of the modules whose traffic the options ask for. Throws CommandFailure "usage". */
@@ -96,7 +98,7 @@ export function planModules(
   network: PlannedNetwork,
 ): readonly ModulePlan[] {
   return modules.flatMap(({ name, plan }) => {
-    const needs = plan(values, network);
+    const needs = plan?.(values, network);
     return needs === undefined ? [] : [{ ...needs, name }];
   });
 }
@@ -119,7 +121,7 @@ export async function* startModules(
   let from = accounts.length - extraAssetsOf(plans).owners;
   for (const plan of plans) {
     const module = modules.find(({ name }) => name === plan.name);
-    assert(module !== undefined, `the module list has ${plan.name}`);
+    assert(module?.start !== undefined, `the module ${plan.name} can start the traffic that it plans`);
     yield [plan.name, await module.start(plan.settings, { ...chain, accounts: accounts.slice(from, from + plan.accounts) })];
     from += plan.accounts;
   }

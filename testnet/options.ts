@@ -6,6 +6,7 @@ import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
+import { activatedOf, MODULE_OPTION } from "./modules/activation.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 
 export type ApplicationName = "ledger" | "null";
@@ -28,6 +29,8 @@ export interface TestnetOptions {
   readonly application: ApplicationName;
   /** Absolute: a user's application, which the ledger runs as a module. */
   readonly applicationFile?: string | undefined;
+  /** The module that `--module` names, after those that it needs. */
+  readonly activated?: readonly TestnetModule[] | undefined;
   /** Bytes of one opaque transaction of the null application. */
   readonly payloadBytes: number;
   /** From the first final block on; undefined: until Ctrl-C. */
@@ -93,6 +96,7 @@ const RUN_OPTIONS = {
     value: "ledger|null|FILE",
     about: "what executes; null only orders opaque bytes, and FILE is your own application, as in docs/applications.md (ledger)",
   },
+  ...MODULE_OPTION,
   "payload-bytes": {
     type: "string",
     value: "N",
@@ -137,7 +141,7 @@ export const usageOf = (modules: readonly TestnetModule[]): string =>
     examples: [
       "npm run testnet -- --load 200 --duration 20",
       "npm run testnet -- --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
-      ...modules.map(({ help }) => help.example),
+      ...modules.flatMap(({ help }) => help?.example ?? []),
       "npm run testnet -- --keep --data venue                       # later, --data venue goes on with it",
     ],
     notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
@@ -178,6 +182,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
     }),
     application,
     applicationFile,
+    ...(values.module !== undefined && { activated: activatedOf(modules, { moduleName: values.module, application }) }),
     payloadBytes: integerOf(values["payload-bytes"], {
       name: "--payload-bytes",
       min: PAYLOAD_BYTES_MIN,

@@ -169,6 +169,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,
+    activated: options.activated,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
     extraAssets: extraAssetsOf(options.modulePlans),

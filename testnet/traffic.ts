@@ -18,7 +18,15 @@ export interface Traffic {
 export interface TrafficContext {
   readonly options: Pick<
     TestnetOptions,
-    "application" | "applicationFile" | "validators" | "load" | "sealed" | "bundles" | "payloadBytes" | "operationsPerTransaction"
+    | "application"
+    | "applicationFile"
+    | "activated"
+    | "validators"
+    | "load"
+    | "sealed"
+    | "bundles"
+    | "payloadBytes"
+    | "operationsPerTransaction"
   >;
   readonly files: NetworkFiles;
   readonly client: RpcClient;

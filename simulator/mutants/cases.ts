@@ -1,4 +1,5 @@
-/** The cases that search for a planted bug, in order: the scenario corpus, then seeds 1, 2, 3 and so on. A module may supply its own.
+/** The cases that search for a planted bug, in order: the scenario corpus, then seeds 1, 2, 3 and so on. For the bugs of a
+ *  declared module, the seeds run with that module active. A module may also supply its own cases.
  *  This file loads the product, so it is imported only after the bug is planted. */
 
 import { relative } from "node:path";
@@ -7,6 +8,7 @@ import { assert } from "../../types/assert.ts";
 import type { Violation } from "../checks/checker.ts";
 import { EPOCH_CATALOG } from "../epochs/catalog.ts";
 import type { SimulatedModule } from "../module_sim.ts";
+import { withChosen } from "../modules/choice.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";
@@ -34,17 +36,22 @@ export function caseNamed(prefix: string, modules: readonly SimulatedModule[]): 
 }
 
 export function caseAt(index: number, source: string | undefined, modules: readonly SimulatedModule[]): MutationCase {
-  const own = modules.find(({ name }) => name === source)?.mutationCase?.(index, modules);
+  const own = modules.findLast(({ name }) => name === source)?.mutationCase?.(index, modules);
   if (own !== undefined) return own;
+  const clusterCase = (name: CaseName, scenario: Scenario): MutationCase => ({
+    name,
+    run: () => findingOf(runScenario(scenario, { modules }).violation),
+  });
+  if (source !== undefined) {
+    const seed = index + 1;
+    const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
+    return clusterCase(name, withChosen(expandSeed(seed), { modules, chosen: [source] }));
+  }
   const epochs = index < 0 ? EPOCH_CATALOG.at(index) : undefined;
   if (epochs !== undefined) {
     const name = { index, name: `${EPOCHS_PREFIX}${epochs.name}`, replay: ["scripts/simulate.ts", "--story", epochs.name] };
     return { name, run: async () => findingOf((await epochs.run(modules)).violation) };
   }
-  const clusterCase = (name: CaseName, scenario: Scenario): MutationCase => ({
-    name,
-    run: () => findingOf(runScenario(scenario, { modules }).violation),
-  });
   const corpus = rankedCorpusOf(modules);
   const name = corpus[index];
   if (name !== undefined) {

@@ -40,7 +40,7 @@ export interface Mutant extends Edit {
   readonly name: string;
   /** Id of the rule in its SPEC.md; ids are unique in the project. */
   readonly rule: string;
-  /** One of MUTANT_CLASSES, or the name of a module. A module's class is searched with its `mutationCase`, if it has one. */
+  /** One of MUTANT_CLASSES, or the name of a module. `cases.ts` says how a module's bugs are searched for. */
   readonly class: string;
   /** The bug in one sentence. */
   readonly what: string;

@@ -8,6 +8,7 @@ import { createInterface } from "node:readline";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../module_sim.ts";
+import { declaredOf } from "../modules/declared.ts";
 import type { Mutant } from "./mutant.ts";
 import { type CaseName, type Finding, type MutationEvent, type MutationOrder, parseMutationEvent } from "./protocol.ts";
 import { PRELOAD, runMutantByTest } from "./test_run.ts";
@@ -72,11 +73,13 @@ export function createMutationRun(modules: readonly SimulatedModule[]): Mutation
     const unsound: string[] = [];
     let spent = 0;
     let cases = 0;
-    const source = modules.find(({ name, mutationCase }) => name === mutant.class && mutationCase !== undefined)?.name;
+    const module = modules.findLast(({ name }) => name === mutant.class);
+    const hasOwnCases = module !== undefined && (module.mutationCase !== undefined || declaredOf([module]).length > 0);
     const anywhere = BEGINNINGS[mutant.class] ?? 0;
     let isAlone = mutant.scenario !== undefined;
     for (let from: MutationOrder["from"] = mutant.scenario ?? anywhere; ; ) {
       const count = isAlone ? 1 : Number.MAX_SAFE_INTEGER;
+      const source = hasOwnCases && !isAlone ? mutant.class : undefined;
       const order: MutationOrder = { source, mutant, from, count, seconds: seconds - spent };
       const { event, last, seconds: taken } = await runMutations(running, order);
       spent += taken;

@@ -4,7 +4,7 @@ import type { Mutant } from "./mutant.ts";
 
 export interface MutationHooks<Module> {
   readonly mutants?: readonly Mutant[];
-  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. Without this hook, simulated clusters search for them. */
+  /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. It replaces the simulated clusters. */
   mutationCase?(index: number, modules: readonly Module[]): MutationCase;
 }
 
@@ -15,7 +15,7 @@ export interface MutationCase {
 }
 
 export interface MutationOrder {
-  /** The module whose cases are run. If undefined, simulated clusters are run. */
+  /** The module whose cases are run. If undefined, the corpus and plain seeds are run. */
   readonly source: string | undefined;
   /** Undefined for a control run without a bug. The bug comes as data, because looking it up would load code before it is planted. */
   readonly mutant: Mutant | undefined;

@@ -75,3 +75,8 @@ t.test("SIM8: a module's scenarios and planted bugs are found", async (t) => {
   t.match(name.replay.at(-1), join("corpus", "trial_short.yaml"));
   t.equal(await run(), undefined);
 });
+
+t.test("SIM8: the planted bugs of a declared module are searched in seeds with that module", async (t) => {
+  const { name } = caseAt(1, "trial", await withTrial({}));
+  t.strictSame(name.replay, ["scripts/simulate.ts", "--module", "trial", "--seed", "2"]);
+});

@@ -9,8 +9,12 @@ import {
   type RunningChain,
   startModules,
 } from "../../testnet/module_testnet.ts";
+import { activationPlanOf } from "../../testnet/modules/activation.ts";
+import { loadApplicationLoad } from "../../testnet/modules/application_load.ts";
 import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
 import { accountRangesOf } from "../../testnet/parameters.ts";
+import { defineModule } from "../../types/modules/declaration.ts";
+import { t as field } from "../../types/schema/index.ts";
 import { MODULES } from "../support/modules.ts";
 
 /** Its report shows what it was started with. */
@@ -28,7 +32,13 @@ const trial: ModuleTestnet<{ readonly users: number }> = {
   }),
 };
 
-const modules = await loadTestnetModules([...MODULES, { api: { name: "trial" }, testnet: async () => ({ testnet: trial }) }]);
+const base = defineModule({ id: 201, name: "base", version: 1, parameters: { size: field.u32 } });
+const api = defineModule({ id: 202, name: "trial", version: 1, needs: [base], operations: { ping: { count: field.u32 } } });
+const modules = await loadTestnetModules([
+  ...MODULES,
+  { api: base, testnet: async () => ({ testnet: { parameters: { size: 7 } } }) },
+  { api, testnet: async () => ({ testnet: trial }) },
+]);
 
 function optionsOf(line: string): TestnetOptions {
   const parsed = parseOptions(line.split(" "), "node", modules);
@@ -49,7 +59,7 @@ t.test("TN19: modules share the extra assets and add their accounts; too few acc
 });
 
 t.test("TN19: startModules gives each module its own accounts from the end of the list", async (t) => {
-  const two = ["first", "second"].map((name) => ({ ...trial, name }));
+  const two = ["first", "second"].map((name) => ({ ...trial, name, api }));
   const plans = two.map(({ name }, index) => ({
     name,
     settings: { users: index + 1 },
@@ -64,4 +74,20 @@ t.test("TN19: startModules gives each module its own accounts from the end of th
     ["first", { settings: { users: 1 }, accounts: ["c"] }],
     ["second", { settings: { users: 2 }, accounts: ["d", "e"] }],
   ]);
+});
+
+t.test("TN19: --module activates a declared module and what it needs, and the load is its operations", async (t) => {
+  const options = optionsOf("--module trial");
+  const plan = await activationPlanOf(options.activated ?? []);
+  t.match(plan, { name: "trial", height: 0, modules: [{ id: 201 }, { id: 202 }] });
+  t.strictSame(plan?.modules[0]?.parameters, Uint8Array.of(7, 0, 0, 0));
+  const load = await loadApplicationLoad(options, []);
+  t.match(load?.draw("1".repeat(64)), [{ kind: 128, index: 202 }]);
+  t.equal(await activationPlanOf(optionsOf("--json").activated ?? []), undefined);
+});
+
+t.test("TN19: --module with an unknown name, a module with a legacy placement or the null application is a usage error", async (t) => {
+  t.throws(() => optionsOf("--module trail"), { code: "usage", message: /choose one of .*base, trial/ });
+  t.throws(() => optionsOf("--module members"), { code: "usage", message: /^--module "members" is not/ });
+  t.throws(() => optionsOf("--module trial --application null"), { code: "usage", message: /needs --application ledger/ });
 });

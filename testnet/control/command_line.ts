@@ -12,6 +12,7 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { assert } from "../../types/assert.ts";
 import { moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
+import { activatedOf, MODULE_OPTION } from "../modules/activation.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { readLogTail } from "../processes.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
@@ -42,7 +43,8 @@ export const liveUsageOf = (
 Keeps a testnet running, and does things to it from any terminal.
 
   up                     start one and return when its first block is final: --validators N (4), --load N (20), --runtime node|deno|mixed,
-                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results)${modules.map(({ help }) => `,\n                         ${help.up}`).join("")}
+                         --application ledger|null|FILE, --name NAME (local), --no-receipts (validators do not certify results),
+                         --module NAME (a declared module, with its operations as the load)${modules.map(({ help }) => (help === undefined ? "" : `,\n                         ${help.up}`)).join("")}
   status                 is it final, who is behind, which faults are active, and why nothing is final
   logs 2                 the last lines of a validator's log
   stop 2, kill 2         end a validator in order; at once
@@ -86,11 +88,12 @@ const OPTIONS = {
   load: { type: "string" },
   runtime: { type: "string" },
   application: { type: "string" },
+  ...MODULE_OPTION,
   ...RECEIPTS_OPTIONS,
 } as const;
 type Values = OptionValues<typeof OPTIONS>;
 
-const UP_OPTIONS = ["validators", "load", "runtime", "application", "receipts", "no-receipts"] as const;
+const UP_OPTIONS = ["validators", "load", "runtime", "application", "module", "receipts", "no-receipts"] as const;
 const DEFAULT_NAME = "local";
 /** A validator that restarts has a minute; `down` has the deadlines of all parts. */
 const ANSWER_MS_MAX = 75_000;
@@ -155,6 +158,7 @@ async function up(words: readonly string[], values: Values, output: Output, modu
     applicationFile,
     receipts: receiptsOf(values, network),
     modulePlans,
+    moduleName: activatedOf(modules, { moduleName: values.module, application }).at(-1)?.name,
   };
   const place = placeOf(plan.name);
   claimDirectory(place);

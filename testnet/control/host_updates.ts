@@ -7,7 +7,7 @@ import type { LiveStatus } from "./status.ts";
 /** What `up` asks for. */
 export type HostPlan = Pick<
   LiveOptions,
-  "name" | "validators" | "application" | "applicationFile" | "runtime" | "load" | "receipts" | "modulePlans"
+  "name" | "validators" | "application" | "applicationFile" | "runtime" | "load" | "receipts" | "modulePlans" | "moduleName"
 >;
 
 /** What it hears, a line each; the last one is `up` or `failed`. */

@@ -3,12 +3,13 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
 import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
+import { activatedOf } from "../modules/activation.ts";
 import type { FundedAccount } from "../network_files.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 
 export interface LiveModules {
-  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets">;
+  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
   /** Lends each account once. Returns undefined when none is left. */
@@ -22,6 +23,9 @@ export interface LiveModulesOptions {
   readonly receipts?: boolean;
   /** Must hold every module that `modulePlans` names. */
   readonly modules?: readonly TestnetModule[];
+  readonly application: "ledger" | "null";
+  /** What `--module` names. */
+  readonly moduleName?: string | undefined;
   readonly modulePlans?: readonly ModulePlan[];
   /** Reports how the start goes. */
   readonly onProgress: (text: string) => void;
@@ -35,7 +39,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
   const runs: ModuleRun[] = [];
   let idle: FundedAccount[] = [];
   return {
-    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans) },
+    genesis: { accounts: count, receipts, extraAssets: extraAssetsOf(modulePlans), activated: activatedOf(modules, options) },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, pause, nowMs: runningMs, say: onProgress, isMeasured: false };

@@ -194,7 +194,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const memory = drill === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
       ...{ application, applicationFile, validators, load: LIVE_LOAD_MAX, sealed: 0, bundles: 0 },
-      ...{ payloadBytes: PAYLOAD_BYTES, operationsPerTransaction: 1 },
+      activated: modules.genesis.activated,
+      payloadBytes: PAYLOAD_BYTES,
+      operationsPerTransaction: 1,
     };
     const finalized = (): number => monitor.agreement.transactions;
     ({ load } = await createTraffic({ options: plan, files, client, targets: honest, finalized, ...memory }));

@@ -1,4 +1,4 @@
-/** The load of `testnet --application FILE`: operations drawn from the application's field types, as in the simulator (DM1). Many of them fail with
+/** The load of `testnet --application FILE` and `--module NAME`: operations drawn from the application's field types, as in the simulator (DM1). Many of them fail with
  *  an error of the application, and are final all the same. */
 
 import { randomInt } from "node:crypto";
@@ -10,10 +10,12 @@ import { encodeTransaction } from "../../simulator/workload/transaction_bytes.ts
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height } from "../../types/ids.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import type { FundedAccount } from "../network_files.ts";
+import type { TestnetOptions } from "../options.ts";
 import { SENDER_UNFINISHED_MAX } from "../parameters.ts";
 import { createListSource, type TransactionSource } from "../transactions.ts";
 
@@ -33,12 +35,11 @@ const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 
 /** Undefined without an application, or if it has no operation: the load is then transfers. */
 export async function loadApplicationLoad(
-  options: { readonly applicationFile?: string | undefined; readonly operationsPerTransaction: number },
+  options: Pick<TestnetOptions, "applicationFile" | "activated" | "operationsPerTransaction">,
   senders: readonly FundedAccount[],
 ): Promise<ApplicationLoad | undefined> {
-  if (options.applicationFile === undefined) return undefined;
-  const { loadApplication } = await import("../../node/modules/application_file.ts");
-  const { api } = await loadApplication(options.applicationFile);
+  const api = options.applicationFile === undefined ? options.activated?.at(-1)?.api : await loadApi(options.applicationFile);
+  if (api === undefined) return undefined;
   const sizes = Object.values(api.operations).map(({ bytes }) => slotCountOf(bytes));
   if (sizes.length === 0) return undefined;
   const longest = Math.max(...sizes);
@@ -77,4 +78,9 @@ export function createApplicationSource(
       );
     },
   });
+}
+
+async function loadApi(file: string): Promise<ModuleApi> {
+  const { loadApplication } = await import("../../node/modules/application_file.ts");
+  return (await loadApplication(file)).api;
 }
