@@ -1,4 +1,4 @@
-/** Turns the slots of kinds 128 and 129 in the transaction reader into calls of a handler or of the kernel's plan operation (MK2 to MK4). */
+/** Turns the slots of kinds 128 and 129 in the transaction reader into calls of a handler or of the kernel's plan operation (MK1 to MK4). */
 
 import type { TransactionHash } from "../../types/ids.ts";
 import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";

@@ -1,4 +1,4 @@
-/** UP3, UP4: whether a signed plan is accepted. It depends on the state and the validator set, and never on the modules that a node has. */
+/** UP3, UP4: whether a plan (UP1) with its signatures (UP2) is accepted. It depends on the state and the validator set, and never on the modules that a node has. */
 
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";

@@ -16,6 +16,7 @@ import { writeError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Height } from "../../types/ids.ts";
+import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import { saveFailure } from "../driver/store_errors.ts";
 import type { RequestEffect, SyncClient } from "../network/sync_client.ts";
 import { runInSlices } from "../network/time_slices.ts";
@@ -57,7 +58,7 @@ export function startStateSync(options: {
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
   readonly onLoaded: (history: LoadedHistory) => void;
-  /** A part could not be written or read. The next start goes on with what is there. */
+  /** A part could not be written or read, or the snapshot needs a module that this node lacks (UP7). The next start goes on with what is there. */
   readonly onFailure: (error: unknown) => void;
 }): Joining {
   const { store, own, network, log } = options;
@@ -70,7 +71,13 @@ export function startStateSync(options: {
 
   function step(input: StateSyncInput): void {
     if (hasStopped) return;
-    for (const effect of stateSync.step(input, performance.now())) perform(effect);
+    try {
+      for (const effect of stateSync.step(input, performance.now())) perform(effect);
+    } catch (error) {
+      if (!(error instanceof MissingModulesError)) throw error;
+      hasStopped = true;
+      return options.onFailure(error);
+    }
     notify();
   }
 

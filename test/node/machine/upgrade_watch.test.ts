@@ -17,6 +17,9 @@ import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { createFailureLog, FAILURE_LOG_INTERVAL_MS } from "../../../node/machine/upgrade_watch.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../../node/node.ts";
+import { createNetwork } from "../../../p2p/network.ts";
+import { openFileStore } from "../../../storage/file_store.ts";
+import { writeGuestFiles } from "../../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -26,6 +29,20 @@ import { ModuleWorld, notes, notesState, PLANNED_NOTES } from "../../ledger/modu
 import { MODULES, STATES } from "../../support/modules.ts";
 
 t.setTimeout(120_000);
+
+const NEAR_SNAPSHOTS = {
+  distances: { snapshotBlocks: 16, commonHeightsApart: 16, stateSyncLeadMin: 24 },
+  openStore: (options) => openFileStore({ ...options, limits: { commonHeightsApart: 16 } }),
+};
+
+/** A network that serves this node no blocks, so that it can catch up only from a snapshot. */
+const openWithoutBlocks: typeof createNetwork = async (options) => {
+  const network = await createNetwork(options);
+  const { request } = network;
+  const filtered: typeof request = async (peer, wanted, bounds) =>
+    wanted.type === "blocks" ? { type: "blocks", blocks: [], openings: [] } : request(peer, wanted, bounds);
+  return Object.assign(network, { request: filtered });
+};
 
 function temporaryDirectory(t): string {
   const directory = mkdtempSync(path.join(tmpdir(), "sealstone-upgrade-"));
@@ -45,7 +62,7 @@ t.test("UP7: a node without a planned module warns, stops before the height, ref
   const warnings: string[] = [];
   const log = pino({ level: "warn" }, { write: (line) => warnings.push(JSON.parse(line).msg) });
   const options = { ...PRODUCTION_PARTS, passphrase: TESTNET_PASSPHRASE, log, acceptMissingCounter: false, resumeSigning: false };
-  const start = (modules): Promise<RunningNode> => startNode(config, { ...options, modules });
+  const start = (modules): Promise<RunningNode> => startNode(config, { ...options, ...NEAR_SNAPSHOTS, modules });
   const lacking = await start(MODULES);
   t.teardown(() => lacking.stop());
 
@@ -71,8 +88,13 @@ t.test("UP7: a node without a planned module warns, stops before the height, ref
   const upgraded = await start([...MODULES, { api: notes, state: async () => ({ state: notesState }) }]);
   t.teardown(() => upgraded.stop());
   t.equal(upgraded.height, plan.height - 1);
-  while ((await get(upgraded, "/v1/status")).finalHeight <= plan.height) await new Promise((resolve) => setTimeout(resolve, 20));
+  while ((await get(upgraded, "/v1/status")).finalHeight <= plan.height + 48) await new Promise((resolve) => setTimeout(resolve, 20));
   t.match(await get(upgraded, "/v1/modules"), { lastPlan: { name: "notes", isApplied: true } });
+
+  const guest = await readConfig(await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined }));
+  const joining = await startNode(guest, { ...options, ...NEAR_SNAPSHOTS, modules: MODULES, openNetwork: openWithoutBlocks });
+  t.teardown(() => joining.stop());
+  t.match(await joining.ended, { exitCode: EXIT_CODES.usage, reason: /^the state at height \d+ needs what this node lacks/ }, "state sync");
 });
 
 t.test("MK8: the log has the stack of a failed handler, at most once in an interval, and counts what it skipped", (t) => {
