@@ -121,11 +121,8 @@ class Validator implements SimulatedValidator {
     const { isSigning, index: validator } = this;
     const { nowUs: atUs } = this.#host.scheduler;
     const self = isSigning ? validator : undefined;
-    const parts = {
-      ...{ world: this.#host.world, disk: this.disk, self, config: this.#options.config() },
-      cheat: this.#byzantine?.keygenCheat(),
-    };
-    const assembly = assemble(parts);
+    const cheat = this.#byzantine?.keygenCheat();
+    const assembly = assemble({ world: this.#host.world, disk: this.disk, self, config: this.#options.config(), cheat });
     if (!assembly.ok) {
       this.state = "refused";
       return this.#host.emit({ type: "refusedStart", atUs, validator, reason: assembly.reason });
