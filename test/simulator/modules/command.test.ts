@@ -11,7 +11,7 @@ import { writeApplication } from "./applications.ts";
 t.setTimeout(600_000);
 
 function run(script: "simulate" | "chaos", args: readonly string[], cwd = PROJECT_ROOT) {
-  const plan = { command: process.execPath, args: scriptArgs(OWN_RUNTIME, `scripts/${script}.ts`, args), cwd };
+  const plan = { command: process.execPath, args: scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts", `${script}.ts`), args), cwd };
   return runProcess({ ...plan, env: GATE_ENVIRONMENT, deadlineMs: 240_000 });
 }
 
