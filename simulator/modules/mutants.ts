@@ -195,7 +195,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     find: "missing.height <= height",
     replace: "missing.height < height",
     what: "A node that lacks a version begins to execute the plan's height.",
-    scenario: "modules_lacking",
+    needs: "Several blocks executed in one step, since the driver otherwise stops first.",
+    test: "test/ledger/modules/upgrades.test.ts",
   },
 ];
 
