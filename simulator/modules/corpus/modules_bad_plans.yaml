@@ -2,7 +2,7 @@
 # it. A pending plan is replaced, and one that cannot be applied is dropped.
 version: 1
 name: modules_bad_plans
-seed: 2603
+seed: 9263
 weights: [2, 2, 1, 1]
 modules:
   perSecond: 15

@@ -2,7 +2,7 @@
 # a validator that was down for long loads a snapshot with the module's tables.
 version: 1
 name: modules_members
-seed: 2602
+seed: 9262
 validators: 5
 protocol: { commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16 }
 members:

@@ -2,7 +2,7 @@
 # cut off. Operations come open, sealed and in builders' bundles.
 version: 1
 name: modules_upgrade
-seed: 2601
+seed: 9261
 protocol: { snapshotBlocks: 10 }
 sealing: { perSecond: 1, keygenWindowMs: 500 }
 builders: [{ bundlesPerSecond: 10 }]

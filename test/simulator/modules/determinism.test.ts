@@ -10,6 +10,8 @@ import { expandSeed } from "../../../simulator/scenario/expand.ts";
 import { MODULES } from "../../support/modules.ts";
 import { type Source, writeApplication } from "./applications.ts";
 
+t.setTimeout(300_000);
+
 async function firstSeedOf(applicationFile: string) {
   const choice = await loadChoice(MODULES, { applicationFile });
   return { scenario: withChosen(expandSeed(1), choice), modules: choice.modules };

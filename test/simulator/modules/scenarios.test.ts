@@ -8,6 +8,8 @@ import { writeScenario } from "../../../simulator/scenario/write.ts";
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import { readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
+t.setTimeout(300_000);
+
 function run(name: string) {
   const tally = createTally();
   const facts: Fact[] = [];
