@@ -143,8 +143,8 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<void> {
   const { nodes, chainId, buyer } = network;
   if (!network.hasMarkets) await upgrade(t, network, MARKETS_PLAN);
   await upgrade(t, network, NAMES_PLAN);
-  const otherFees = MARKETS_PLAN.replace('"takerPpm": 500', '"takerPpm": 600');
-  await t.rejects(upgrade(t, network, otherFees), /planWouldBeDropped: "markets" is active already/);
+  const refusal = network.hasMarkets ? "planWouldBeDropped" : "planVersion";
+  await t.rejects(upgrade(t, network, MARKETS_PLAN), new RegExp(`not submitted: ${refusal}: "markets" is active already`));
   const { names } = today.createClient({ ...PATIENT, urls: nodes.map(({ rpcUrl }) => rpcUrl), chainId, account: buyer }).use(application);
   const entry = { name: "ada", url: "https://example.org" };
   t.hasStrict(await names.claim(entry, { sealed: true }), { ok: true });

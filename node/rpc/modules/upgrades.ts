@@ -38,9 +38,10 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
     const signed = signedPlanCodec.decode(body);
     if (!signed.ok) return failureResponse(badRequest(`the body is no signed plan (${signed.reason})`, "send the SignedPlan encoding"));
     const result = ledger.modules.checkPlan(signed.value);
-    if (result !== "ok") return { result, advice: PLAN_ADVICE[result] };
-    const advice = findDropReason(signed.value.plan, ledger);
-    return advice === undefined ? { result } : { result: "planWouldBeDropped", advice };
+    const reason = findDropReason(signed.value.plan, ledger);
+    if (result === "ok") return reason === undefined ? { result } : { result: "planWouldBeDropped", advice: reason };
+    // The general advice on versions is wrong for a legacy module that an earlier plan activated.
+    return { result, advice: (result === "planVersion" ? reason : undefined) ?? PLAN_ADVICE[result] };
   });
   return [list, check];
 }
