@@ -126,10 +126,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const connections = drill === undefined || drill.breaksConnections === true ? createConnections(nowMs) : undefined;
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
-    runtime: options.runtime,
-    application: options.application,
-    applicationFile,
-    control,
+    ...processOptionsOf(options),
     ...modules.genesis,
     ...(drill === undefined ? {} : clusterPartsOf(drill, directory.path)),
     onReady,
@@ -389,4 +386,8 @@ const firstStates = (nodes: number, drill: ChaosRun | undefined): ValidatorState
 function clusterPartsOf({ timing, chain, late, watches, checkoutOf, smallDisks = [] }: ChaosRun, directory: string) {
   const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
   return { timing, chain, late, checkoutOf, smallDisks: small, ...(watches === undefined ? {} : { watches }) };
+}
+
+function processOptionsOf({ runtime, application, applicationFile, control }: LiveOptions) {
+  return { runtime, application, applicationFile, control };
 }
