@@ -277,6 +277,7 @@ async function applicationPlanOf({ activated = [], applicationFile, chain, direc
   if (applicationFile === undefined) return ofModules;
   const { genesisPlanOf, loadApplication } = await import("../node/modules/application_file.ts");
   const loaded = await loadApplication(applicationFile);
+  if (directory.kept !== undefined) await (await import("./kept_network.ts")).requireKeptApplication(directory.path, loaded);
   return directory.kept !== undefined || (chain !== undefined && "plan" in chain) ? undefined : genesisPlanOf(loaded, ofModules);
 }
 

@@ -3,10 +3,13 @@
 
 import { join } from "node:path";
 import * as z from "zod";
+import { missingModulesOf } from "../ledger/upgrades/known_modules.ts";
+import { CommandFailure } from "../node/command/failure.ts";
 import type { Output } from "../node/command/output.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
 import { readKeyFile } from "../node/config/key_store.ts";
+import type { LoadedApplication } from "../node/modules/application_file.ts";
 import { fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { Cluster } from "./cluster.ts";
@@ -34,6 +37,15 @@ const accountsSchema = z.object({ issuer: account, accounts: z.array(account) })
 /** The funded accounts of a network, without the issuer. */
 export async function readAccounts(path: string): Promise<readonly FundedAccount[]> {
   return (await readJsonFile(path, "accounts", accountsSchema)).accounts;
+}
+
+/** Throws CommandFailure "usage" if the kept genesis names a declaration of the application that its file no longer has. */
+export async function requireKeptApplication(directory: string, { api, versions, file }: LoadedApplication): Promise<void> {
+  const { plan } = await readGenesis(join(directory, "genesis.json"));
+  const modules = plan?.modules.filter(({ id }) => id === api.id) ?? [];
+  if (missingModulesOf(versions, { height: 0, modules }) === undefined) return;
+  const advice = 'undo the change, make it a new version with "previous" (docs/applications.md), or name another directory';
+  throw new CommandFailure("usage", `the network in ${directory} began with another declaration than ${file} has; ${advice}`);
 }
 
 const REQUEST_DEADLINE_MS = 5_000;
