@@ -12,10 +12,11 @@ import { toHex } from "../types/bytes.ts";
 import { type AccountId, Height } from "../types/ids.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { Cluster, ServingBuilder } from "./cluster.ts";
-import type { FundedAccount, NetworkFiles } from "./network_files.ts";
+import type { NetworkFiles } from "./network_files.ts";
 import { BUILDER_BOND, FEE_ASSET } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { type BuilderShape, fetchBuilder, fetchSetSize } from "./rpc_shapes.ts";
+import type { FundedAccount } from "./transactions.ts";
 
 export interface BuildersContext {
   readonly files: NetworkFiles;

@@ -15,18 +15,11 @@ import type { AccountId } from "../types/ids.ts";
 import type { Cluster } from "./cluster.ts";
 import type { KeptNetwork } from "./directory.ts";
 import type { Monitor } from "./monitor.ts";
-import {
-  builderFilesOf,
-  type FundedAccount,
-  type NetworkFiles,
-  namedPortsOf,
-  validatorFilesOf,
-  writeConfigurations,
-} from "./network_files.ts";
+import { builderFilesOf, type NetworkFiles, namedPortsOf, validatorFilesOf, writeConfigurations } from "./network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "./parameters.ts";
 import type { RpcClient } from "./rpc_client.ts";
 import { fetchNextNonce } from "./rpc_shapes.ts";
-import { FIRST_NONCE } from "./transactions.ts";
+import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
 
 const hex = z.string().regex(/^[0-9a-f]{64}$/, { error: "must be 64 lower-case hex digits" });
 const account = z

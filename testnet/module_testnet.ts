@@ -5,7 +5,8 @@ import type { OptionTable } from "../node/command/options.ts";
 import { assert } from "../types/assert.ts";
 import type { ModuleApi, Values } from "../types/modules/declaration.ts";
 import type { KeptNetwork } from "./directory.ts";
-import type { FundedAccount, NetworkFiles } from "./network_files.ts";
+import type { NetworkFiles } from "./network_files.ts";
+import type { FundedAccount } from "./transactions.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. */
 export interface ModuleTestnet<Settings = unknown> {

@@ -24,17 +24,9 @@ import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
 import { writeRoster } from "./facts/roster.ts";
-import type { ApplicationName } from "./options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
-import { FIRST_NONCE } from "./transactions.ts";
-
-export interface FundedAccount {
-  readonly account: AccountId;
-  readonly seed: Uint8Array;
-  /** No transaction of the account has used this nonce or a later one. */
-  readonly firstNonce: number;
-}
+import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
 
 export interface ValidatorFiles {
   readonly index: number;
@@ -319,3 +311,5 @@ function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[])
   const funded = { asset: FEE_ASSET, amount: PREFUNDED_AMOUNT.toString(), accounts: accounts.map(row) };
   return `${JSON.stringify({ issuer: row(issuer), ...funded }, undefined, 2)}\n`;
 }
+
+export type ApplicationName = "ledger" | "null";

@@ -7,9 +7,8 @@ import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
 import { activatedOf, MODULE_OPTION } from "./modules/activation.ts";
+import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
-
-export type ApplicationName = "ledger" | "null";
 
 export interface TestnetOptions {
   readonly validators: number;

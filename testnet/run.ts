@@ -11,7 +11,7 @@ import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
 import { extraAssetsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
-import type { FundedAccount, NetworkFiles } from "./network_files.ts";
+import type { NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
@@ -23,7 +23,7 @@ import { pause, RunEnded, untilEnded } from "./run_pauses.ts";
 import type { SealedTraffic, SealedTrafficContext } from "./sealed_traffic.ts";
 import { settle } from "./settle.ts";
 import { describeSummary, summaryOf } from "./summary.ts";
-import type { TransactionSource } from "./transactions.ts";
+import type { FundedAccount, TransactionSource } from "./transactions.ts";
 import { type Watch, watchCluster } from "./watch.ts";
 
 const FIRST_FINAL_DEADLINE_MS = 90_000;

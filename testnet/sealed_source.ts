@@ -12,9 +12,8 @@ import { encodeContent, envelopeBytesOf, messageBytesOf, SEALED_SIZE_CLASS_MAX }
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { ApplicationLoad } from "./modules/application_load.ts";
-import type { FundedAccount } from "./network_files.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX } from "./parameters.ts";
-import { createListSource, type TransactionSource } from "./transactions.ts";
+import { createListSource, type FundedAccount, type TransactionSource } from "./transactions.ts";
 
 export interface SealedSource extends TransactionSource {
   /** Seals ahead for up to `sliceMs`; false when enough is ready. */

@@ -4,7 +4,7 @@
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
 import { assert } from "../types/assert.ts";
 import { fromHex } from "../types/bytes.ts";
-import { type ChainId, Height } from "../types/ids.ts";
+import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, FRAME_BYTES_MAX } from "../types/limits.ts";
 import {
   OPERATION_BYTES,
@@ -15,7 +15,6 @@ import {
 } from "../types/transactions/transaction.ts";
 import { transactionBatchCodec } from "../types/transactions/transaction_list.ts";
 import { TAGS, transactionSigningBytes } from "../types/votes/signing.ts";
-import type { FundedAccount } from "./network_files.ts";
 import { FEE_ASSET, SENDER_UNFINISHED_MAX, TESTNET_PARAMETERS } from "./parameters.ts";
 
 export interface TransactionSource {
@@ -202,4 +201,11 @@ function writeUint64(bytes: Uint8Array, offset: number, value: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   view.setUint32(offset, value >>> 0, true);
   view.setUint32(offset + 4, Math.floor(value / 2 ** 32), true);
+}
+
+export interface FundedAccount {
+  readonly account: AccountId;
+  readonly seed: Uint8Array;
+  /** No transaction of the account has used this nonce or a later one. */
+  readonly firstNonce: number;
 }

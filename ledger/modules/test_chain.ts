@@ -1,4 +1,4 @@
-/** A chain for the tests of an application: the real ledger in the caller's process, with one block for each operation. It has no
+/** A chain for the tests of an application or a module: the real ledger in the caller's process, with one block for each operation. It has no
  *  validators and no fees, and its transactions are not signed, since signatures are checked before the ledger. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_noble.ts";
@@ -13,14 +13,14 @@ import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.
 import { createLayout } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { localErrorOf } from "../../types/modules/result_codes.ts";
-import { KERNEL_ID, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
+import { KERNEL_ID, type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 import { createLedger, type Ledger } from "../ledger.ts";
 import { applicationState, type DefinedApplication, isApplication, mapValues, type TableReaders, versionsOf } from "./application.ts";
-import type { ActiveModule, ValuesOf } from "./interface.ts";
+import type { ActiveModule, ModuleState, ValuesOf } from "./interface.ts";
 
 export interface TestChain<A extends ModuleApi = ModuleApi> {
   /** The operations of the account with this name. Each runs in a new block, and returns "ok" or the name of its error. If a handler
@@ -54,7 +54,20 @@ const VALIDATOR_SEED = seedOf("validator");
 
 export function openTestChain<A extends DefinedApplication>(first: A): TestChain<A> {
   if (!isApplication(first)) throw new TypeError("createTestChain takes what defineApplication returns");
-  const run = new Run(first);
+  return chainOf(new Run(statesOf(first), [plannedModuleOf(first)])) as never;
+}
+
+/** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. */
+export function openModuleChain(modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[]): TestChain {
+  const planned = modules.map(({ state, parameters }) => plannedModuleOf(state.api, parameters));
+  const states = modules.map(({ state }) => state);
+  return chainOf(new Run(states, planned));
+}
+
+const statesOf = (application: DefinedApplication): readonly ModuleState[] =>
+  versionsOf(application).map((version) => applicationState(version, version.handlers));
+
+function chainOf(run: Run): TestChain {
   const accounts = new Map<string, AccountId>();
   const account = (name: string): AccountId => {
     if (!accounts.has(name) && accounts.size === ACCOUNTS_MAX) throw new RangeError(`a test chain has at most ${ACCOUNTS_MAX} accounts`);
@@ -93,7 +106,7 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
       return chain as never;
     },
   };
-  return chain as never;
+  return chain;
 }
 
 /** The ledger, and the blocks that it has executed. */
@@ -105,13 +118,13 @@ class Run {
   readonly #blocks: ExecutableBlock[] = [];
   readonly #nonces = new Map<AccountId, number>();
 
-  constructor(application: DefinedApplication) {
-    this.#genesis = genesisOf(application);
-    this.ledger = this.#open(application);
+  constructor(states: readonly ModuleState[], planned: readonly PlannedModule[]) {
+    this.#genesis = genesisOf(planned);
+    this.ledger = this.#open(states);
   }
 
   get module(): ActiveModule {
-    return this.ledger.modules.active[0] as ActiveModule;
+    return this.ledger.modules.active.at(-1) as ActiveModule;
   }
 
   operate(sender: AccountId, layout: Layout, input: Values = {}): string {
@@ -154,7 +167,7 @@ class Run {
     if (!isApplication(next) || next.previous === undefined || !bytesEqual(next.previous.bytes, api.bytes)) {
       throw new TypeError(`upgrade takes an application whose previous is version ${api.version} of "${api.name}"`);
     }
-    this.ledger = this.#open(next);
+    this.ledger = this.#open(statesOf(next));
     for (const block of this.#blocks) this.ledger.execute(block);
     const { chainId, height, modules } = this.ledger;
     const plan = { name: next.name, sequence: modules.upgrades.nextSequence, height: height + 2, modules: [plannedModuleOf(next)] };
@@ -164,8 +177,7 @@ class Run {
     this.execute([]);
   }
 
-  #open(application: DefinedApplication): Ledger {
-    const modules = versionsOf(application).map((version) => applicationState(version, version.handlers));
+  #open(modules: readonly ModuleState[]): Ledger {
     return createLedger({ genesis: this.#genesis, chainId: chainIdOf(this.#genesis), modules });
   }
 
@@ -183,7 +195,7 @@ class Run {
   }
 }
 
-function genesisOf(application: ModuleApi): Genesis {
+function genesisOf(modules: readonly PlannedModule[]): Genesis {
   const validator = {
     blsPublicKey: new Uint8Array(48),
     blsPossession: new Uint8Array(96),
@@ -212,6 +224,6 @@ function genesisOf(application: ModuleApi): Genesis {
     validators: [validator],
     assets: [{ asset: FEE_ASSET, decimals: 0, issuer: toHex(seedOf("issuer")) }],
     balances: Array.from({ length: ACCOUNTS_MAX }, (_, index) => ({ account: accountAt(index), asset: FEE_ASSET, amount: BALANCE })),
-    plan: { name: application.name, sequence: 0, height: 0, modules: [plannedModuleOf(application)] },
+    plan: { name: "genesis", sequence: 0, height: 0, modules },
   };
 }

@@ -18,9 +18,10 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/run
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { type FundedAccount, type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
+import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { BUILDER_BOND, FEE_ASSET, PREFUNDED_AMOUNT, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, describeExit } from "../../testnet/processes.ts";
+import type { FundedAccount } from "../../testnet/transactions.ts";
 import { assert } from "../../types/assert.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";

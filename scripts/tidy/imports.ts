@@ -74,16 +74,16 @@ export function checkImports(project: Project): Finding[] {
   return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => validate(file, each))), ...findCircles(imports)];
 }
 
-/** Each import that closes a circle. Types and dynamic imports do not count: they have no part in the order of loading. */
+/** Each import that closes a circle. Type imports count too; a dynamic import does not, since it is how a list loads its entries. */
 function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Finding[] {
   const files = new Map([...imports.keys()].map((file) => [file.path, file]));
   const visited = new Set<SourceFile>();
   const visit = (file: SourceFile, way: readonly string[]): Finding[] => {
     if (visited.has(file)) return [];
     visited.add(file);
-    return (imports.get(file) ?? []).flatMap(({ node, specifier, isTypeOnly }) => {
+    return (imports.get(file) ?? []).flatMap(({ node, specifier }) => {
       const target = files.get(posix.join(posix.dirname(file.path), specifier));
-      if (target === undefined || isTypeOnly || ts.isCallExpression(node)) return [];
+      if (target === undefined || ts.isCallExpression(node)) return [];
       if (!way.includes(target.path)) return visit(target, [...way, target.path]);
       const message = [...way.slice(way.indexOf(target.path)), target.path].join(" imports ");
       return [{ path: file.path, line: lineOfNode(file, node), rule: "import-circle", message }];

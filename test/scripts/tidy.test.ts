@@ -341,11 +341,16 @@ check([
     findings: ["node/c.ts:2 import-circle"],
   },
   {
-    title: "two ways to one file, types and dynamic imports make no circle",
+    title: "a type import closes a circle too",
+    files: { "node/a.ts": 'import "./b.ts";\n', "node/b.ts": 'import type { A } from "./a.ts";\n' },
+    findings: ["node/b.ts:2 import-circle"],
+  },
+  {
+    title: "two ways to one file and dynamic imports make no circle",
     files: {
       "node/a.ts": 'import "./b.ts";\nimport "./c.ts";\n',
       "node/b.ts": 'import "./c.ts";\n',
-      "node/c.ts": 'import type { A } from "./a.ts";\nawait import("./b.ts");\n',
+      "node/c.ts": 'await import("./b.ts");\n',
     },
     findings: [],
   },

@@ -14,8 +14,14 @@ import { readKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import { deriveAccounts, type NetworkFiles, namedPortsOf, writeConfigurations, writeNetworkFiles } from "../../testnet/network_files.ts";
-import type { ApplicationName } from "../../testnet/options.ts";
+import {
+  type ApplicationName,
+  deriveAccounts,
+  type NetworkFiles,
+  namedPortsOf,
+  writeConfigurations,
+  writeNetworkFiles,
+} from "../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";

@@ -4,9 +4,9 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
 import { extraAssetsOf, type ModulePlan, type ModuleRun, type RunningChain, startModules, type TestnetModule } from "../module_testnet.ts";
 import { activatedOf } from "../modules/activation.ts";
-import type { FundedAccount } from "../network_files.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
+import type { FundedAccount } from "../transactions.ts";
 
 export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated">;

@@ -5,7 +5,8 @@ import { isAbsolute } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
-import { type ApplicationName, TESTNET_VALIDATORS_MAX } from "../options.ts";
+import type { ApplicationName } from "../network_files.ts";
+import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 
 export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];

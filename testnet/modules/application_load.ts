@@ -14,10 +14,9 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
-import type { FundedAccount } from "../network_files.ts";
 import type { TestnetOptions } from "../options.ts";
 import { SENDER_UNFINISHED_MAX } from "../parameters.ts";
-import { createListSource, type TransactionSource } from "../transactions.ts";
+import { createListSource, type FundedAccount, type TransactionSource } from "../transactions.ts";
 
 export interface ApplicationLoad {
   /** No transaction has more slots. */
