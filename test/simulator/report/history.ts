@@ -5,7 +5,7 @@ import type { Fact, WireMessage } from "../../../simulator/trace/facts.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
-import { certificateOf, hashOf, headerOf, proposalOf, voteOf } from "./sample_facts.ts";
+import { certificateOf, hashOf, headerOf, proposalOf, voteOf } from "./sample_blocks.ts";
 
 export function scenarioOf(validators: number): Scenario {
   return {

@@ -3,100 +3,14 @@
 import type { MessageKind } from "../../../simulator/scenario/manifest.ts";
 import type { Fact, FactType, WireMessage } from "../../../simulator/trace/facts.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";
-import { type Block, type BlockHeader, PLAIN_BLOCK, type Proposal } from "../../../types/blocks/block.ts";
-import {
-  type BlockHash,
-  type BodyRoot,
-  Epoch,
-  Height,
-  type StateRoot,
-  TimestampMs,
-  type TransactionHash,
-  ValidatorIndex,
-  View,
-  ZERO_HASH,
-} from "../../../types/ids.ts";
+import { Epoch, Height, type StateRoot, type TransactionHash, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { SafetyRecord } from "../../../types/votes/safety_record.ts";
-import type { Certificate, SignedVote, VoteKind } from "../../../types/votes/vote.ts";
-
-/** A hash whose first digits are those of `value`. */
-export function hashOf<Hash extends string = BlockHash>(value: number): Hash {
-  return value.toString(16).padStart(8, "0").padEnd(64, "5") as Hash;
-}
-
-/** `length` bytes that depend on `value`. */
-export function bytesOf(value: number, length: number): Uint8Array {
-  return Uint8Array.from({ length }, (_, index) => (value * 31 + index * 7) & 0xff);
-}
-
-export function voteOf(
-  kind: VoteKind,
-  {
-    view,
-    height,
-    block,
-    validator,
-  }: { readonly view: number; readonly height: number; readonly block: number; readonly validator: number },
-): SignedVote {
-  const ballot = { kind, epoch: Epoch.of(1), view: View.of(view), height: Height.of(height), blockHash: hashOf(block) };
-  return { ballot, validator: ValidatorIndex.of(validator), signature: bytesOf(view * 64 + validator, 96) };
-}
-
-export function certificateOf(
-  kind: VoteKind,
-  { view, height, block }: { readonly view: number; readonly height: number; readonly block: number },
-): Certificate {
-  const ballot = { kind, epoch: Epoch.of(1), view: View.of(view), height: Height.of(height), blockHash: hashOf(block) };
-  return { ballot, signers: bytesOf(7, 8), signature: bytesOf(view, 96) };
-}
-
-export interface HeaderFields {
-  readonly height: number;
-  readonly view: number;
-  readonly proposer: number;
-  readonly parent: number;
-  readonly parentView: number;
-  readonly timeMs: number;
-}
-
-export function headerOf({ height, view, proposer, parent, parentView, timeMs }: HeaderFields): BlockHeader {
-  return {
-    epoch: Epoch.of(1),
-    height: Height.of(height),
-    view: View.of(view),
-    proposer: ValidatorIndex.of(proposer),
-    parentHash: hashOf(parent),
-    parentView: View.of(parentView),
-    timeMs: TimestampMs.of(timeMs),
-    bodyRoot: hashOf<BodyRoot>(view + 1_000),
-    transactionCount: 2,
-    bodyBytes: 300,
-    executedHeight: Height.of(height - 1),
-    executedRoot: hashOf<StateRoot>(height + 2_000),
-    ...PLAIN_BLOCK,
-  };
-}
-
-export function proposalOf(fields: HeaderFields): Proposal {
-  return {
-    header: headerOf(fields),
-    parentCertificate: certificateOf("vote", { view: fields.parentView, height: fields.height - 1, block: fields.parent }),
-    timeoutCertificates: [certificateOf("timeout", { view: fields.parentView + 1, height: 0, block: 0 })],
-    transactionHashes: [hashOf<TransactionHash>(31), hashOf<TransactionHash>(32)],
-    lists: [],
-    signature: bytesOf(fields.view, 64),
-  };
-}
-
-export function blockOf(fields: HeaderFields): Block {
-  const { transactionHashes: _, ...rest } = proposalOf(fields);
-  return { ...rest, transactions: [bytesOf(1, 150), bytesOf(2, 150)] };
-}
+import { blockOf, bytesOf, certificateOf, type HeaderFields, hashOf, headerOf, proposalOf, voteOf } from "./sample_blocks.ts";
 
 const FIELDS: HeaderFields = { height: 7, view: 12, proposer: 2, parent: 90, parentView: 10, timeMs: 1_700_000_000_123 };
 const VOTE = { view: 12, height: 7, block: 91, validator: 3 };

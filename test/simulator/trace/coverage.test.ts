@@ -11,7 +11,8 @@ import {
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import type { ListsRoot } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
-import { blockOf, bytesOf, certificateOf, hashOf, headerOf, recordOf, SAMPLE_FACTS } from "../report/sample_facts.ts";
+import { blockOf, bytesOf, certificateOf, hashOf, headerOf } from "../report/sample_blocks.ts";
+import { recordOf, SAMPLE_FACTS } from "../report/sample_facts.ts";
 import { BUILDER_CASES, BUILDER_NODE } from "./coverage_builder_cases.ts";
 import {
   atUs,

@@ -2,9 +2,9 @@
 
 import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
 import type { BundleGroup } from "../../../types/blocks/building.ts";
-import type { AccountId, BidHash, TransactionHash } from "../../../types/ids.ts";
-import { Height } from "../../../types/ids.ts";
-import { hashOf, headerOf, SAMPLE_FACTS } from "../report/sample_facts.ts";
+import { type AccountId, type BidHash, Height, type TransactionHash } from "../../../types/ids.ts";
+import { hashOf, headerOf } from "../report/sample_blocks.ts";
+import { SAMPLE_FACTS } from "../report/sample_facts.ts";
 import { atUs, blamed, finalSealed, HEADER, started } from "./coverage_facts.ts";
 
 export const BUILDER_NODE = 64;

@@ -9,7 +9,8 @@ import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
-import { blockOf, certificateOf, type HeaderFields, hashOf, headerOf, proposalOf, recordOf, voteOf } from "../report/sample_facts.ts";
+import { blockOf, certificateOf, type HeaderFields, hashOf, headerOf, proposalOf, voteOf } from "../report/sample_blocks.ts";
+import { recordOf } from "../report/sample_facts.ts";
 
 export const atUs = 1_000;
 export const HEADER: HeaderFields = { height: 5, view: 9, proposer: 1, parent: 80, parentView: 8, timeMs: 5_000 };

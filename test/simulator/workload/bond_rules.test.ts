@@ -5,7 +5,7 @@ import type { FactOf } from "../../../simulator/trace/facts.ts";
 import { createBondRules } from "../../../simulator/workload/bond_rules.ts";
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { Height } from "../../../types/ids.ts";
-import { blockOf, hashOf } from "../report/sample_facts.ts";
+import { blockOf, hashOf } from "../report/sample_blocks.ts";
 
 interface Given {
   readonly height: number;
