@@ -1,4 +1,4 @@
-/** Command line of the simulator. Every mistake is named with what is allowed. */
+/** The simulator's command line. Every usage error says what is allowed. */
 
 import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, readOptions } from "../node/command/options.ts";
@@ -10,7 +10,7 @@ export interface SimulateOptions extends ModuleOptions {
   readonly first: number;
   readonly last: number;
   readonly scenario: string | undefined;
-  /** A story of changing validator sets, or "all". */
+  /** The name of a scenario with changing validator sets (`--story`), or "all". */
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
   readonly epochs: boolean;

@@ -1,15 +1,15 @@
-/** Writes down as data what a run did by chance, so that single pieces of it can be left out: the fate of each message that fared otherwise
- *  than on a healthy link, the views in which a Byzantine validator acted, the time at which a triggered fault struck. */
+/** Turns a run's random outcomes into explicit data, so that the shrinker can remove them one by one: each message that a link fault
+ *  affected, the views in which a Byzantine validator acted, and the time at which a triggered fault fired. */
 
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { type RunOptions, runScenario } from "./run.ts";
 import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";
 import type { Fact } from "./trace/facts.ts";
 
-/** Realised messages of one run; a run with more keeps its chances as they are. */
+/** Limit on the messages recorded per run. Above it, link faults stay probabilistic. */
 const MESSAGES_MAX = 20_000;
 
-/** The scenario with its chances replaced by what they came to. */
+/** Returns the scenario with its probabilities replaced by their outcomes. */
 export function realise(scenario: Scenario, options: Pick<RunOptions, "modules" | "signatures">): Scenario {
   const record = createRecord();
   runScenario(scenario, { ...options, observers: [record.observe], onActs: record.onActs });
@@ -19,7 +19,7 @@ export function realise(scenario: Scenario, options: Pick<RunOptions, "modules" 
     const { type } = fault.action;
     if ((type === "link" || type === "bandwidth") && isRealised) return [];
     const atUs = record.struckAtUs.get(index);
-    // A crash between two moments of a write stays tied to that write: no time names it.
+    // A crash during a write keeps its trigger, because no timestamp identifies that point.
     return [
       fault.when.on === "time" || fault.when.on === "save" || atUs === undefined
         ? fault

@@ -1,5 +1,5 @@
-/** Runs one scenario from its first fault to its verdict (SIM5): faults, then a core with a quorum heals and must make progress, then all heal and
- *  must agree, with every transaction answered. The same scenario gives the same facts, always and everywhere. */
+/** Runs one scenario to its verdict (SIM5) in three phases: faults; then a core of validators with a quorum heals and must make progress;
+ *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same facts. */
 
 import { createCheckers } from "./checks/all.ts";
 import type { Checker, Violation } from "./checks/checker.ts";
@@ -33,20 +33,20 @@ export interface RunOptions {
   readonly signatures?: SignatureTier;
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally | undefined;
-  /** Hear every fact, before the checkers do. */
+  /** Observers that receive every fact before the checkers do. */
   readonly observers?: readonly Observer[];
-  /** Hears in which views Byzantine validators act. */
+  /** Called for each view in which a Byzantine validator acts. */
   readonly onActs?: (act: ByzantineAct) => void;
 }
 
 export interface RunResult {
   /** Does the run show what the scenario expects? */
   readonly verdict: "pass" | "violation";
-  /** What decided against it. */
+  /** The violation that failed the run. */
   readonly violation: Violation | undefined;
-  /** All that fired; in a scenario that expects `break`, among them what was expected. */
+  /** All violations, including the expected one in a scenario that expects `break`. */
   readonly violations: readonly Violation[];
-  /** The fact that showed it; undefined where only the end of the run did. */
+  /** The fact that revealed the violation; undefined if it was found at the end of the run. */
   readonly violatingFact: Fact | undefined;
   readonly traceHash: string;
   readonly facts: number;
@@ -57,14 +57,14 @@ export interface RunResult {
   readonly coverage: ReadonlyMap<CoveragePoint, number>;
 }
 
-/** The scenario asks for what cannot be judged: named in the message. */
+/** The scenario's expectation cannot be checked; the message says why. */
 export class ScenarioError extends Error {
   override readonly name = "ScenarioError";
 }
 
-/** How often the run looks whether a phase is over. */
+/** How often the run checks whether a phase is over. */
 const POLL_US = 20_000;
-/** How much longer than its paces say the core may take for a height: leaders that are down or Byzantine validators cost views. */
+/** Slack factor on the core's time per height, since crashed or Byzantine leaders cost views. */
 const CORE_SLACK = 3;
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
@@ -74,7 +74,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
   return violation === undefined ? new Run(scenario, options).finish() : failureWithoutRun(violation);
 }
 
-/** The result of a run that failed before its cluster could show anything. */
+/** The result of a run that failed before its cluster produced any fact. */
 export function failureWithoutRun(violation: Violation): RunResult {
   const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
   return { verdict: "violation", violation, violations: [violation], violatingFact: undefined, ...nothing };
@@ -95,7 +95,7 @@ class Run {
   readonly #trace = createTraceHash();
   readonly #coverage: Coverage;
   #violatingFact: Fact | undefined;
-  /** What the checkers are hearing; undefined at the end of the run. */
+  /** The fact that the checkers are processing; undefined at the end of the run. */
   #fact: Fact | undefined;
   #isOver = false;
 
@@ -217,7 +217,7 @@ class Run {
       this.#heights[fact.validator] = fact.durable.finality.at(-1)?.height ?? (this.#heights[fact.validator] as number);
   }
 
-  /** Only a checker's first word counts. A run that should pass ends with it. */
+  /** Records only the first violation of each checker. It ends the run, unless the scenario expects `break`. */
   #note(checker: Checker, violation: Violation | undefined): void {
     if (violation === undefined || this.#fired.has(checker)) return;
     this.#fired.add(checker);
@@ -261,7 +261,7 @@ class Run {
     if (next !== undefined) scheduler.after(Math.max(1, next - nowUs), () => this.#searchDue());
   }
 
-  /** Honest validators that no fault takes for good, in random order until they are a quorum of any set, or all of them. */
+  /** Picks honest validators that no fault removes permanently, in random order: either all of them, or enough for a quorum of any set. */
   #chooseCore(): readonly number[] {
     const { weights, seed, members } = this.#scenario;
     const lasting = lastingHonest(this.#scenario);
@@ -292,7 +292,7 @@ class Run {
     });
   }
 
-  /** For each height a lost view, a heartbeat and the repetition of what was lost, each at its slowest. */
+  /** Allows each height one failed view, one heartbeat and the resending of lost messages, each at its slowest. */
   #coreMsMax(): number {
     const { protocol, phases } = this.#scenario;
     return CORE_SLACK * (phases.coreHeights + 1) * (3 * protocol.deltaMsMax + protocol.heartbeatMs + 8 * protocol.resendMs);
@@ -321,7 +321,7 @@ class Run {
     );
   }
 
-  /** A chain that takes sealed transactions has a key to seal to in the end. */
+  /** A chain with an encrypted mempool must have a sealing key by the end of the run. */
   #hasKey(validator: number): boolean {
     return this.#scenario.sealing === undefined || this.#cluster.nodes[validator]?.replica?.sealingKey !== undefined;
   }

@@ -1,7 +1,6 @@
-/** Shrinks a failing scenario to its cause. What happened by chance is first written down as data: which messages fared otherwise than
- *  on a healthy link, in which views a Byzantine validator acted, when a triggered fault struck. Then delta debugging (Zeller and Hildebrandt,
- *  "Simplifying and isolating failure-inducing input", 2002) takes away actions, then validators, then time, as long as the same
- *  invariant is still violated. The result is a scenario like any other. */
+/** Shrinks a failing scenario to its cause. Random outcomes are first turned into explicit data (realise.ts). Then delta debugging
+ *  (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002) removes actions, then validators, then time, as
+ *  long as the same invariant is still violated. The result is an ordinary scenario. */
 
 import type { Invariant } from "./checks/checker.ts";
 import type { SignatureTier } from "./cluster/world.ts";
@@ -13,10 +12,10 @@ import { withoutValidator } from "./shrink_validators.ts";
 
 export interface Shrunk {
   readonly scenario: Scenario;
-  /** Faults and acts of Byzantine validators that are left. */
+  /** The number of remaining faults and Byzantine actions. */
   readonly actions: number;
   readonly runs: number;
-  /** False when the time was over before nothing more could be taken away. */
+  /** False if time ran out before the scenario was minimal. */
   readonly isMinimal: boolean;
 }
 
@@ -24,7 +23,7 @@ export interface ShrinkOptions {
   readonly invariant: Invariant;
   readonly modules: readonly SimulatedModule[];
   readonly signatures: SignatureTier;
-  /** Asked before each run. */
+  /** Called before each run. */
   readonly isTimeOver: () => boolean;
   /** Replaceable by tests. */
   readonly run?: (scenario: Scenario) => Pick<RunResult, "violation">;
@@ -39,7 +38,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
   const search = createSearch(options);
   const plain = search.minimize(scenario);
   const data = search.keepIfFailing(plain, realise(plain, options));
-  // Written down, one bad link can be hundreds of messages: that form is better only where few of them matter.
+  // One bad link can expand to hundreds of explicit messages, so the explicit form wins only if few of them matter.
   const realised = data === plain ? plain : search.minimize(data);
   let smallest = countActions(realised) <= countActions(plain) ? realised : plain;
   for (const simpler of simplifications) smallest = search.keepIfFailing(smallest, simpler(smallest));
@@ -49,7 +48,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
   return { scenario: smallest, actions: actionsOf(smallest).length, runs: search.runs, isMinimal: !options.isTimeOver() };
 }
 
-/** How many things a scenario does. */
+/** Counts a scenario's faults and Byzantine actions. */
 export function countActions(scenario: Scenario): number {
   return actionsOf(scenario).length;
 }
@@ -73,7 +72,7 @@ function createSearch(options: ShrinkOptions): Search {
     try {
       return run(scenario).violation?.invariant === options.invariant;
     } catch {
-      // A candidate may make no sense, for instance without a quorum: then it is no smaller failure.
+      // An invalid candidate, such as one without a quorum, does not count as a smaller failure.
       return false;
     }
   }
@@ -142,7 +141,7 @@ function createSearch(options: ShrinkOptions): Search {
 
 const beginsBefore = ({ when }: Fault, atMs: number): boolean => when.on !== "time" || when.atMs < atMs;
 
-/** What usually does not matter. */
+/** Simplifications that usually preserve a failure. */
 const simplifications: readonly ((scenario: Scenario) => Scenario)[] = [
   (scenario) => ({ ...scenario, workload: { ...scenario.workload, clients: 0, perSecond: 0 } }),
   (scenario) => ({ ...scenario, ties: "fifo" }),

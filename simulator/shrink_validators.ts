@@ -1,8 +1,9 @@
-/** A scenario with one validator less: those above it move down by one. */
+/** Removes one validator from a scenario and renumbers those above it. */
 
 import type { Fault, FaultAction, Scenario, Trigger } from "./scenario/manifest.ts";
 
-/** Undefined where it cannot be done: the last validator, or a chain with members, whose changes name validators. Faults and roles of the one who goes are left out. */
+/** Drops the removed validator's faults and roles. Returns undefined for the only validator, and for a scenario whose membership changes
+ *  or missing module versions name validators. */
 export function withoutValidator(scenario: Scenario, gone: number): Scenario | undefined {
   if (scenario.weights.length === 1 || scenario.members !== undefined || scenario.modules?.lacking[0] !== undefined) return undefined;
   const isKept = (_: unknown, index: number): boolean => index !== gone;

@@ -1,5 +1,5 @@
-/** Runs many scenarios one after the other and adds up what they show. Counts and hashes depend on the scenarios alone; only the wall time
- *  and what follows from it do not. */
+/** Runs many scenarios in sequence and aggregates the results. Counts and hashes depend only on the scenarios; wall time and rates do
+ *  not. */
 
 import { sha256 } from "../crypto/hashes.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
@@ -105,7 +105,7 @@ export function createSweep(options: RunOptions): Sweep {
         simulatedSeconds: Math.round(simulatedMs / 1_000),
         wallSeconds: Math.round(wallSeconds * 100) / 100,
         eventsPerSecond: Math.round(events / Math.max(wallSeconds, 0.001)),
-        // Of several runs, a hash over theirs in order.
+        // For several runs, a hash over their trace hashes in order.
         traceHash: digest,
         unreached: unreachedIn(coverage),
       };
@@ -113,7 +113,7 @@ export function createSweep(options: RunOptions): Sweep {
   };
 }
 
-/** What the run itself throws is a finding too: it has a seed, and the sweep goes on. */
+/** Reports an exception of the run itself as a violation with a seed, so that the sweep continues. */
 function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
   try {
     return runScenario(scenario, options);
@@ -128,7 +128,7 @@ function unreachedIn(coverage: ReadonlyMap<CoveragePoint, number>): readonly Cov
   return COVERAGE_POINTS.map(({ point }) => point).filter((point) => (coverage.get(point) ?? 0) === 0);
 }
 
-/** The gravest failure decides. */
+/** The most severe failure decides the exit code. */
 function exitCodeOf(failures: readonly SweepFailure[]): number {
   const kinds = new Set(failures.map(({ violation }) => violation.kind));
   if (kinds.has("safety")) return EXIT_CODES.safety;

@@ -1,5 +1,6 @@
-/** Agreement: one final block per height over all honest validators and all genuine CCs; each validator's final chain grows by one
- *  height at a time, is written before it is shown, and after a restart goes on from what was synced. R7; R9 for what is shown. */
+/** Agreement: all honest validators and all valid commit certificates (CCs) name the same final block at each height (R7). Each
+ *  validator's final chain grows one height at a time, is written before it is reported (R9), and resumes after a restart from what was
+ *  synced. */
 
 import type { FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
@@ -11,7 +12,7 @@ import { wipedBy } from "./wiped.ts";
 
 interface Progress {
   savedHeight: number;
-  /** What no crash may take (V4). */
+  /** The final height that must survive any crash (V4). */
   lastingHeight: number;
   shownHeight: number;
   isWiped: boolean;
@@ -86,7 +87,8 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
   };
 }
 
-/** No more than that claims agree: for one epoch, whose certificates above its closing block say nothing of the next one's heights. */
+/** Checks only that finality claims agree. Used within one epoch, whose certificates above its closing block say nothing about the next
+ *  epoch's heights. */
 export function createConflictChecker(claims: FinalClaims): Checker {
   return {
     invariant: "agreement",
@@ -102,7 +104,7 @@ function violationOf(conflict: FinalConflict, atUs: number): Violation {
   return { ...accuse(atUs, [conflict.first.validator, conflict.second.validator], describeConflict(conflict)), isConflict: true };
 }
 
-/** Two final blocks of one height, in a sentence. */
+/** Describes two conflicting final blocks of one height. */
 export function describeConflict({ height, first, second }: FinalConflict): string {
   const say = ({ blockHash, validator, certificateView }: FinalClaim): string =>
     certificateView === undefined

@@ -1,5 +1,5 @@
-/** All checkers of a run, in the order in which they speak: causes before consequences. What concerns the workload (conservation,
- *  outcomes, answers) is the auditor's, in simulator/workload. */
+/** Creates all checkers of a run, ordered so that causes are reported before their consequences. The auditor in simulator/workload checks
+ *  the workload (conservation, outcomes, responses). */
 
 import { GENESIS_TIME_MS } from "../cluster/world.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -90,8 +90,8 @@ export function createCheckers({
   ];
 }
 
-/** What rests on one set of keys and one row of views is judged for each epoch by itself; what goes by height, over the whole chain. Includes the
- *  checkers of sealing. `more`: further checkers for each epoch. */
+/** Invariants that depend on one validator set and one sequence of views are checked per epoch; those that go by height are checked over
+ *  the whole chain. Includes the sealing checkers. `more` creates further checkers for each epoch. */
 export function createChangingSetCheckers(given: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
@@ -101,7 +101,7 @@ export function createChangingSetCheckers(given: {
   const { cluster, scenario, genesisTimeMs, more } = given;
   const epochs: ConductCheckers[] = [];
   const chain = createFinalChain(cluster);
-  // A lane leaves out what the blocks below it have ordered, in whichever epoch.
+  // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
   const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
   const ofEpoch = (seated: CheckedCluster): readonly Checker[] => {
     const conduct = createConductCheckers({ cluster: seated, scenario, genesisTimeMs });
@@ -132,12 +132,12 @@ export interface ConductCheckers {
   readonly cluster: CheckedCluster;
   readonly chain: FinalChain;
   readonly checkers: readonly Checker[];
-  /** Who has contradicted itself so far, by its signatures. */
+  /** Validators whose signatures have shown an equivocation so far. */
   readonly offences: readonly Offence[];
 }
 
-/** What validators sign, store and show, judged alike whoever drives them: simulated ones or real processes. The checkers share what they read of
- *  certificates and of the final chain, each fact read once. Facts count their time from `genesisTimeMs`. */
+/** Checks what validators sign, store and send, in the same way for simulated validators and real processes. The checkers share their
+ *  readers of certificates and of the final chain, so each fact is read once. Times in facts count from `genesisTimeMs`. */
 export function createConductCheckers({
   cluster: whole,
   scenario,
@@ -156,7 +156,7 @@ export function createConductCheckers({
   const attribution = createAttributionChecker(cluster, { shown, claims });
   const isWholeChain = cluster.seating === undefined;
   const checkers = [
-    // The first, so that all others know who is a suspect.
+    // Comes first, so that the other checkers know which validators are suspects.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
     createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
     createRecordedFirstChecker(cluster),
@@ -186,7 +186,7 @@ export function createConductCheckers({
   };
 }
 
-/** With more than f Byzantine validators nothing that is sealed is safe. */
+/** Secrecy and censorship resistance are checked only with at most f Byzantine validators, since they do not hold beyond that. */
 export function createSealingCheckers(
   cluster: CheckedCluster,
   given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks },
@@ -210,13 +210,13 @@ export function createSealingCheckers(
   ];
 }
 
-/** All but Byzantine validators: whoever has an old copy without a sign of it above all. */
+/** All validators that are not Byzantine, including those whose store is rolled back undetectably. */
 function loyalOf({ weights, byzantine }: Scenario): ReadonlySet<number> {
   const byzantineValidators = new Set(byzantine.map(({ validator }) => validator));
   return new Set(weights.map((_, index) => index).filter((index) => !byzantineValidators.has(index)));
 }
 
-/** Whose store an old copy replaces without a sign of it. Of a Byzantine validator nobody asks that it stops. */
+/** Validators whose store is rolled back undetectably. Byzantine ones are excluded, since they need not stop signing. */
 function victimsOf({ faults, byzantine }: Scenario): ReadonlySet<number> {
   const byzantineValidators = new Set(byzantine.map(({ validator }) => validator));
   return new Set(

@@ -1,5 +1,6 @@
-/** Ancestry: each final block stands on the final block below it, each certified block on a certified one, and every view skipped
- *  between parent and child has a genuine TC that an honest validator held. R1, R2, R8: this is what makes locks needless. */
+/** Ancestry: each final block extends the previous final block, each certified block extends a certified one, and every view skipped
+ *  between parent and child has a valid timeout certificate (TC) that an honest validator held. R1, R2, R8: this is why the protocol
+ *  needs no locks. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -19,7 +20,7 @@ export function createAncestryChecker(
 ): Checker {
   const { shown, chain } = sources;
   const timeouts = new RecentMap<number, true>(VIEWS_MAX);
-  /** Block of the QC, by view. */
+  /** The block that each view's QC certifies. */
   const certified = new RecentMap<number, string>(VIEWS_MAX);
   const checkedBlocks = new RecentMap<string, true>(VIEWS_MAX);
 

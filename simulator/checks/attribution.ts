@@ -1,6 +1,6 @@
-/** Attribution: whenever agreement breaks, the signatures seen so far convict validators that weigh at least a third, and none that is
- *  honest. Two quorums share more than a third, so whatever was broken, its two certificates name them:
- *  CC against CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. R8, R12. */
+/** Attribution (accountable safety): whenever agreement breaks, the signatures seen so far implicate at least a third of the weight, and
+ *  no honest validator. Two quorums overlap in more than a third, so the two conflicting certificates identify the offenders: CC against
+ *  CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. R8, R12. */
 
 import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact } from "../trace/facts.ts";
@@ -20,7 +20,7 @@ export interface Offence {
 }
 
 export interface AttributionChecker extends Checker {
-  /** Who is convicted by now, ascending by validator: the first offence of each. */
+  /** The first offence of each offender so far, sorted by validator. */
   readonly offences: readonly Offence[];
 }
 

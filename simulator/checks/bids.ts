@@ -1,6 +1,7 @@
-/** Bids: every block that an honest validator takes as valid either was built by its proposer, and then carries neither bid nor bundle, or stands
- *  on a bid for just this block, signed by the builder that it names, whose tail is the block's open part and whose bundle passes its check. What the
- *  builder may promise is the auditor's to know (`bonds`, in simulator/workload). B1, B3 to B6 of `engine/builder/SPEC.md`. */
+/** Bids: a block that an honest validator accepts is either built by its proposer, with no bid and no bundle, or carries a bid for
+ *  exactly this block. The named builder must have signed that bid, its tail must be the block's unencrypted part, and its bundle must
+ *  pass its check. The auditor checks what a builder can afford (`bonds`, in simulator/workload). B1, B3 to B6 of
+ *  `engine/builder/SPEC.md`. */
 
 import { bidHashOf } from "../../crypto/hashes.ts";
 import { type Bid, bidSigningBytes, bundleLabelOf, NO_BID } from "../../types/blocks/bid.ts";
@@ -14,7 +15,7 @@ import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("bids", "safety");
-/** As docs state them. */
+/** Limits copied from the documentation, not imported from the product. */
 const LAG_MAX = 64;
 const UNOPENED_MAX = 16;
 const SEALED_KIND = 2;

@@ -1,5 +1,5 @@
-/** What a block's body amounts to, computed anew: the hashes of its transactions, the Merkle root over them, their bytes. The tree is
- *  the one that crypto/hashes.ts documents, written recursively here. */
+/** Recomputes a block body's transaction hashes, Merkle root and size. The tree is the one that crypto/hashes.ts documents, implemented
+ *  recursively here. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
@@ -38,7 +38,7 @@ function subtree(leaves: readonly Uint8Array[], from: number, depth: number): Ui
   return sha256(concatBytes([subtree(leaves, from, depth - 1), subtree(leaves, from + half, depth - 1)]));
 }
 
-/** Where a ledger transaction keeps its expiry height: version and offset of the payload, signature, chain, sender, nonce come before
+/** The offset of the expiry height in a ledger transaction. The payload's version and offset, signature, chain, sender and nonce precede
  *  it (types/transactions/transaction.ts). */
 const EXPIRY_AT = 1 + 68 + 72;
 

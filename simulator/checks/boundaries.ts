@@ -1,5 +1,5 @@
-/** Boundaries: what the stories of `epochs/` hold every node to, of the honest ones of a run. And nothing sealed stands between a closing block and the
- *  height that it names as executed. E3, E5 to E9, E15. */
+/** Epoch boundaries: applies the checks of `epochs/` to the honest nodes of a run. Also, no block between a closing block and the
+ *  executed height that it names may have sealed content. E3, E5 to E9, E15. */
 
 import { toHex } from "../../types/bytes.ts";
 import { createEpochChecks } from "../epochs/checks.ts";

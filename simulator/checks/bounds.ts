@@ -1,5 +1,6 @@
-/** Bounds: nothing that a peer can make grow goes beyond its limit. R9: records only of views that were entered, one per view above the
- *  last final one. R10: blocks and inputs within their limits. R12: one proof per offender until finality has passed its fault. */
+/** Bounds: nothing that a peer can grow exceeds its limit. R9: safety records exist only for entered views, one per view above the last
+ *  final one. R10: blocks and inputs stay within their limits. R12: one piece of evidence per offender, until finality has passed the
+ *  offence. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -10,16 +11,16 @@ import { rootViewOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
-/** The limits as the specification of consensus and the simulator's configuration state them; views come on top where it says so. */
+/** The limits from the consensus specification and the simulator's configuration. Some grow with the number of open views (`onSizes`). */
 const LIMITS = {
-  /** Of peers 4,096; what a validator asks itself or is answered is bounded by what is under way. */
+  /** 4,096 inputs from peers, plus the validator's own inputs and responses, which its work in flight bounds. */
   inputQueue: 8_192,
   pendingBlocks: 4_096,
   poolBytes: 4 * 1024 * 1024,
   /** Views ahead of the current one whose votes are kept. */
   futureViews: 16,
   voteKinds: 3,
-  /** The current view and those ahead. */
+  /** Views whose inclusion lists are kept: the current one and those ahead. */
   listViews: 5,
   heldBlocks: 64,
 } as const;
@@ -29,17 +30,19 @@ interface Held {
   /** View of the last final block on disk. */
   finalView: number;
   finalHeight: number;
-  /** The same view as of the last write that outlasts a power cut (V4), and whether this life has begun there and got no further. */
+  /** The final view as of the last write that survives a power cut (V4), and whether the validator restarted there and has finalized
+   *  nothing since. */
   lastingView: number;
   isSetBack: boolean;
   /** The highest view whose entry is on record. */
   admittedView: number;
-  /** View up to which the machine may know finality: on disk, by a block that it has ordered, or by a CC that it forwarded, whose block it may still lack. */
+  /** The highest view that the replica may know to be final: from disk, from a block that it ordered, or from a CC that it forwarded,
+   *  whose block it may still lack. */
   passedView: number;
-  /** View of the fault last proven, by offender, in this life. */
+  /** By offender, the view of the last offence proven since the validator started. */
   readonly provenView: Map<number, number>;
-  /** A second proof that is one too many unless finality turns out to have passed `view`: the CC that it heard of in the same turn is
-   *  forwarded only after the write. */
+  /** Second evidence against one offender. It is a violation unless finality turns out to have passed `view`: a CC received in the same
+   *  turn is forwarded only after the write. */
   suspicion: { readonly view: number; readonly violation: Violation } | undefined;
 }
 
@@ -112,8 +115,8 @@ export function createBoundsChecker(
     }
   }
 
-  /** One vote per (validator, view, kind) from the last final view on. Ahead of its own view a validator keeps those of the views that others
-   *  have entered, and what Byzantine validators sign for views to come; in all for 16 views. */
+  /** One vote per (validator, view, kind) from the last final view on. For up to 16 future views, a validator also keeps votes of views
+   *  that others have entered, and whatever Byzantine validators sign. */
   function votesMax({ view, finalView }: Pick<Held, "view" | "finalView">): number {
     const byzantineValidators = weights.length - honest.size;
     // The machine may have entered one more view, whose record is being written.
@@ -146,7 +149,7 @@ export function createBoundsChecker(
     return undefined;
   }
 
-  /** The honest send far less than their share of a queue, so whatever Byzantine validators send costs them nothing. */
+  /** Honest validators send far less than their share of an input queue, so Byzantine traffic must never displace their messages. */
   function onDropped({ atUs, validator, from, input }: FactOf<"inputDropped">): Violation | undefined {
     if (!honest.has(from)) return undefined;
     return accuse(atUs, [validator], `Validator ${validator} drops ${input} of honest validator ${from} from its input queue.`);

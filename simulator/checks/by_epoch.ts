@@ -1,5 +1,5 @@
-/** Gives each epoch of a chain checkers of its own, and each fact to those of the epoch that it is of: views come again in the next epoch, and seats are
- *  numbered anew. What happens to processes and links all of them hear, from the beginning of the run. Judges nothing itself. */
+/** Creates checkers for each epoch and routes each fact to its epoch, because the next epoch reuses views and renumbers validators.
+ *  Process and link facts go to all epochs, from the start of the run. Checks nothing itself. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -17,10 +17,10 @@ interface Judge {
 
 export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
   const judges: Judge[] = [];
-  /** What the checkers of a new epoch have to hear first. */
+  /** Facts to replay to the checkers of a new epoch. */
   const past: Fact[] = [];
   const lives = new Map<number, FactOf<"started">>();
-  /** The epoch that each node stands in. */
+  /** The current epoch of each node. */
   const places = new Map<number, number>();
   /** By node: the records that it has saved, by epoch and view, until a later block is final there. */
   const records = new Map<number, Map<string, SafetyRecord>>();
@@ -40,20 +40,20 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
     for (const fact of past) notify(judge, fact);
   }
 
-  /** Of what all epochs hear. */
+  /** Delivers a fact that concerns all epochs. */
   function notify({ cluster, hear }: Judge, fact: Fact): void {
     if (fact.type === "started") hear({ ...fact, isSigning: fact.isSigning && validatorIndexOf(cluster, fact.validator) >= 0 });
     else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) hear(fact);
   }
 
-  /** E9: to the epochs that it has left, it is an observer from here on. */
+  /** E9: from now on the validator is an observer in the epochs that it has left. */
   function onEpoch({ validator, atUs, domain: { epoch } }: FactOf<"epochBegan">): void {
     places.set(validator, epoch);
     const life = lives.get(validator);
     if (life !== undefined) for (const { hear } of judges.slice(0, epoch)) hear({ ...life, atUs, isSigning: false });
   }
 
-  /** Each epoch hears of each write, since checkers count them. */
+  /** Every epoch receives every write, because checkers count writes. */
   function onSaved(fact: FactOf<"saved">): void {
     for (const { blockHash, block } of fact.durable.blocks) blockEpochs.set(blockHash, block.header.epoch);
     noteRecords(fact);
@@ -163,7 +163,7 @@ function epochOfEvidence(evidence: Durable["evidence"][number]): number {
   return evidence.type === "doubleVote" ? evidence.first.ballot.epoch : evidence.first.header.epoch;
 }
 
-/** Undefined: it does not say. */
+/** Returns undefined if the message does not identify its epoch. */
 function epochOfMessage(message: WireMessage, blockEpochs: ReadonlyMap<string, number>): number | undefined {
   switch (message.type) {
     case "proposal":

@@ -1,6 +1,6 @@
-/** Calm: where nothing goes wrong and messages take far less than a view, no view is lost. Once the first block is final, no validator has a
- *  reason to time out (R5; a timer of an earlier view is none, failure 8). Where there is sealing, this holds from the moment on at which all have
- *  a key: a message of the key generation that was sent before its receivers ran waits in its maker's pool alone until it is sent again. */
+/** Calm runs: without faults, and with message delays far below Δ, no view times out once the first block is final (R5; an earlier view's
+ *  timer must not cause a timeout, failure 8). With sealing, this holds once all validators have a key, because a DKG message sent before
+ *  its receivers started stays in its sender's mempool until it is resent. */
 
 import type { Fault, Scenario, WorkloadKind } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
@@ -9,10 +9,10 @@ import { accuserOf } from "./violations.ts";
 
 const accuse = accuserOf("progress", "liveness");
 
-/** So many times a message and a write fit into Δ, besides what bodies wait for late transactions. */
+/** Δ must be this many times the latency of a message plus a write, on top of the grace period for late transactions. */
 const MARGIN = 2;
 const BODY_GRACE_MS = 10;
-/** Whatever happens to a builder, or on its links, costs nobody a view. */
+/** Faults of a builder or its links must not cost any view. */
 function touchesBuildersAlone({ action }: Fault, validators: number): boolean {
   const areBuilders = (nodes: readonly number[]): boolean => nodes.every((node) => node >= validators);
   if ("validator" in action) return action.validator >= validators;
@@ -37,8 +37,9 @@ export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, sc
   };
 }
 
-/** No fault but of builders, no validator that is a Byzantine validator, Δ well above what a message and a write take, and clients that contradict nobody: of two transactions with one nonce
- *  the loser stays in some pools, whose validators wait for a proposal that nobody else has a reason to make. */
+/** A scenario is calm if only builders have faults, no validator is Byzantine, Δ is well above a message plus a write, and clients send
+ *  no conflicting transactions. Of two transactions with one nonce, the loser stays in some mempools, whose validators then wait for a
+ *  proposal that nobody else has a reason to make. */
 export function isCalm({ faults, byzantine, topology, protocol, workload, weights }: Scenario): boolean {
   const { clients, mix } = workload;
   const isOrderly = clients === 0 || CONTRARY.every((kind) => mix[kind] === 0);

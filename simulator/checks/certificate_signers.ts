@@ -1,5 +1,5 @@
-/** True signers: every honest validator that a genuine certificate names has signed that very ballot before. Whatever signing bytes, sets and
- *  aggregates have in common, nobody makes a signature of an honest validator out of another one. R3, R13. */
+/** Certificate signers: every honest validator that a valid certificate names has signed exactly that ballot before. No signature of an
+ *  honest validator can be reused for other signing bytes, another set or another aggregate. R3, R13. */
 
 import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact } from "../trace/facts.ts";

@@ -1,5 +1,5 @@
-/** What every checker is: it hears all facts of a run in order and says what must never be. Checkers know the rules by their
- *  consequences and compute with their own arithmetic, so that a mistake in the product is not repeated here. */
+/** The checker interface. A checker observes a run's facts in order and reports violations of one invariant. Checkers test the
+ *  consequences of the rules with their own arithmetic, so that they do not repeat the product's mistakes. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -43,7 +43,7 @@ export interface Violation {
   /** Decides the exit code: crash 127, liveness 128, safety 129. */
   readonly kind: "safety" | "liveness" | "crash";
   readonly atUs: number;
-  /** Who shows it. */
+  /** The validators involved. */
   readonly validators: readonly number[];
   /** Two honest validators, or two CCs, hold different blocks of one height as final. */
   readonly isConflict?: true;
@@ -61,38 +61,38 @@ export interface CheckedCluster {
   readonly ed25519PublicKeys: readonly Uint8Array[];
   readonly bls: Pick<BlsSuite, "verify" | "verifyAggregate">;
   readonly verifyEd25519: VerifyEd25519;
-  /** What an eavesdropper computes with. */
+  /** The sealing primitives that the eavesdropper uses. */
   readonly sealingSuite: Pick<SealingSuite, "publicKeyOf" | "shareOf" | "combine" | "isSeedOf" | "check">;
   readonly genesisHash: string;
-  /** Validators without a strategy. */
+  /** Validators without a Byzantine strategy. */
   readonly honest: ReadonlySet<number>;
-  /** Honest machines on a store that was secretly rolled back: they may contradict themselves until they notice, so they are not among
-   *  `honest`. */
+  /** Honest replicas whose store was rolled back undetectably. They may equivocate until they notice, so they are not in `honest`. */
   readonly suspects?: ReadonlySet<number>;
   readonly expect: "pass" | "stall" | "break";
-  /** Of one epoch of a chain whose set changes. Validators keep their numbers, and weigh 0 without a seat. Absent: each has the seat of its number. */
+  /** The membership of one epoch, on a chain whose set changes. Validators keep their node numbers, and inactive ones weigh 0. If absent,
+   *  each validator's index is its node number. */
   readonly seating?: EpochMembership;
 }
 
 export interface EpochMembership {
-  /** The validator behind each seat. Signed messages name seats. */
+  /** The node number for each validator index. Signed messages carry validator indices. */
   readonly seats: readonly number[];
-  /** The closing block of the epoch before, whose hash is `genesisHash`; undefined in the first. */
+  /** The previous epoch's closing block, whose hash is `genesisHash`; undefined in the first epoch. */
   readonly root: BlockHeader | undefined;
 }
 
-/** All facts of a type, or of those that carry a message, the ones with a message of one type. */
+/** Selects all facts of one type, or the sent or delivered messages of one type. */
 export type Interest = FactType | `${"sent" | "delivered"} ${WireMessage["type"]}`;
 
 export interface Checker {
   readonly invariant: Invariant;
-  /** The facts that `observe` cares for; it says nothing on others. Absent: all. */
+  /** The facts that `observe` needs; it ignores all others. If absent, all facts. */
   readonly interests?: readonly Interest[];
-  /** Hears as well what builders' nodes do, and what passes over their links. */
+  /** The checker also receives the facts of builders' nodes and links. */
   readonly hearsBuilders?: true;
   /** The first violation that this fact shows. */
   observe(fact: Fact): Violation | undefined;
-  /** What only the end of the run shows. */
+  /** Reports a violation that can be seen only at the end of the run. */
   finish?(atUs: number): Violation | undefined;
 }
 

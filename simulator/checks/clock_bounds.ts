@@ -1,5 +1,5 @@
-/** How late it can be by a validator's own clock: exact where no fault touched the clock, else the most that faults can have made of it. A lead
- *  counts a while longer than the fault, since what is signed now may have been decided before a write, or before the process froze. */
+/** An upper bound on each validator's clock: exact if no fault touched the clock, otherwise the most that faults can have advanced it. An
+ *  offset counts for a while after its fault ends, because a signature may have been decided before a write or a pause. */
 
 import type { Fact } from "../trace/facts.ts";
 
@@ -12,7 +12,7 @@ export interface ClockBounds {
 interface Lead {
   /** Offsets that faults set, and until when each counts. */
   readonly skews: Map<number, { readonly offsetMs: number; untilUs: number }>;
-  /** What drifts that are over have added. */
+  /** The time gained from drifts that have ended. */
   driftMs: number;
   readonly drifts: Map<number, { readonly sinceUs: number; readonly partsPerMillion: number }>;
   pausedSinceUs: number | undefined;
@@ -49,7 +49,7 @@ export function createClockBounds(count: number): ClockBounds {
       if (action.type === "clockSkew")
         lead.skews.set(index, { offsetMs: action.offsetMs, untilUs: isBegin ? Number.POSITIVE_INFINITY : atUs + DECIDED_BEFORE_US });
       else if (isBegin) lead.drifts.set(index, { sinceUs: atUs, partsPerMillion: action.partsPerMillion });
-      // Another drift's end sets the rate right for all of them, but later is never wrong here.
+      // The end of any drift resets the clock's rate, but overestimating is safe here.
       const drift = isBegin ? undefined : lead.drifts.get(index);
       if (drift === undefined) return;
       lead.drifts.delete(index);

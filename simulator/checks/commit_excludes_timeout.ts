@@ -1,4 +1,5 @@
-/** Never a CC and a TC of one view. R8: on this rests that a later proposal descends from whatever may be final. */
+/** No view has both a commit certificate and a timeout certificate. R8: this guarantees that a later proposal descends from every block
+ *  that may be final. */
 
 import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker } from "./checker.ts";

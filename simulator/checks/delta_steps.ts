@@ -1,5 +1,6 @@
-/** Δ grows by steps: however long one view has lasted, the next one's Δ is at most nine times its own. A view counts for 3Δ at most, and the first that is
- *  measured makes Δ three times that. Otherwise one wait for a validator that was away makes every silent leader after it cost seconds. */
+/** Δ grows gradually: however long a view lasts, the next view's Δ is at most nine times larger. A view counts as at most 3Δ, and the
+ *  first measurement sets Δ to three times that. Otherwise one long wait for an absent validator would make every later silent leader
+ *  cost seconds. */
 
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { accuserOf } from "./violations.ts";
@@ -8,10 +9,10 @@ const GROWTH_MAX = 9;
 
 const accuse = accuserOf("progress", "liveness");
 
-/** Views that a validator has entered in one turn: all are told with the Δ of the last. */
+/** The views that a validator entered in one turn. All are reported with the Δ of the last one. */
 interface Turn {
   readonly atUs: number;
-  /** Δ before it; undefined: a start is among them. */
+  /** Δ before the turn; undefined if the turn includes a start. */
   readonly fromMs: number | undefined;
   toMs: number;
   views: number;

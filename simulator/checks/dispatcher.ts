@@ -1,9 +1,9 @@
-/** Brings facts to checkers. */
+/** Dispatches facts to checkers. */
 
 import { type Fact, type FactType, isOfBuilders } from "../trace/facts.ts";
 import type { Checker, Interest, Violation } from "./checker.ts";
 
-/** Hands each fact to those who care for its type, and reports every violation with the checker that found it. */
+/** Passes each fact to the checkers that are interested in its type, and reports every violation with the checker that found it. */
 export function createDispatcher(
   checkers: readonly Checker[],
   { validators, report }: { readonly validators: number; readonly report: (checker: Checker, violation: Violation) => void },

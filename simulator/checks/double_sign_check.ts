@@ -1,5 +1,5 @@
-/** Heard before signed: in each life of a validator, the first signature of an honest one follows answers of others that are a quorum together
- *  with it, and once it has stopped for good it signs nothing until it may again, in whichever life. R16, R17. */
+/** Startup double-sign check: after each start, an honest validator signs only once peers that form a quorum with it have responded.
+ *  After it has stopped signing, it signs nothing until that stop is lifted, even across restarts. R16, R17. */
 
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
@@ -11,11 +11,11 @@ const accuse = accuserOf("heardFirst", "safety");
 
 interface Listener {
   readonly told: Set<number>;
-  /** Its stop is on disk. */
+  /** The validator has persisted that it stopped signing. */
   hasStopped: boolean;
 }
 
-/** `honest`: validators whose store was put back unnoticed among them; they above all have to hear. */
+/** Here `honest` includes validators whose store was rolled back undetectably, since they need the check most. */
 export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
   const listeners = weights.map((): Listener => ({ told: new Set(), hasStopped: false }));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
@@ -52,7 +52,7 @@ export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCl
           return undefined;
         }
         case "fault": {
-          // An older copy may be of before the stop.
+          // The older copy may predate the stop.
           const { action } = fact.fault;
           const listener = action.type === "rollback" || action.type === "wipe" ? listeners[action.validator] : undefined;
           if (listener !== undefined && fact.edge === "begin") listener.hasStopped = false;

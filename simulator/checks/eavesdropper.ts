@@ -1,6 +1,7 @@
-/** An eavesdropper tries to read: it holds every share that an honest validator sent to anybody, and all that the Byzantine validators know, their shares of the key.
- *  Whenever a share of a sealed transaction comes by whose place can still be lost, it makes a seed of what it has, be that as many shares as the
- *  key asks for or fewer, and seals again with it. Secrecy (secrecy.ts) counts shares; this finds also what no count shows, such as a key that fewer open. */
+/** An eavesdropper that holds every decryption share that honest validators sent, and the key shares of the Byzantine validators. On each
+ *  share of a sealed transaction whose position is not yet irrevocable, it combines what it has, even below the threshold, and tests the
+ *  resulting seed by sealing again. secrecy.ts only counts shares; this also finds what counting misses, such as a key that fewer shares
+ *  open. */
 
 import { bundleLabelOf } from "../../types/blocks/bid.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
@@ -36,7 +37,7 @@ export function createEavesdropper(
 ): Checker {
   const { honest, chainId } = cluster;
   const envelopes = new RecentMap<string, ReadEnvelope>(TRANSACTIONS_MAX);
-  /** By key id: the key, and the shares of it that are known to Byzantine validators, their own and those that dealers had to show. */
+  /** By key id: the key, and the key shares that Byzantine validators know, which are their own and those that dealers had to reveal. */
   const keys = new Map<string, { readonly key: SealingKey; readonly known: Map<number, Uint8Array> }>();
 
   function onSent(fact: FactOf<"sent">): Violation | undefined {

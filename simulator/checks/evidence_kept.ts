@@ -1,6 +1,6 @@
-/** Evidence kept: an honest validator that was handed two ballots by their own signer, which no honest validator signs together, has a proof
- *  against it on disk soon after. R12. Asked only where the machine had to keep both votes: within the views it keeps, over a direct link, both
- *  signatures good, nothing of that signer undecodable before. One proof per offender is enough. */
+/** Evidence is kept: an honest validator that receives two conflicting ballots from their signer stores evidence soon after (R12). This
+ *  is required only where the replica had to keep both votes: within the views that it keeps, over a direct link, with valid signatures,
+ *  and with no earlier undecodable message from that signer. One piece of evidence per offender is enough. */
 
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
@@ -15,7 +15,7 @@ const FACTS: readonly FactType[] = PROCESSING_FACTS;
 
 const accuse = accuserOf("attribution", "safety");
 
-/** R10: votes are kept for so many views ahead; behind, views with a TC are forgotten after as many. */
+/** R10: votes are kept for this many views ahead, and views with a TC for as many behind. */
 const VIEWS_KEPT = 16;
 const VIEWS_MAX = 1_024;
 
@@ -23,16 +23,16 @@ interface Expected {
   readonly offender: number;
   readonly view: number;
   readonly sinceUs: number;
-  /** The proof is on disk with this write at the latest. */
+  /** The evidence must be on disk by this write. */
   readonly bySave: number;
 }
 
-/** What one life of one validator was handed. */
+/** What one validator has received since it started. */
 interface Memory {
   /** The first vote of each signer, view and kind. */
   readonly first: RecentMap<string, SignedVote>;
   readonly proven: Set<number>;
-  /** Signers of whose votes it is not known what became of them. */
+  /** Signers whose votes the validator may have discarded. */
   readonly doubtful: Set<number>;
   expected: Expected[];
 }

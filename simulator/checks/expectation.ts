@@ -1,9 +1,9 @@
-/** What the violations of a whole run mean for its verdict, by what the scenario expects. */
+/** Derives a run's verdict from its violations and the scenario's expectation. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Invariant, Violation } from "./checker.ts";
 
-/** Byzantine validators may break agreement, never what an honest validator does itself. */
+/** Byzantine validators may break agreement, but never these invariants about an honest validator's own behaviour. */
 export const NEVER_EVEN_IN_A_BREAK: readonly Invariant[] = [
   "attribution",
   "noHonestAccused",
@@ -12,7 +12,7 @@ export const NEVER_EVEN_IN_A_BREAK: readonly Invariant[] = [
   "recordBeforeSignature",
 ];
 
-/** What decides against the run; undefined: it shows what is expected. */
+/** Returns the violation that fails the run; undefined if the run meets its expectation. */
 export function decisiveOf(
   violations: readonly Violation[],
   { expect, atUs }: { readonly expect: Scenario["expect"]; readonly atUs: number },

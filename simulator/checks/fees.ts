@@ -1,8 +1,8 @@
-/** Fees: M6: an honest leader's own block is not filled with open transactions that cannot pay, however often one fee was promised. M5: a
- *  transaction that offers many times the fee finds a place in a full pool as long as there are fewer such than places. Messages of the key
- *  generation give way to nobody: until a validator has executed a block that names a key, they may take places there.
+/** Fees. M6: an honest leader does not fill its own block with unencrypted transactions that cannot pay, however often one balance was
+ *  promised. M5: a full mempool admits a high-fee transaction as long as there are fewer of those than it has slots. DKG messages are never
+ *  evicted, so they may occupy slots until the validator has executed a block that names a key.
  *
- *  Not judged where builders are: a bundle spends before the tail pays, and nobody reads it first. Clients seal from accounts of their own. */
+ *  Not checked with builders, because a bundle, which nobody can read, spends before the tail pays. Clients seal from separate accounts. */
 
 import { TRANSACTION_CODES } from "../../ledger/transactions/result_codes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -18,7 +18,7 @@ import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("bounds", "safety");
 
-/** So many times the fee is dear: far above all that ordinary clients offer. */
+/** A transaction counts as high-fee from this multiple of the fee, far above what ordinary clients offer. */
 export const HIGH_FEE_MULTIPLE = 64;
 
 export function createFeesChecker(
@@ -30,7 +30,7 @@ export function createFeesChecker(
   const highFee = new Set<string>();
   const senders = new Map<string, string>();
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
-  /** Validators whose last executed block names a key: no message of the key generation waits there. */
+  /** Validators whose last executed block names a sealing key, so that no DKG message waits in their mempool. */
   const keyed = new Set<number>();
   const knowledge = createKnowledge();
   let checkedHeight = 0;
@@ -49,7 +49,8 @@ export function createFeesChecker(
       const unpaid = receipts.slice(header.sealedCount).filter(({ code }) => code === TRANSACTION_CODES.insufficientForFee);
       const [first] = unpaid;
       if (first === undefined || !honest.has(sets.proposerOf(header))) continue;
-      // Who has not got all of an earlier block, or cannot read it yet, does not know what it spends: one of each sender may slip through.
+      // A leader that lacks an earlier block, or cannot decrypt it yet, does not know what it spends, so one unpaid transaction per
+      // sender is allowed.
       if (!knowledge.isInformed(header) && new Set(unpaid.map(({ hash }) => senders.get(hash) ?? hash)).size === unpaid.length) continue;
       const detail = `Validator ${sets.proposerOf(header)} proposed ${unpaid.length} transactions at height ${header.height}, ${brief(first.hash)} among them, whose senders could not pay their fees.`;
       return accuse(atUs, [sets.proposerOf(header)], detail);
@@ -92,7 +93,8 @@ export function createFeesChecker(
   };
 }
 
-/** Which leaders had read, when they proposed, all that will run before their block's open transactions: what is stored whole is known, as far as it is open. */
+/** Tracks which leaders knew, when they proposed, everything that executes before their block's unencrypted transactions. A leader knows
+ *  the unencrypted part of every block that it has stored in full. */
 function createKnowledge() {
   const headers = new Map<BlockHash, BlockHeader>();
   const validators = new Map<number, { readonly held: Set<BlockHash>; fresh: readonly BlockHash[]; executedHeight: number }>();
@@ -119,7 +121,7 @@ function createKnowledge() {
   }
 
   return {
-    /** One write may hold what came after the proposal that left with it, so it counts from the next one on. */
+    /** A write may include blocks that arrived after the proposal that it releases, so its blocks count only from the next write. */
     noteSaved({ validator, durable }: FactOf<"saved">): void {
       const state = stateOf(validator);
       for (const blockHash of state.fresh) state.held.add(blockHash);

@@ -1,5 +1,5 @@
-/** The one chain that honest validators call final, put together from what they save and report, with the headers that facts show. Who
- *  contradicts it is `agreement.ts`'s business: the first to name a height is believed here. */
+/** Rebuilds the final chain, with its headers, from what honest validators save and report. The first claim for a height wins;
+ *  `agreement.ts` reports conflicts. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -10,16 +10,16 @@ export interface FinalBlockSeen {
   readonly height: number;
   readonly blockHash: string;
   readonly header: BlockHeader;
-  /** The parent's header; undefined over genesis. */
+  /** The parent's header; undefined for a child of genesis. */
   readonly parent: BlockHeader | undefined;
-  /** Who first made it final. */
+  /** The validator that finalized the block first. */
   readonly validator: number;
 }
 
 export interface FinalChain {
   /** Blocks that this fact made final for the first time, ascending without a gap. The same list for the same fact. */
   read(fact: Fact): readonly FinalBlockSeen[];
-  /** A header shown by somebody, its hash recomputed; old ones are forgotten. */
+  /** Returns a header seen in any fact, by its recomputed hash. Old headers are forgotten. */
   header(blockHash: string): BlockHeader | undefined;
   hashAt(height: number): string | undefined;
   /** Hashes a header once, however many validators hold it. */
@@ -31,7 +31,7 @@ export const CHAIN_FACTS: readonly FactType[] = ["signedProposal", "saved", "fin
 
 /** Headers below the final head that are kept, in heights: nobody extends a block further down. */
 const HEADERS_KEPT = 64;
-/** Headers further up than this are invented: validators hold no unfinished chain of such a length. */
+/** Headers further ahead are fabricated: no validator holds an unfinalized chain of that length. */
 const HEADERS_AHEAD_MAX = 8_192;
 const NOTHING: readonly FinalBlockSeen[] = [];
 

@@ -1,5 +1,5 @@
-/** Who says that which block is final: honest validators by what they save and report, and CCs by themselves. Finds the first two that
- *  differ about a height. R7. */
+/** Collects finality claims, from what honest validators save and report and from CCs, and finds the first two that conflict at a height.
+ *  R7. */
 
 import type { Fact } from "../trace/facts.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
@@ -8,7 +8,7 @@ import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.
 export interface FinalClaim {
   readonly blockHash: string;
   readonly validator: number;
-  /** The claim rests on the CC of this view, which the validator shows; undefined: on the validator's word. */
+  /** The view of the CC that supports the claim; undefined if the validator only saved or reported the block as final. */
   readonly certificateView: number | undefined;
 }
 

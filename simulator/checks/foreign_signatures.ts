@@ -1,7 +1,6 @@
-/** Foreign signatures: once a validator has met its own signature under what its records lack, it signs nothing more in this life
- *  (failure 10). That happens to those whose store was rolled back, so they alone are followed here. What they hold is put together
- *  from their writes, less those that the old copy lacks.
- *  A certificate counts from the moment they forward it; a ballot or a proposal, once they have surely dealt with it. */
+/** Unrecorded own signatures: once a validator sees its own signature on something that its records lack, it signs nothing more until it
+ *  restarts (failure 10). Only validators with a rolled-back store are tracked. Their records are rebuilt from their writes, minus those
+ *  that the old copy lacks. A certificate counts once they forward it, a ballot or proposal once they must have processed it. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -21,17 +20,17 @@ const FACTS: readonly FactType[] = [...PROCESSING_FACTS, "signedVote", "signedPr
 
 const accuse = accuserOf("signedOnce", "safety");
 
-/** R10: ballots of so many views ahead are looked at. */
+/** R10: ballots are processed up to this many views ahead. */
 const VIEWS_AHEAD = 16;
 
 interface Met {
   readonly view: number;
-  /** Ballots of views long left are not looked at; proposals are, as long as their view is not final. */
+  /** Ballots of long-past views are ignored, whereas proposals are processed until their view is final. */
   readonly isBallot: boolean;
   readonly what: string;
-  /** Told before anything else in this life: finality cannot have passed it before it was looked at. */
+  /** Came in the first report since the start, so finality cannot have passed it before it was processed. */
   readonly isFirst?: boolean;
-  /** The machine has dealt with it when this write is done. */
+  /** The replica has processed the message once this write completes. */
   readonly bySave: number;
 }
 
@@ -43,14 +42,14 @@ interface Suspect {
   /** View of the last final block that the machine knows of. */
   finalView: number;
   isRolledBack: boolean;
-  /** Somebody has told it in this life what he holds of its signatures. */
+  /** A peer has reported this validator's signatures to it since it started. */
   wasReported: boolean;
   met: Met[];
-  /** Why it must not sign any more in this life. */
+  /** Why the validator must not sign again before a restart. */
   mustStopFor: string | undefined;
 }
 
-/** `victims`: whose store the scenario rolls back unnoticed. */
+/** `victims`: validators whose store the scenario rolls back undetectably. */
 export function createForeignSignaturesChecker({ cluster, observe }: Suspects, victims: ReadonlySet<number>): Checker {
   const { weights, domain, bls, blsPublicKeys, ed25519PublicKeys, verifyEd25519 } = cluster;
   const quorum = createQuorum(weights, cluster.seating?.seats);
@@ -79,7 +78,7 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
       suspect.blocks.add(hashOf(message.response.block.header));
     }
     if (message.type === "signatures" && cluster.honest.has(from)) {
-      // Told after its start (R16): all of it is looked at, however old its view.
+      // A response to the startup double-sign check (R16) is processed in full, however old its views.
       const named = message.held.certificates.filter(({ signers }) => quorum.signersOf(signers)?.includes(to) === true);
       const votes = [...message.held.votes, ...named].filter(({ ballot }) => lacks(suspect, ballot)).map(({ ballot }) => ballot);
       const proposals = message.held.proposals.filter(({ view, blockHash }) => isForeign(suspect, view, blockHash));
@@ -117,7 +116,7 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
     suspect.met = suspect.met.filter(({ bySave }) => bySave > processing.saves(validator));
     for (const { view, isBallot, what, isFirst } of done) {
       const isLeft = isBallot && view < processing.view(validator) - VIEWS_AHEAD;
-      // What finality has passed meanwhile may not have been looked at.
+      // The replica may have skipped what finality has passed in the meantime.
       if (isFirst === true || (view > suspect.finalView && !isLeft)) suspect.mustStopFor ??= what;
     }
   }

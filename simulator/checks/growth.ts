@@ -1,6 +1,6 @@
-/** Growth: a chain on which nothing becomes final grows slowly. A block further above execution than blocks may carry anything is of use to nobody at
- *  once, so its honest leader waits for the heartbeat, which doubles with every 64 certified blocks that are not final, up to a minute. After a lost view
- *  it is overdue. R5; consensus/SPEC.md, "Timers". */
+/** Growth: a chain that finalizes nothing grows slowly. A block too far above execution must be empty and is not urgent, so an honest
+ *  leader waits for the heartbeat, which doubles with every 64 certified but unfinalized blocks, up to a minute. After a failed view it
+ *  does not wait. R5; consensus/SPEC.md, "Timers". */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -10,7 +10,8 @@ import { accuserOf, milliseconds } from "./violations.ts";
 
 const DOUBLED_EVERY = 64;
 const PAUSE_MS_MAX = 60_000;
-/** The first block beyond is proposed in the step that learns of its parent's QC, before anybody asked whether there is work. */
+/** The first block beyond the lag limit is exempt: it is proposed in the step that learns its parent's QC, before the check for pending
+ *  work. */
 const EMPTY_ABOVE = 64 + 1;
 /** How much faster than the true time a validator's clock may run. */
 const CLOCK_SLACK = 0.99;

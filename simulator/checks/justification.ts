@@ -1,5 +1,6 @@
-/** Justification: a block that an honest validator stores to vote for it shows the QC of exactly its parent (none over genesis, or over the closing block of the epoch before) and a TC for
- *  exactly the newest views that it skips. What catch-up brings rests on its CC alone and is not asked. R1. */
+/** Justification (R1): a block that an honest validator stores for voting carries its parent's QC (none after genesis or the previous
+ *  epoch's closing block), and TCs for exactly the newest views that it skips. Blocks from catch-up rely on their CC alone and are not
+ *  checked. */
 
 import type { Block } from "../../types/blocks/block.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -7,16 +8,16 @@ import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
-/** R1: the newest TCs that stand in the block itself. */
+/** R1: a block carries at most this many TCs inline, the newest ones. */
 const INLINE_MAX = 16;
 
 const accuse = accuserOf("ancestry", "safety");
 
 export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "seating">): Checker {
   const { honest } = cluster;
-  /** Blocks are mostly shared by those who store them. */
+  /** Validators mostly share block objects, so each is checked once. */
   const judged = new WeakSet<Block>();
-  /** Ancestors of certified blocks are taken without any justification: a quorum has seen it. Nobody may vote for them. */
+  /** Ancestors of certified blocks are accepted without a justification, since a quorum has seen it. No validator may vote for them. */
   const bare = new Set<string>();
 
   function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {

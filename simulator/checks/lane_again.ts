@@ -1,6 +1,6 @@
-/** The sealed lane of a block from its lists and the blocks below it, and the order in which it runs, written from the rules (LN1 to LN8 of engine/sealing/lane.ts
- *  and engine/sealing/lane_draw.ts) by walking the chain for each question instead of keeping what it left over. Slow, and shares nothing with the
- *  product but types, limits and hashes. */
+/** An independent model of a block's sealed lane and its execution order, derived from its inclusion lists and ancestors (LN1 to LN8 of
+ *  engine/sealing/lane.ts and engine/sealing/lane_draw.ts). It walks the chain for each query and keeps no state. It is slow, and shares
+ *  only types, limits and hashes with the product. */
 
 import { listsRootOf, sha256 } from "../../crypto/hashes.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
@@ -9,9 +9,9 @@ import type { ListEntry } from "../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { SealedBlock } from "./sealed_blocks.ts";
 
-/** As docs and README state them, not taken from the product's tables. */
+/** Limits copied from the documentation, not imported from the product. */
 const WINDOW_BLOCKS = 64;
-/** What is ordered has expired so many heights later: so far back ordered ids are remembered. */
+/** An ordered transaction expires within this many heights, so ordered ids are remembered that long. */
 export const EXPIRY_HEIGHTS_MAX = 1_024;
 const LANE_MAX = 2_048;
 const LANE_BYTES_MAX = 4 * 1024 * 1024;
@@ -53,10 +53,10 @@ export function laneAgain(given: {
   return lane;
 }
 
-/** Rules 1 draw nothing. */
+/** Rules 1 have no random tie-break. */
 const drawn = (lot: string, id: string): string => (lot === "" ? id : toHex(sha256(fromHex(lot + id))));
 
-/** LN8: the lane in the order in which it runs. `seeds`: what its senders sealed with, in the lane's order; undefined where nothing opens. */
+/** LN8: the lane in execution order. `seeds`: the senders' sealing seeds in lane order; undefined where decryption fails. */
 export function turnsAgain(given: {
   readonly height: number;
   readonly lists: readonly InclusionList[];
@@ -74,7 +74,7 @@ export function turnsAgain(given: {
   return keys.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ id }) => id);
 }
 
-/** How deep below each id was ordered: 0 is the parent. */
+/** The depth of the ancestor that ordered each id; 0 is the parent. */
 export function orderedBelow(below: readonly SealedBlock[]): ReadonlyMap<string, number> {
   const depths = new Map<string, number>();
   for (const [depth, { lane }] of below.slice(0, EXPIRY_HEIGHTS_MAX).entries())
@@ -82,7 +82,7 @@ export function orderedBelow(below: readonly SealedBlock[]): ReadonlyMap<string,
   return depths;
 }
 
-/** LN1, LN5: the description of each id that most lists share; of those, the lowest. */
+/** LN1, LN5: for each id, the entry that most lists agree on; ties go to the lowest. */
 function descriptions(lists: readonly InclusionList[], height: number): ReadonlyMap<string, Ranked> {
   const all = new Map<string, Map<string, { entry: ListEntry; count: number }>>();
   for (const { entries } of lists) {
@@ -110,7 +110,7 @@ function descriptions(lists: readonly InclusionList[], height: number): Readonly
   return best;
 }
 
-/** LN6: how far back the blocks below have listed the id without a gap; what is asked for was ordered by none of them. */
+/** LN6: the height since which the ancestors have listed the id without a gap. The id must not be ordered by any of them. */
 function firstListed(id: string, height: number, below: readonly SealedBlock[]): number {
   let since = height;
   for (const [depth, block] of below.entries()) {

@@ -1,15 +1,15 @@
-/** Turns: every final block is proposed by the leader of its view. While no view was lost, and once every pause must be over, leaders
- *  rotate, and the leader of view v is validator v mod n; in between, who is paused depends on more than the final chain shows at
- *  a glance, and nothing is said. R2; consensus/SPEC.md, "Leaders". */
+/** Leader rotation: every final block is proposed by the leader of its view. While no view has failed, and once every suspension must
+ *  have ended, the leader of view v is validator v mod n. In between nothing is checked, because suspensions cannot simply be read off
+ *  the final chain. R2; consensus/SPEC.md, "Leaders". */
 
 import type { Checker } from "./checker.ts";
 import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
 import { holdersOf, type Seated } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 
-/** The longest pause for lost views, in rounds of all validators. */
+/** The longest suspension for failed views, in full rotations. */
 const PAUSE_ROUNDS_MAX = 64;
-/** E8: the pause of newcomers. */
+/** E8: new validators do not lead for this many rotations. */
 const NEWCOMER_ROUNDS = 2;
 
 const accuse = accuserOf("validity", "safety");

@@ -1,4 +1,5 @@
-/** Shares of sealed transactions and bundles that honest validators sent to anybody, by transaction, whatever block orders it. Judges nothing. */
+/** Collects, by transaction, the decryption shares of sealed transactions and bundles that honest validators have sent, across all
+ *  blocks. Checks nothing. */
 
 import type { PositionedShare } from "../../types/sealing/opening_message.ts";
 import type { Fact, WireMessage } from "../trace/facts.ts";
@@ -15,7 +16,7 @@ export interface LeakedShares {
 }
 
 export interface Leaks {
-  /** What is out of each transaction that the fact shows a share of, with that share. The same fact may come several times. */
+  /** Returns all leaked shares of each transaction for which this fact carries a share. The same fact may be passed several times. */
   read(fact: Fact): readonly LeakedShares[];
   of(id: string): LeakedShares | undefined;
 }

@@ -1,6 +1,6 @@
-/** No censorship while there is room: what every honest validator but the leader named in all of its lists for a view is in the sealed lane of the
- *  view's block, if that block becomes final, unless a block below it ordered it or its expiry height has passed. Lists are taken from what validators
- *  send, not from what the leader says that they sent. */
+/** Censorship resistance, while the lane has capacity: a transaction that every honest validator except the leader named in all its
+ *  inclusion lists for a view must be in the sealed lane of that view's final block, unless an ancestor ordered it or it has expired.
+ *  Lists are taken from what validators send, not from the leader's block. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
@@ -16,10 +16,10 @@ import { accuserOf, brief } from "./violations.ts";
 const accuse = accuserOf("noCensorship", "safety");
 const UNOPENED_MAX = 16;
 const VIEWS_MAX = 4_096;
-/** Fewer than any limit of a lane in count and bytes: there is room. */
+/** A lane with fewer transactions is below every limit on count and bytes. */
 const ROOM = 64;
 
-/** Of one validator and view: what all of its lists name, with the expiry height. */
+/** The ids that all lists of one validator and view name, with their expiry heights. */
 type Named = Map<string, number>;
 
 export function createNoCensorshipChecker(

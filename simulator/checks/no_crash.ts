@@ -7,7 +7,7 @@ import { accuserOf } from "./violations.ts";
 
 const accuse = accuserOf("noCrash", "crash");
 
-/** After these a validator is right to refuse. */
+/** After these faults a validator may refuse to start. */
 const DAMAGES: readonly FaultType[] = ["bitFlip", "truncate", "rollback"];
 
 /** `lacking`: validators that lack a version of a module, and must stop when they need it (UP7). */

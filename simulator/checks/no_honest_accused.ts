@@ -1,6 +1,6 @@
-/** No honest validator is ever accused, and every accusation of an honest validator is true: both signatures verify, and the pair is
- *  one that honest validators never sign. Nor does anybody lose score for bad signatures, certificates, proposals or
- *  blocks that it, being honest, cannot have sent. R11 and R12. */
+/** No honest validator is accused, and all evidence from an honest validator is valid: both signatures verify, and honest validators
+ *  never sign such a pair. An honest validator is also never penalized for invalid signatures, certificates, proposals or blocks, which
+ *  it cannot have sent. R11 and R12. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
@@ -14,7 +14,7 @@ import { accuserOf } from "./violations.ts";
 
 const FACTS: readonly FactType[] = ["evidence", "saved", "penalized"];
 
-/** What a direct message of an honest validator never earns. */
+/** Penalties that a direct message from an honest validator never deserves. */
 const UNDESERVED: readonly PenaltyReason[] = [
   "equivocation",
   "invalidSignature",
@@ -39,7 +39,7 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
     return honest.has(offender) ? accuse(atUs, [accuser, offender], `${said}, which is honest.`) : undefined;
   }
 
-  /** Who passes on what others signed may be wrong about it; an answer is its maker's own, and what it cannot know is not held against it. */
+  /** A relay may pass on invalid messages signed by others. A responder is responsible for its response, but not for what it cannot know. */
   function onPenalty({ atUs, validator, sender, reason, relay }: FactOf<"penalized">): Violation | undefined {
     const blamed = sender.type === "validator" ? sender.validator : relay;
     const isUndeserved = sender.type === "validator" ? UNDESERVED.includes(reason) : reason === "wrongResponse";
@@ -70,7 +70,7 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
   };
 }
 
-/** Who is accused, of what view, and what keeps it from being a proof. */
+/** Returns the accused validator, the view, and why the evidence is invalid, if it is. */
 function examine(
   cluster: CheckedCluster,
   evidence: Evidence,

@@ -1,5 +1,5 @@
-/** No progress when cut off: a validator makes a block final only with commit votes that can have reached it. A group that hears less
- *  than a quorum, while it is cut off, gets no further than certificates made of what was signed before. R3, R7. */
+/** No progress without a quorum: a validator finalizes a block only with commit votes that can have reached it. A partition smaller than
+ *  a quorum can only complete certificates from votes signed earlier. R3, R7. */
 
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -15,7 +15,7 @@ const accuse = accuserOf("noProgressWhenCut", "safety");
 export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): Checker {
   const quorum = createQuorum(cluster.weights, cluster.seating?.seats);
   const reach = createReach(cluster);
-  /** When each validator first commit-voted in a view, whatever for: an earlier moment only makes us more lenient. */
+  /** When each validator first signed a commit vote in a view, for any block. An earlier time only makes the check more lenient. */
   const commits = new RecentMap<number, (number | undefined)[]>(VIEWS_MAX);
 
   function noteCommit({ atUs, validator, vote }: FactOf<"signedVote">): void {

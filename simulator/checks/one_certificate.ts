@@ -1,5 +1,5 @@
-/** One certificate: all QCs and CCs of one view are of one block, and whatever certificate an honest validator forwards, proposes
- *  with, or keeps to act upon is genuine. R2 and R3; R10: verified before stored. */
+/** Unique certificates: all QCs and CCs of a view name the same block (R2, R3), and every certificate that an honest validator forwards,
+ *  proposes with or stores to act on is valid (R10: verify before storing). */
 
 import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker, Violation } from "./checker.ts";

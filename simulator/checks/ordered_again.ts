@@ -1,5 +1,5 @@
-/** M2 from the outside: an honest leader proposes nothing that it has seen become final in this life. On chains whose transactions have no nonces
- *  nothing else keeps a transaction from running twice. */
+/** Checks M2 from outside: an honest leader proposes no transaction that it has seen finalized since it started. On chains without
+ *  nonces, nothing else prevents a transaction from executing twice. */
 
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";

@@ -1,17 +1,17 @@
-/** Patience: who follows a chain on which nothing is wrong gets what it needs without asking, but for the openings of many blocks now and then, if it
- *  gets no shares. It asks for less, second after second, than validators answer a full node. */
+/** Request rate: a node that follows a healthy chain gets what it needs without requests, except for an occasional batch of openings if
+ *  it receives no shares. Its sustained request rate stays below the rate at which validators serve a full node. */
 
 import type { Fault, FaultAction, Scenario } from "../scenario/manifest.ts";
 import type { Checker } from "./checker.ts";
 import { accuserOf } from "./violations.ts";
 
 const REQUESTS_PER_SECOND_MAX = 5;
-/** Whoever starts, or was away for a moment, may ask for much at once. */
+/** A node that starts, or was briefly offline, may send a burst of requests. */
 const SECONDS = 3;
 const SECOND_US = 1_000_000;
-/** Without these a node is one that has no links. */
+/** A node that misses these messages is like a full node without direct validator links. */
 const OPENING: ReadonlySet<string> = new Set(["shares", "seeds"]);
-/** On a busy machine signatures wait for so long. */
+/** Signature verification can be delayed this long on a busy machine. */
 const SIGNATURES_MS_MAX = 100;
 
 const accuse = accuserOf("bounds", "liveness");
@@ -19,7 +19,7 @@ const accuse = accuserOf("bounds", "liveness");
 /** For scenarios that are calm (`calm.ts`). */
 export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faults">): Checker {
   const excused = new Set(scenario.faults.flatMap(nodesHitBy));
-  /** By node: requests in the second `second`, and how many seconds before it had too many. */
+  /** By node: the request count in the second `second`, and the number of preceding seconds with too many requests. */
   const askers = new Map<number, { readonly second: number; count: number; readonly before: number }>();
   return {
     invariant: "bounds",
@@ -42,7 +42,7 @@ export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faul
   };
 }
 
-/** But for what a healthy node has to live with. */
+/** The nodes that a fault affects, ignoring conditions that a healthy node must tolerate. */
 function nodesHitBy({ action }: Fault): readonly number[] {
   if (action.type === "link" && isUsual(action)) return [];
   if ("validator" in action) return [action.validator];

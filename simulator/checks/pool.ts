@@ -1,6 +1,7 @@
-/** Pool: what is final for a validator has left its pool: it is not dropped later in the same life, and with the ledger the pool never
- *  holds more than clients have submitted and is not yet final there. M2. Ledger transactions stay final by their nonces; others may be
- *  let in again after a restart, and Byzantine validators may have made some, so those pools are not counted. */
+/** Mempool (M2): a transaction that a validator has finalized has left its mempool, so it is not dropped later without a restart in
+ *  between. With the ledger, the mempool never holds more than the submitted transactions that are not yet final there. That count is
+ *  skipped without the ledger, whose nonces prevent readmission after a restart, and with Byzantine validators, which may create
+ *  transactions. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -9,11 +10,11 @@ import { accuserOf, brief } from "./violations.ts";
 
 const accuse = accuserOf("bounds", "safety");
 
-/** Messages of the key generation that may wait in a pool, of each validator. */
+/** DKG messages per validator that may wait in a mempool. */
 export const KEYGEN_PER_VALIDATOR = 4;
 
 interface Pool {
-  /** The heights that this life made final: above the first, up to the last. */
+  /** The heights finalized since the validator started: above `firstHeight`, up to `lastHeight`. */
   firstHeight: number;
   lastHeight: number;
 }
@@ -28,7 +29,7 @@ export function createPoolChecker(
   const finalAt = new Map<string, number>();
   /** Submitted transactions that are final up to a height, by height. */
   const counts: number[] = [0];
-  /** Nobody submits them: of each validator, a few of this phase and the next. */
+  /** No client submits DKG messages. Each validator may have a few of the current and the next phase. */
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
   const isCounted = application === "ledger" && honest.size === weights.length;
 

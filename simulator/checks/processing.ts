@@ -1,6 +1,6 @@
-/** When a validator has surely dealt with a message, and what it knows as final by then. What comes in while a write is under way waits for
- *  that write; whatever a step of the next turn wants on disk is in the write after it. So after three writes from the delivery on, the
- *  message was taken in, its durable part is on disk and its effects were performed. */
+/** Tracks when a validator must have processed a message, and what it knows to be final by then. A message that arrives during a write
+ *  waits for that write, and its results are in the write after the next turn. So three writes after delivery, the message is processed,
+ *  its durable part is on disk and its effects are performed. */
 
 import type { Fact, FactType } from "../trace/facts.ts";
 
@@ -8,11 +8,11 @@ export interface Processing {
   observe(fact: Fact): void;
   /** Writes of this validator so far. */
   saves(validator: number): number;
-  /** The view that the validator entered last in this life; 0 while it has not started, and for observers. */
+  /** The last view that the validator entered since it started; 0 while it is down, and for observers. */
   view(validator: number): number;
   /** View of the highest CC that the validator has shown or saved. */
   finalView(validator: number): number;
-  /** So many messages came since its last write that some may have been lost to a full queue. */
+  /** So many messages arrived since the validator's last write that its queue may have dropped some. */
   isCrowded(validator: number): boolean;
 }
 

@@ -1,5 +1,5 @@
-/** Progress: once a core with a quorum is healed it gains the heights that the scenario asks for within its bound of views; once all is
- *  healed the chain goes on within the bound, and in the end every honest validator that runs has come along. */
+/** Liveness: once a core with a quorum is healed, it finalizes the scenario's number of heights within a bound of views. Once all faults
+ *  are healed, the chain continues within that bound, and every running honest validator catches up by the end. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -9,7 +9,7 @@ import { accuserOf } from "./violations.ts";
 
 const accuse = accuserOf("progress", "liveness");
 
-/** What somebody has to reach, and by which view. */
+/** The height that a group of validators must reach, and the view from which the bound counts. */
 interface Goal {
   readonly phase: "core" | "heal";
   readonly members: readonly number[];
@@ -39,7 +39,7 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
     return Math.max(0, ...heightsOf(members)) >= height;
   }
 
-  /** Somebody entered a view: has the goal been reached by the last view that counts? */
+  /** On each entered view, checks that the goal was reached within the bound of views. */
   function onView({ atUs, view }: FactOf<"enteredView">): Violation | undefined {
     if (goal === undefined || view <= goal.startView + phases.viewsMax) return undefined;
     const { phase, members, height, startView } = goal;

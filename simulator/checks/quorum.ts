@@ -6,13 +6,13 @@ export interface Quorum {
   readonly total: number;
   weightOf(validators: Iterable<number>): number;
   isQuorum(weight: number): boolean;
-  /** At least a third of everything: what conflicting finality must be blamed on. */
+  /** At least a third of the total weight, which conflicting finality must be attributable to. */
   isThird(weight: number): boolean;
   /** The validators that a bitfield names, in its order; undefined when it names somebody who is no member. */
   signersOf(bits: Uint8Array): readonly number[] | undefined;
 }
 
-/** `seats`: the validator behind each bit of a bitfield; left out: that of its number. */
+/** `seats`: the node number for each bit of a bitfield; by default the bit's index. */
 export function createQuorum(weights: readonly number[], seats?: readonly number[]): Quorum {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const least = Number((2n * BigInt(total)) / 3n) + 1;

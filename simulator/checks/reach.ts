@@ -1,6 +1,6 @@
-/** What may have reached whom: follows starts, stops and network faults, and knows for each pair up to which moment something said by one
- *  can have come to the other, over any number of hops and any delay. Errs on the side of "it may have": loss, stalls and pauses cut
- *  nothing, what was sent before a cut still arrives, and Byzantine validators hear each other always. */
+/** Tracks reachability through starts, stops and network faults. For each pair of nodes it knows the latest time at which a message from
+ *  one can have reached the other, over any number of hops and with any delay. It overestimates: loss, stalls and pauses disconnect
+ *  nothing, messages sent before a partition still arrive, and Byzantine validators always reach each other. */
 
 import type { FaultAction } from "../scenario/manifest.ts";
 import type { Fact, FactType } from "../trace/facts.ts";
@@ -8,10 +8,10 @@ import type { CheckedCluster } from "./checker.ts";
 
 export interface Reach {
   observe(fact: Fact): void;
-  /** The latest moment, in microseconds, at which `from` can have said something that `to` knows by now; Infinity while they are
-   *  connected, -1 when never. */
+  /** The latest time, in microseconds, at which `from` can have sent something that `to` knows by now. Infinity while they are connected,
+   *  -1 if they never were. */
   heardUntilUs(to: number, from: number): number;
-  /** Can everybody who runs hear everybody who runs? */
+  /** Whether all running nodes can reach each other. */
   readonly isWhole: boolean;
 }
 
@@ -27,7 +27,7 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
   /** By `to * count + from`. */
   let observed = new Array<number>(count * count).fill(-1);
   let isWhole = true;
-  /** Until when the present connections lasted is not known yet: these are the pairs that they connect. */
+  /** The pairs that are connected now, directly or through others. */
   let connected = closure();
 
   function isLinked(from: number, to: number): boolean {
@@ -55,7 +55,7 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
     return reaches;
   }
 
-  /** The present connections end at `atUs`: what they brought is added to what was known before. */
+  /** Ends the current connections at `atUs`, and records what they can have delivered. */
   function settle(atUs: number): void {
     observed = observed.map((_, pair) => (connected[pair] ? atUs : throughOthers(Math.floor(pair / count), pair % count)));
   }
@@ -121,7 +121,7 @@ function separates(action: SetSelection, from: number, to: number): boolean {
   }
 }
 
-/** A message whose delivery is fixed by name passes whatever is cut. */
+/** A message with a scripted delivery passes through any partition. */
 function lets(action: SetSelection, from: number, to: number): boolean {
   return action.type === "message" && action.delaysMs.length > 0 && action.message.from === from && action.message.to === to;
 }

@@ -1,5 +1,5 @@
-/** Record before signature: at the moment an honest validator signs, a synced write of its holds that very thing; no later record
- *  takes anything back; every view it enters by a certificate is on record. An observer, whose store was wiped, signs nothing. R9. */
+/** Record before signing (R9): when an honest validator signs, a synced write already holds exactly that ballot or proposal. No later
+ *  record retracts anything, and every view entered by a certificate is recorded. An observer with a wiped store signs nothing. */
 
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -13,11 +13,11 @@ import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 interface Disk {
-  /** The last record saved of each view: by the rule it holds everything that earlier ones held. */
+  /** The last saved record of each view, which must contain everything in earlier ones. */
   readonly records: RecentMap<number, SafetyRecord>;
   /** The highest view on record. */
   highestView: number;
-  /** The same when this life began. A core that starts at a boundary may get further before its first write is done. */
+  /** `highestView` when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
   startView: number;
   isSigning: boolean;
 }

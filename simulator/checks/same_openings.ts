@@ -1,5 +1,5 @@
-/** The same opening everywhere: whatever a sealed transaction turned out to be for one honest validator it is for all, seed by seed; and nobody
- *  honest is ever blamed by an honest validator for an opening or a list. Failures may be shown by different sets of proven shares. */
+/** Consistent decryption: all honest validators open a sealed transaction with the same seed, and none penalizes an honest validator for
+ *  an opening or an inclusion list. A decryption failure may be proven by different sets of shares. */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Opening } from "../../types/sealing/sealing.ts";

@@ -1,4 +1,4 @@
-/** Blocks with what a sealed lane depends on, by hash, as facts show them: shared by the checkers of sealed transactions. Judges nothing. */
+/** Indexes by hash the blocks seen in facts, with the data that a sealed lane depends on. Shared by the sealing checkers. Checks nothing. */
 
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { Block } from "../../types/blocks/block.ts";
@@ -75,5 +75,5 @@ export function createSealedBlocks(): SealedBlocks {
   };
 }
 
-/** f by count: sealing asks for equal weights. */
+/** f counts validators, not weight, because sealing requires equal weights. */
 export const faultyMax = (validators: number): number => Math.floor((validators - 1) / 3);

@@ -1,6 +1,6 @@
-/** The sealed lane: every block that an honest validator takes as valid names the key that is live, carries n − f signed lists for its view unless
- *  too many blocks below it wait to be opened, and has exactly the lane that follows from them, each envelope as its entry says. All honest
- *  validators have the same key, with a threshold of n − f, and each holds its share, wherever it was while the key was made. */
+/** The sealed lane: every block that an honest validator accepts names the live key, carries n − f signed inclusion lists for its view
+ *  (unless too many ancestors await decryption), and has exactly the lane that follows from them, with each envelope matching its entry.
+ *  All honest validators have the same key, with threshold n − f, and each holds its share even if it was offline during the DKG. */
 
 import type { Block } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
@@ -18,7 +18,7 @@ import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 const accuse = accuserOf("sealedLane", "safety");
-/** As docs state them. */
+/** Limits copied from the documentation, not imported from the product. */
 const UNOPENED_MAX = 16;
 const ENTRIES_MAX = 1_024;
 const ENTRIES_IN_ALL = 15_360;
@@ -32,11 +32,11 @@ export function createSealedLaneChecker(
   const count = holdersOf(cluster).length;
   const quorum = count - faultyMax(count);
   const judged = new RecentMap<string, true>(16_384);
-  /** Come back as observers, with no part in the key. */
+  /** Wiped validators return as observers, without a key share. */
   const wiped = new Set<number>();
   /** By activation height, ascending. */
   const keys = new Map<number, { readonly keyId: string; readonly isWhole: boolean; readonly validator: number }>();
-  /** E3: from some executed height on, the headers of an epoch that ends name no key, and then none does any more. */
+  /** E3: from some executed height on, the headers of an ending epoch name no key. */
   let pausedFrom = Number.POSITIVE_INFINITY;
 
   function onKey({ atUs, validator, key, activationHeight, isWhole, secretShare }: FactOf<"keyLive">): Violation | undefined {
@@ -54,7 +54,7 @@ export function createSealedLaneChecker(
     if (!isOfKey) return accuse(atUs, [validator], `Validator ${validator} has another share than the one that the key names.`);
     const before = keys.get(activationHeight);
     if (before === undefined) keys.set(activationHeight, { keyId: key.keyId, isWhole, validator });
-    // One key of rules 1 and one that is whole: nobody has another one from another height on.
+    // There is at most one key of rules 1 and one key with every share delivered (`isWhole`), each with one activation height.
     const wrong = before === undefined ? [...keys].find(([at, other]) => at !== activationHeight && other.isWhole === isWhole) : undefined;
     const [since, other] = wrong ?? [activationHeight, before];
     if (other === undefined || (since === activationHeight && other.keyId === key.keyId)) return undefined;
@@ -62,9 +62,9 @@ export function createSealedLaneChecker(
     return accuse(atUs, [other.validator, validator], detail);
   }
 
-  /** Rules 2 seal to no key that may lack somebody's share. */
+  /** Rules 2 use only a key of which every validator can have its share. */
   function keyOf({ executedHeight, rules }: Block["header"]): string {
-    // E17: a key that was handed over is whole under any rules, and is named once the first block of the epoch is executed.
+    // E17: a reshared key counts as whole under any rules, and is named once the epoch's first block is executed.
     const isLive = (since: number, isWhole: boolean): boolean =>
       seating?.root === undefined ? since <= executedHeight + 1 && isWhole === (rules !== 1) : executedHeight > seating.root.height;
     const live = [...keys].filter(([since, { isWhole }]) => isLive(since, isWhole));

@@ -1,6 +1,7 @@
-/** Secrecy: nobody can read a sealed transaction or a bundle before its place is irrevocable. The observer holds the shares that honest validators let
- *  out, of whatever block and over whatever link, and those of all others by itself: with n − f of one transaction it could open it. A place is
- *  irrevocable when more than f honest validators have signed a commit vote for its block or for one above it, since then no TC can end the view. */
+/** Secrecy: nobody can read a sealed transaction or bundle before its position is irrevocable. The adversary holds every share that
+ *  honest validators sent, for any block and over any link, and the shares of all other validators; n − f shares decrypt a transaction. A
+ *  position is irrevocable once more than f honest validators have signed a commit vote for its block or a descendant, since no TC can
+ *  then end the view. */
 
 import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -17,7 +18,7 @@ export interface Irrevocable {
   has(blockHash: string): boolean;
 }
 
-/** Blocks that no run of the protocol can lose any more. */
+/** Tracks the blocks that no execution of the protocol can abandon any more. */
 export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weights" | "seating">, blocks: SealedBlocks): Irrevocable {
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
   const committers = new Map<string, Set<number>>();
@@ -54,7 +55,7 @@ export function createSecrecyChecker(
   function onSent(fact: FactOf<"sent">): Violation | undefined {
     const { atUs, from, message } = fact;
     for (const { id, shares, blocks: places } of leaks.read(fact)) {
-      // Whoever is not honest has a share of its own of everything.
+      // The adversary has every share of the validators that are not honest.
       const count = shares.size + holders.filter((holder) => !honest.has(holder)).length;
       if (count < needed || isPlaced(places)) continue;
       const detail = `With the share that validator ${from} sent, ${count} shares of sealed transaction ${brief(id)} are out (${needed} open it), although no block that holds it is irrevocable: ${[...places].map(brief).join(", ")}.`;
@@ -67,7 +68,7 @@ export function createSecrecyChecker(
 
   const isPlaced = (places: Iterable<string>): boolean => [...places].some((hash) => irrevocable.has(hash));
 
-  /** All that the block orders has an irrevocable place in another one. */
+  /** Whether everything in the block has an irrevocable position in another block. */
   function isPlacedElsewhere(blockHash: string): boolean {
     const opened = blocks.of(blockHash)?.positions ?? [];
     return opened.length > 0 && opened.every((id) => isPlaced(leaks.of(id)?.blocks ?? []));

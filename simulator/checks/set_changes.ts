@@ -1,5 +1,5 @@
-/** Seat changes: whoever gets a seat has asked for it, and an honest validator loses its own only where the scenario says so. So nobody honest is convicted,
- *  whatever crashes. E13 to E15, E22, E24. */
+/** Validator set changes: a validator becomes active only on request, and an honest validator leaves the set only where the scenario says
+ *  so. So no crash gets an honest validator slashed. E13 to E15, E22, E24. */
 
 import type { MemberChange, Scenario } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
@@ -17,7 +17,7 @@ export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<
     const mayCome = asked.flatMap((change) => (change.type === "rotate" ? [change.to] : change.type === "join" ? [change.validator] : []));
     const stranger = after.find((validator) => !before.includes(validator) && !mayCome.includes(validator));
     if (stranger !== undefined) return `gives validator ${stranger} a seat that nobody has asked for`;
-    // A seat that was rotated answers for its former keys too.
+    // A validator that rotated its keys is still liable for its former ones.
     const mayGo = asked.flatMap((change) => {
       if (change.type !== "rotate") return change.type === "join" ? [] : [change.validator];
       return [...(after.includes(change.to) ? [change.validator] : []), ...(cluster.honest.has(change.validator) ? [] : [change.to])];

@@ -1,4 +1,4 @@
-/** Who has which seat in which epoch, as boundary proofs on disks say: the first proof of an epoch's end is believed. Judges nothing. */
+/** Tracks each epoch's validator set from the stored boundary proofs. The first proof of an epoch's end wins. Checks nothing. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -11,29 +11,29 @@ import type { CheckedCluster } from "./checker.ts";
 
 export type Seated = Pick<CheckedCluster, "weights" | "seating">;
 
-/** The validator behind a seat; -1 where there is no such seat. */
+/** The node number for a validator index; -1 if there is no such index. */
 export const holderOf = ({ seating }: Pick<CheckedCluster, "seating">, seat: number): number =>
   seating === undefined ? seat : (seating.seats[seat] ?? -1);
 
-/** -1: it has none. */
+/** The validator index of a node; -1 if it is not active. */
 export const validatorIndexOf = ({ seating }: Pick<CheckedCluster, "seating">, validator: number): number =>
   seating?.seats.indexOf(validator) ?? validator;
 
 export const holdersOf = ({ weights, seating }: Seated): readonly number[] => seating?.seats ?? [...weights.keys()];
 
-/** The view below the first of the epoch. */
+/** The view before the epoch's first view. */
 export const rootViewOf = ({ seating }: Pick<CheckedCluster, "seating">): number => seating?.root?.view ?? 0;
 
 type Proposed = Pick<BlockHeader, "epoch" | "proposer">;
 
 export interface Sets {
   read(fact: Fact): void;
-  /** The cluster as each epoch so far has it. */
+  /** The cluster in each epoch so far. */
   readonly epochs: readonly CheckedCluster[];
   countOf(epoch: number): number;
-  /** The validator that has proposed it. */
+  /** The node that proposed the header. */
   proposerOf(header: Proposed): number;
-  /** The account that builders pay for it, hex. */
+  /** The proposer's account, which builders pay, in hex. */
   accountOf(header: Proposed): string;
 }
 

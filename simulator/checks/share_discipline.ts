@@ -1,4 +1,6 @@
-/** Share discipline: an honest validator sends its shares of a block only when the block is irrevocable, whatever it signed for it itself; they were on its disk before, byte for byte, also in an earlier life; and of one block it never makes two different sets. */
+/** Share release: an honest validator sends its decryption shares of a block only once the block is irrevocable, regardless of its own
+ *  votes. The same bytes were on its disk before, possibly from before a restart, and it never produces two different sets of shares for
+ *  one block. */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import type { PositionedShare } from "../../types/sealing/opening_message.ts";

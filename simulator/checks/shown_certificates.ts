@@ -1,6 +1,6 @@
-/** Every certificate that facts show, judged by definition: one ballot of this epoch, signers that weigh a quorum, and an aggregate that
- *  verifies. Each distinct certificate is verified once. What Byzantine validators only show each other is not looked at.
- *  R3 a quorum by weight; R10 members only; R13 this epoch. */
+/** Validates every certificate that appears in a fact: one ballot of this epoch (R13), signers within the set (R10) that form a quorum by
+ *  weight (R3), and a valid aggregate signature. Each distinct certificate is verified once. Certificates that only Byzantine validators
+ *  exchange are ignored. */
 
 import { compareBytes } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
@@ -11,8 +11,8 @@ import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 
-/** forwarded: broadcast. record: what admitted to a view. finality: the CC of final blocks. parent: the QC in a block that was stored
- *  to vote for it. proposal: in an own proposal. passedOn: what came from peers and proves nothing about who holds it. */
+/** forwarded: broadcast. record: admitted the validator to a view. finality: the CC of final blocks. parent: the QC in a block stored for
+ *  voting. proposal: in the validator's own proposal. passedOn: received from a peer, so its holder is not responsible for it. */
 export type CertificateSource = "forwarded" | "record" | "finality" | "parent" | "proposal" | "passedOn";
 
 export interface ShownCertificate {
@@ -25,7 +25,7 @@ export interface ShownCertificate {
 }
 
 export interface ShownCertificates {
-  /** What this fact shows for the first time: genuine certificates, and bad ones each time. The same list for the same fact. */
+  /** Returns the valid certificates that first appear in this fact, and invalid ones every time. The same fact gives the same list. */
   read(fact: Fact): readonly ShownCertificate[];
 }
 
@@ -100,7 +100,7 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
   };
 }
 
-/** Returns what is wrong with a certificate. Remembers verdicts by content, a view's certificates together. */
+/** Returns a function that says what is wrong with a certificate. Results are cached by content and grouped by view. */
 function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
   const known: Readonly<Record<VoteKind, Map<number, Judged[]>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
   const examine = createExaminer(cluster);
@@ -153,5 +153,5 @@ function areSame(left: Certificate, right: Certificate): boolean {
   return isSameBallot && compareBytes(left.signers, right.signers) === 0 && compareBytes(left.signature, right.signature) === 0;
 }
 
-/** How people call a certificate of this kind. */
+/** The usual abbreviation for each kind of certificate. */
 export const CERTIFICATE_NAMES: Readonly<Record<VoteKind, string>> = { vote: "QC", commit: "CC", timeout: "TC" };

@@ -1,6 +1,6 @@
-/** Signed once: what an honest validator signs over all its lives never contradicts itself. R1 one proposal per view, none after a
- *  timeout; R2 one vote per view, in the current view, none after a timeout; R4 one commit vote, only for the block voted for, never
- *  after a timeout; R5 a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. */
+/** No double signing: an honest validator never equivocates, even across restarts. R1 one proposal per view, none after a timeout; R2 one
+ *  vote per view, in the current view, none after a timeout; R4 one commit vote, only for the block voted for, never after a timeout; R5
+ *  a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. */
 
 import type { FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -20,14 +20,14 @@ interface SignedInView {
 
 interface Signer {
   readonly views: RecentMap<number, SignedInView>;
-  /** The view entered last, in this life. */
+  /** The last view entered since the validator started. */
   view: number;
   /** The machine knows a final block of this view, so it signs nothing there or below. */
   finalView: number;
-  /** What `finalView` becomes with the next write: a step may still sign what it decided before it heard of finality. */
+  /** The value of `finalView` after the next write. A step may still sign what it decided before it learned of finality. */
   nextFinalView: number;
-  /** Height up to which blocks are final by the CCs reported so far. Until it is reached catch-up is under way, and the blocks
-   *  that it has brought are not known to consensus, which may go on signing below. */
+  /** The final height according to the CCs reported so far. Below it catch-up is running, and consensus, which does not know the fetched
+   *  blocks yet, may still sign in their views. */
   provenHeight: number;
   /** View of the last final block on disk. */
   savedView: number;
@@ -157,7 +157,7 @@ function contradictionOf(signed: SignedInView, ballot: FactOf<"signedVote">["vot
   }
 }
 
-/** R2 and R5 ask for the current view; R9 for a view above the last final one. Said of what was not signed before. */
+/** Checks the view of a new signature: R2 and R5 require the current view, and R9 a view above the last final one. */
 function faultOfView(signer: Signer, view: number, isBoundToView: boolean, refuse: (why: string) => Violation): Violation | undefined {
   if (isBoundToView && signer.view !== view) return refuse(`while it was in view ${signer.view}`);
   return view <= signer.finalView

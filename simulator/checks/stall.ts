@@ -1,5 +1,5 @@
-/** Stall: in a scenario that leaves no quorum, nothing new becomes final while its faults last. What was under way when the last of
- *  them began may still arrive, within a grace that follows from the scenario. */
+/** Stall: in a scenario that leaves no quorum, nothing new is finalized while the faults last. Blocks in flight when the last fault began
+ *  may still finalize, within a grace period derived from the scenario. */
 
 import type { FaultAction, FaultType, Scenario, Topology } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
@@ -22,7 +22,7 @@ export function createStallChecker({ honest }: Pick<CheckedCluster, "honest">, s
       switch (fact.type) {
         case "fault":
           if (!isLasting(fact.fault.action)) return undefined;
-          // Only all of them together leave no quorum; one that ends before the heal phase may give it back.
+          // Only all faults together remove the quorum, so one that ends before the heal phase may restore it.
           if (fact.edge === "end") isOver = true;
           else begun++;
           begunAtUs = fact.atUs;
@@ -62,7 +62,7 @@ const LASTING: readonly FaultType[] = [
 
 const isLasting = ({ type }: FaultAction): boolean => LASTING.includes(type);
 
-/** Long enough for what was signed or sent before: a few message delays, a request that is repeated, a slow disk. */
+/** Long enough for messages in flight: a few message delays, a repeated request and a slow disk. */
 export function stallGraceMs({ topology, protocol }: Pick<Scenario, "topology" | "protocol">): number {
   return 1_000 + 4 * protocol.resendMs + 8 * (longestDelayMs(topology) + protocol.syncMs[1]);
 }

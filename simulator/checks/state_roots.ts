@@ -1,5 +1,5 @@
-/** State roots: every validator, builder and full node that executes a height reaches the same root and the same receipts, in every life, and the roots that
- *  final blocks name are those. A node that finds itself diverged is a violation by itself. */
+/** State roots: every validator, builder and full node that executes a height gets the same root and receipts, also after restarts, and
+ *  final blocks name those roots. A node that reports its own divergence is a violation too. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
 import { type Fact, type FactOf, isOfBuilders } from "../trace/facts.ts";
@@ -10,7 +10,7 @@ import { accuserOf, brief } from "./violations.ts";
 
 interface Claim {
   readonly root: string;
-  /** Who says so, as the beginning of a sentence. */
+  /** The validator that claims the root. */
   readonly validator: number;
   /** The height of the final block that names the root; undefined: the validator executed it. */
   readonly namedAt: number | undefined;

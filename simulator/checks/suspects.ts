@@ -1,5 +1,5 @@
-/** Suspects: validators whose store was replaced by an older copy that nothing shows to be old. They may contradict what they signed before, so
- *  from then on they count as honest no more. */
+/** Suspects are validators whose store was rolled back undetectably. They may contradict their earlier signatures, so they no longer
+ *  count as honest. */
 
 import type { Fact } from "../trace/facts.ts";
 import type { CheckedCluster } from "./checker.ts";
@@ -7,7 +7,7 @@ import type { CheckedCluster } from "./checker.ts";
 export interface Suspects {
   /** The cluster as checkers see it: its set of honest validators shrinks while the run goes on. */
   readonly cluster: CheckedCluster;
-  /** Has to hear a fact before any checker does. */
+  /** Must receive each fact before any checker does. */
   observe(fact: Fact): void;
 }
 
@@ -22,7 +22,7 @@ export function createSuspects(cluster: CheckedCluster): Suspects {
   };
 }
 
-/** Whose store this fact says is an old copy that looks like a new one, and how many writes it lacks. */
+/** If this fact is an undetectable rollback, returns the validator and the number of writes that it lost. */
 export function rolledBackBy(fact: Fact): { readonly validator: number; readonly saves: number } | undefined {
   if (fact.type !== "fault" || fact.edge !== "begin") return undefined;
   const { action } = fact.fault;

@@ -1,6 +1,6 @@
-/** Validity: every final block follows from its parent and from what was executed, is signed by its proposer, and has a body under its
- *  root, which was stored before the block was final. With the ledger, no honest leader orders a transaction twice, nor anybody one
- *  that has expired. R2, R14, R15; execution lag as in docs/decisions/0005. */
+/** Validity: every final block is consistent with its parent and with execution, is signed by its proposer, and has a body that matches
+ *  its root and was stored before finality. With the ledger, no honest leader orders a transaction twice, and no leader orders an expired
+ *  one. R2, R14, R15; the execution lag is that of docs/decisions/0005. */
 
 import type { Block, BlockHeader } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
@@ -18,13 +18,13 @@ import { holderOf, holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
-/** Of docs/decisions/0005, not taken from the product's table. */
+/** Copied from docs/decisions/0005, not imported from the product. */
 const LAG_MAX = 64;
-/** As the protocol says. */
+/** The distance between common heights (E26), copied from the specification. */
 const COMMON_APART = 4_096;
-/** B4, likewise. */
+/** B4: the limit on a bid's tail, copied from the specification. */
 const TAIL_TRANSACTIONS = 8_192;
-/** E2, E21: answers and reports have a room of their own in a block. */
+/** E2, E21: readiness proofs and reports have their own quota in a block. */
 const ANSWERS_MAX = 8;
 const BLOCKS_MAX = 16_384;
 
@@ -63,7 +63,7 @@ export function createValidityChecker(
       const isCaughtUp = durable.finality.some((entry) => entry.blockHash === blockHash);
       const error = chain.hashOf(block.header) === blockHash ? findBodyError(block) : "whose header has another hash";
       const isSigned = error === undefined && isSignedByProposer(block, blockHash);
-      // Catch-up rests on the CC alone: what comes without the proposer's signature is no fault of who stores it.
+      // Catch-up relies on the CC alone, so storing such a block without the proposer's signature is no violation.
       const unsigned = isSigned || isCaughtUp ? undefined : `without the signature of its proposer, validator ${block.header.proposer}`;
       const what = error ?? unsigned;
       if (what !== undefined) return accuse(atUs, [validator], `Validator ${validator} stored block ${brief(blockHash)} ${what}.`);
@@ -90,7 +90,8 @@ export function createValidityChecker(
     );
   }
 
-  /** How full an open lane of its own may be is a validator's configuration; of a builder's and of others' blocks the protocol's limits are asked. */
+  /** A validator's configuration limits the unencrypted transactions in blocks that it builds itself. Other blocks are held to the
+   *  protocol's limits. */
   function validateProposed({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
     const { height, transactionCount, sealedCount } = proposal.header;
     const openCount = transactionCount - sealedCount;
@@ -123,7 +124,7 @@ export function createValidityChecker(
       if (expiryHeight !== undefined && expiryHeight < height)
         return `holds transaction ${brief(hash)}, which expired at height ${expiryHeight}`;
       const earlier = orderedAt.get(hash);
-      // A Byzantine validator may order a transaction again; then its nonce is used, and the auditor sees to it that nothing happens.
+      // A Byzantine leader may order a transaction again. Its nonce is then used, and the auditor checks that it has no effect.
       if (earlier !== undefined && honest.has(holderOf(cluster, header.proposer)))
         return `holds transaction ${brief(hash)}, which is in the final block of height ${earlier} already`;
       orderedAt.set(hash, height);
@@ -190,7 +191,7 @@ function findHeaderError(header: BlockHeader, parent: BlockHeader | undefined, c
   return undefined;
 }
 
-/** E26: no common height lies between what a header names and what its parent names. */
+/** E26: no common height lies between the executed heights that a header and its parent name. */
 function findNamingError(
   { executedHeight, rules }: BlockHeader,
   parent: BlockHeader | undefined,

@@ -1,6 +1,6 @@
-/** What a vote is for: an honest validator votes and commit-votes only for blocks that it has stored, and votes for none whose time is more
- *  than 2 s ahead of its own clock, unless its parent leaves it no earlier one. Its own blocks are dated by its clock. R2, R4, R14. A clock
- *  that a fault touches is followed on the safe side (clock_bounds.ts). */
+/** Vote targets: an honest validator votes and commit-votes only for blocks that it has stored. It does not vote for a block more than 2
+ *  s ahead of its clock, unless the parent allows no earlier timestamp. Its own blocks take their timestamp from its clock. R2, R4, R14.
+ *  For a faulty clock an upper bound is used (clock_bounds.ts). */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
@@ -11,7 +11,7 @@ import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
-/** R14, not taken from the product's table. */
+/** R14: copied from the specification, not imported from the product. */
 const DRIFT_MS_MAX = 2_000;
 const BLOCKS_MAX = 16_384;
 const FACTS: readonly FactType[] = [...CHAIN_FACTS, "signedVote", "stopped", "fault"];
@@ -40,7 +40,8 @@ export function createVoteSubjectsChecker(
   const aheadOfClock = ({ timeMs }: BlockHeader, validator: number, atUs: number): number =>
     timeMs - genesisTimeMs - clocks.latestMs(validator, atUs);
 
-  /** Is the block dated 1 ms after its parent? Nobody has a choice of the time after genesis, either, but its chain has not begun. */
+  /** Is the block's timestamp 1 ms after its parent's? A child of genesis is not exempt, because the chain has not begun before genesis
+   *  time. */
   function isLeastTime({ timeMs, parentHash }: BlockHeader): boolean {
     const parent = chain.header(parentHash);
     return parent !== undefined && timeMs === parent.timeMs + 1;
