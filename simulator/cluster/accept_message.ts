@@ -1,4 +1,4 @@
-/** Where a message goes that reached a running validator: to the machine's queue, to ingress, or to the exchange of requests. */
+/** Routes a message that reached a running validator to the replica's queue, to transaction ingress, or to request handling. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Sender } from "../../types/sender.ts";

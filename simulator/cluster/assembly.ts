@@ -1,4 +1,4 @@
-/** From a simulated disk to a machine that can run, as node/machine/machine.ts builds it from a store. */
+/** Builds a runnable replica from a simulated disk, as node/machine/machine.ts does from a store. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
@@ -22,13 +22,13 @@ export type Assembly =
       readonly keygen: Keygen | undefined;
       /** Height of the snapshot that its state came from. */
       readonly restoredHeight: number | undefined;
-      /** Operations that the log had lost, executed and written again. */
+      /** Execution results that the log had lost, recomputed and written again. */
       readonly rewritten: Durable | undefined;
     }
-  /** Why it must not start. */
+  /** The node refuses to start, for this reason. */
   | { readonly ok: false; readonly reason: string };
 
-/** Of a node that never ran. */
+/** The disk of a node that has never run. */
 export function emptyDisk({ chainId, storeKeys }: Pick<World, "chainId" | "storeKeys">, index: number): SimulatedDisk {
   const validatorKey = storeKeys[index];
   assert(validatorKey !== undefined, "the node has a key");
@@ -41,9 +41,9 @@ export function assemble(parts: {
   readonly disk: SimulatedDisk;
   readonly self: ValidatorIndex | undefined;
   readonly config: ReplicaConfig;
-  /** Of a Byzantine validator that cheats in the key generation. */
+  /** Set for a Byzantine validator that cheats in the distributed key generation (DKG). */
   readonly cheat: KeygenCheat | undefined;
-  /** R17: as an operator asks for it at this start. */
+  /** R17: the operator asks at this start to resume signing. */
   readonly resumesSigning?: boolean;
 }): Assembly {
   const { world, disk, self, config, cheat } = parts;
@@ -95,7 +95,7 @@ export function assemble(parts: {
   return { ok: true, replica, application, keygen, restoredHeight: store.recovered.snapshot?.height, rewritten };
 }
 
-/** KG7: had the dealers to show what they dealt to this node's seat? */
+/** KG7: whether the dealers had to reveal this node's key share. */
 export function isShareRevealed({ suite }: World, keygen: Keygen | undefined): boolean {
   if (keygen?.secretShare === undefined) return false;
   const own = suite.publicKeyOf(keygen.secretShare);

@@ -1,6 +1,6 @@
-/** The builder on one simulated node (SIM6): hears of opportunities from the machine beside it, keeps the groups that searchers gave it, and pushes bids
- *  to leaders over the node's links. Honest ones are the shipped builder; Byzantine validators bid by `builder_drafts.ts`. What it has in memory dies with
- *  its node's life. */
+/** The builder of one simulated node (SIM6). It learns of bidding opportunities from its replica, keeps the groups that searchers submit,
+ *  and sends bids to leaders. Honest builders run the shipped code; Byzantine ones bid by `builder_drafts.ts`. A restart of the node
+ *  clears its memory. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { RANDOMNESS_BYTES } from "../../engine/builder/make_bid.ts";
@@ -21,12 +21,12 @@ import type { World } from "./world.ts";
 export interface BuilderDesk {
   onBuildable(opportunity: Opportunity): void;
   submit(group: SearcherGroup): void;
-  /** Of its own node: lives, and what became final. */
+  /** Follows its own node's restarts and finalized blocks. */
   observe(fact: Fact): void;
 }
 
 const GROUPS_MAX = 256;
-/** After something came in the block under way is looked at again. */
+/** The delay before the bid is reconsidered after new input. */
 const REBID_MS = 20;
 /** Groups in one bundle. */
 const BUNDLE_GROUPS = 6;
@@ -34,7 +34,7 @@ const BUNDLE_GROUPS = 6;
 export function createBuilderDesk(parts: {
   readonly cluster: () => SimulatedCluster;
   readonly world: World;
-  /** Its node. */
+  /** The builder's node number. */
   readonly index: number;
   readonly plan: BuilderPlan;
   readonly secretKey: Uint8Array;
@@ -49,7 +49,7 @@ export function createBuilderDesk(parts: {
 
   const isByzantine = plan.strategy !== "plain" && plan.strategy !== "aggressive";
   let shipped: ShippedBuilder | undefined;
-  /** Of the shipped builder: the block under way, and whether it will be looked at again. */
+  /** For the shipped builder: the block being built, and whether a rebid is scheduled. */
   let current: Opportunity | undefined;
   let isDue = false;
 
@@ -174,7 +174,7 @@ export function createBuilderDesk(parts: {
   };
 }
 
-/** Open transactions alone, none twice of one sender and nonce. */
+/** Selects unencrypted transactions only, at most one per sender and nonce. */
 function plainTail(transactions: readonly ParsedTransaction[], countMax: number): readonly ParsedTransaction[] {
   const seen = new Set<string>();
   const tail: ParsedTransaction[] = [];

@@ -1,5 +1,5 @@
-/** Connects Byzantine validators with the cluster. Strategies think in seats, links are between nodes: a strategy knows the holders of its epoch's seats by
- *  the numbers of these, and all other nodes by the numbers after them. */
+/** Connects Byzantine strategies to the cluster. Strategies use validator indices and links use node numbers, so a strategy addresses its
+ *  epoch's validators by index, and all other nodes by the numbers after them. */
 
 import type { ReplicaStatus } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -25,16 +25,16 @@ interface HonestPart {
 }
 
 export interface ByzantineNodes {
-  /** Undefined: the node is honest. */
+  /** Returns undefined for an honest node. */
   machineOf(node: number, honest: HonestPart): ByzantineMachine | undefined;
   noteEpoch(fact: FactOf<"epochBegan">): void;
 }
 
-/** Where a Byzantine validator stands. */
+/** A Byzantine validator's current epoch. */
 interface Standpoint {
   readonly domain: World["domain"];
   readonly count: number;
-  /** Nodes, by the numbers under which its strategies know them. */
+  /** The node number for each index that its strategies use. */
   readonly order: readonly number[];
 }
 
@@ -101,7 +101,7 @@ export function createByzantineNodes(parts: {
   };
 }
 
-/** Builders with a strategy of a Byzantine validator, whose keys Byzantine validators may use. */
+/** The Byzantine builders, whose keys Byzantine validators may use. */
 function colludersOf({ scenario, builderSecretKeys, ed25519 }: World): ByzantineContext["colluders"] {
   return (scenario.builders ?? []).flatMap(({ strategy }, index) => {
     const secretKey = builderSecretKeys[index];

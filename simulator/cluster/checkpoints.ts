@@ -1,4 +1,4 @@
-/** E25: checkpoints as an operator gets them from a node that he trusts. */
+/** E25: creates checkpoints, as an operator would fetch them from a trusted node. */
 
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
@@ -7,20 +7,20 @@ import { Height } from "../../types/ids.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import type { World } from "./world.ts";
 
-/** Undefined: the store has no final block of this height. */
+/** Returns undefined if the store has no final block at this height. */
 export function checkpointAt(world: World, store: Pick<Store, "boundary" | "finality">, height: Height): Checkpoint | undefined {
   const hash = store.finality(height)?.blockHash;
   const { validators, boundariesHash } = followStoredSets(world.validators, store)(height);
   return hash === undefined ? undefined : { height, hash, epoch: validators.set.epoch, boundariesHash };
 }
 
-/** For a node that starts, in a scenario with `checkpointDepth`. Undefined: it is not that far behind. */
+/** The checkpoint for a starting node, in a scenario with `checkpointDepth`; undefined if the node is not that far behind. */
 export function checkpointFor(world: World, nodes: readonly SimulatedValidator[], index: number): Checkpoint | undefined {
   const { checkpointDepth } = world.scenario.protocol;
   if (checkpointDepth === undefined) return undefined;
   const stores = nodes.filter((node) => node.state === "up" && world.checked.honest.has(node.index)).map(({ disk }) => disk.store);
   const [trusted] = stores.sort((left, right) => right.finalHeight - left.finalHeight);
-  // A quorum has executed what the final head names, so those blocks outlast any one node.
+  // A quorum has executed the height that the final head names, so those blocks survive the loss of any one node.
   const height = (trusted?.blockAt(trusted.finalHeight)?.header.executedHeight ?? 0) - checkpointDepth;
   const isBehind = height > (nodes[index]?.disk.store.finalHeight ?? 0);
   return trusted !== undefined && isBehind ? checkpointAt(world, trusted, Height.of(height)) : undefined;

@@ -1,5 +1,5 @@
-/** A simulated cluster: validators, links between them, and the facts that its observers hear. It decides nothing: faults come from
- *  faults.ts, phases from run.ts. */
+/** A simulated cluster: validators, their links, and the facts emitted to observers. faults.ts injects the faults and run.ts drives the
+ *  phases. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -35,20 +35,20 @@ export interface SimulatedCluster {
   readonly nodes: readonly SimulatedValidator[];
   /** For tests. */
   readonly hooks: Hooks;
-  /** Gives a node's machine an input that no message brought. For tests. */
+  /** Injects an input into a node's replica without a message. For tests. */
   inject(node: number, input: ReplicaInput): void;
   peerOf(node: number): PeerKey;
   emit(fact: Fact): void;
   parse(bytes: Uint8Array): ParseResult;
   /** Sends one message over the link between two nodes. */
   transmit(from: number, to: number, message: WireMessage): void;
-  /** Called at each write's edges. */
+  /** Called before and after each write. */
   onSave: (validator: number, durable: Durable, edge: "before" | "after") => void;
   startValidator(index: number): void;
   stopValidator(index: number, how: Parameters<SimulatedValidator["stop"]>[0]): void;
   /** Drops what is in flight on these links and brings them up anew. */
   resetLinks(from: readonly number[], to: readonly number[]): void;
-  /** Links may have opened: those that have greet each other. */
+  /** Updates the links after a fault changed; the ends of each new link greet each other. */
   refreshLinks(): void;
 }
 
@@ -57,11 +57,11 @@ export interface ClusterOptions {
   readonly observers: readonly Observer[];
   readonly isShuffled: boolean;
   readonly onActs: (act: ByzantineAct) => void;
-  /** The node of a builder was told of a block that it may bid for. Left out: nobody bids. */
+  /** Called when a builder's node learns of a block that it may bid for. If omitted, nobody bids. */
   readonly onBuildable?: (node: number, opportunity: Opportunity) => void;
 }
 
-/** Kinds of messages that may ever be: a power of two. */
+/** An upper bound on the number of message kinds; a power of two. */
 const KINDS_MAX = 32;
 /** A link that can come up takes this long to do so. */
 const LINK_UP_US = 2_000;
@@ -136,7 +136,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   const isRunning = (index: number): boolean => nodes[index]?.state === "up" || nodes[index]?.state === "paused";
 
-  /** Links come up when both ends run and hear each other, and go down when one of them stops. */
+  /** A link comes up when both ends run and can reach each other, and goes down when one of them stops. */
   function refreshLinks(): void {
     for (let left = 0; left < nodeCount; left++) {
       for (let right = left + 1; right < nodeCount; right++) {
@@ -159,7 +159,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   }
 
   function takeDown(left: number, right: number): void {
-    // A partition is noticed by silence, much later; the end of a process closes its links at once.
+    // A partition is noticed only much later, by silence, whereas a process that exits closes its links at once.
     if (isRunning(left) && !isRunning(right)) nodes[left]?.notePeerGone(right);
     if (isRunning(right) && !isRunning(left)) nodes[right]?.notePeerGone(left);
     for (const node of [left, right]) reportLinks(host, nodes, node);
@@ -247,7 +247,7 @@ function createSequences(links: number): (link: number, kind: MessageKind, view:
   };
 }
 
-/** Paces as a node has them, with the scenario's in their place. */
+/** A node's default configuration, with the scenario's timings applied. */
 export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
   const { deltaMsMin, deltaMsMax, heartbeatMs, proposeDelayMs, resendMs, newRulesFromHeight: from } = protocol;
   const newRulesFromHeight = from === undefined || from === 0 ? undefined : Height.of(from);

@@ -1,5 +1,5 @@
-/** A simulated disk: the log of everything that was saved, with the store's in-memory twin as its index. A crash during a write keeps,
- *  loses or tears it; damage is found at the next start, as the file store finds it by its checksums and its counter. */
+/** A simulated disk: a log of all writes, indexed by the in-memory store. A crash during a write keeps, loses or tears that write.
+ *  Corruption is detected at the next start, as the file store detects it by its checksums and its counter. */
 
 import type { Durable, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interface.ts";
@@ -12,36 +12,36 @@ import { outlastsPowerCut } from "../trace/lasting.ts";
 export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
 
 export interface CrashRemains {
-  /** Writes that were under way and are not there, or not whole. */
+  /** The number of writes in progress that were lost or torn. */
   readonly lostWrites: number;
-  /** What is there of the write that was under way. */
+  /** The write in progress, if it survived. */
   readonly kept: Durable | undefined;
 }
 
 export interface SimulatedDisk {
-  /** Names the store (E24). */
+  /** The store's id (E24). */
   readonly storeId: StoreId;
   readonly store: Store;
   /** Starts a write; one at a time. */
   begin(durable: Durable): void;
-  /** The write is synced. */
+  /** Completes the write and syncs it. */
   commit(): void;
-  /** The process died. What was being written is kept, lost, or torn. Of a torn write nothing is left either: the
-   *  file store cuts off what its journal does not vouch for. After both, what is not synced is gone as well: operations of the last saves, up to
-   *  the last one with openings, and saves of finality alone after the last other one (V4). */
+  /** Simulates the death of the process. The write in progress is kept, lost or torn; a torn write is lost too, since the file store
+   *  truncates what its journal does not cover. With `lost` and `torn`, unsynced data also disappears: the execution results of recent
+   *  saves, back to the last one with openings, and trailing saves that hold only finality (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
   saveSnapshot(snapshot: ReplicaSnapshot): void;
-  /** E30: what this key has signed stays. */
+  /** E30: adopts a history from state sync, and keeps the records of what this key has signed. */
   adopt(history: AdoptedHistory): void;
   damage(kind: "bitFlip" | "truncate"): void;
-  /** An old copy of the files is put back. The counter shows it, unless `hidesCounter`. */
+  /** Restores an old copy of the files. The store's counter reveals that, unless `hidesCounter` is set. */
   rollBack(options: { readonly saves: number; readonly hidesCounter: boolean }): void;
   open(): DiskOpening;
   readonly saves: number;
 }
 
 const EMPTY: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
-/** Saves whose operations a power cut may take along. */
+/** The number of recent saves whose execution results a power cut may lose. */
 const UNSYNCED_OPERATIONS_SAVES = 8;
 
 export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
@@ -51,9 +51,9 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let snapshot: ReplicaSnapshot | undefined;
   let damaged: "bitFlip" | "truncate" | undefined;
   let isRolledBack = false;
-  /** What the log stands on, since the store began anew. */
+  /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
-  /** What was signed before that, and how epochs ended: it outlasts every new beginning. */
+  /** Earlier safety records, evidence and boundary proofs, which survive every state sync. */
   let signed: readonly Durable[] = [];
 
   function append(durable: Durable): void {
@@ -61,7 +61,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     log.push(durable);
   }
 
-  /** Indexes the log anew. */
+  /** Rebuilds the index from the log. */
   function rebuild(): void {
     const empty = createMemoryStore({ identity });
     store = begin?.(empty) ?? empty;
@@ -77,12 +77,12 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     if (!loseOperations() && hasLostFinality) rebuild();
   }
 
-  /** Returns whether there were any, and the log is indexed anew. */
+  /** Drops unsynced execution results. Returns whether there were any, in which case the index is rebuilt. */
   function loseOperations(): boolean {
     const first = Math.max(0, log.length - UNSYNCED_OPERATIONS_SAVES);
     let floor = snapshot?.height ?? Height.ZERO;
     for (const { operations } of log.slice(first)) {
-      // Of one save all operations are synced when one has openings.
+      // If one result of a save has openings, all results of that save are synced.
       if (operations.some(({ openings }) => openings.length > 0)) floor = highest(floor, operations.at(-1)?.height ?? floor);
     }
     const isLost = log.slice(first).some(({ operations }) => operations.some(({ height }) => height > floor));

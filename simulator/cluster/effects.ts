@@ -1,5 +1,5 @@
-/** Performs the effects of one simulated validator's machine: signs, sends, serves clients. The counterpart of node/driver/effects.ts and
- *  node/ingress/transaction_ingress.ts, with signature checks that take no time. */
+/** Performs the effects of one simulated replica: signing, sending and serving clients. It mirrors node/driver/effects.ts and
+ *  node/ingress/transaction_ingress.ts, but signature checks take no time. */
 
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
@@ -25,11 +25,11 @@ import { type SigningIdentity, signProposal, signVote } from "./signing.ts";
 type PerformedEffect = Exclude<ReplicaEffect, { readonly type: "setTimer" | "cancelTimer" }>;
 
 export interface Effects {
-  /** `feed` takes what was signed, to be stepped in the same turn. */
+  /** `feed` receives signed messages, which the replica processes in the same turn. */
   perform(effect: PerformedEffect, feed: (input: ReplicaInput) => void): void;
   fromClient(bytes: Uint8Array, client: number): void;
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): void;
-  /** A raw frame: decoded, or its sender is blamed. */
+  /** Decodes a raw frame, or penalizes its sender. */
   fromFrame(sender: Sender, frame: Uint8Array, accept: (message: Message) => void): void;
 }
 
@@ -42,7 +42,7 @@ export interface EffectsParts {
   readonly replica: Replica;
   readonly application: Pick<Application, "query"> | undefined;
   readonly store: Pick<Store, "locate" | "boundary">;
-  /** Of the live key, where this validator holds one. */
+  /** This validator's share of the live key, if it has one. */
   readonly secretShare: () => Uint8Array | undefined;
   readonly saveSnapshot: (snapshot: ReplicaSnapshot) => void;
   readonly input: (input: ReplicaInput) => void;
@@ -51,12 +51,12 @@ export interface EffectsParts {
   readonly send: (to: number, message: WireMessage) => void;
 }
 
-/** As in p2p/links/link_roles.ts: builders get proposals and certificates, and the shares and seeds that open blocks; votes, lists and disputes stay among
- *  validators. */
+/** As in p2p/links/link_roles.ts: builders get proposals, certificates, and the shares and seeds that decrypt blocks. Votes, inclusion
+ *  lists and disputes stay among validators. */
 export const isForBuilders = ({ type }: WireMessage): boolean =>
   type === "proposal" || type === "certificate" || type === "shares" || type === "seeds";
 
-/** A seal that cannot be judged: the pool would not take it either. */
+/** The refusal for a seal that cannot be checked, which the mempool would reject too. */
 const UNKNOWN_KEY: Refusal = { code: "wrongSealingKey", canRetry: false, advice: "ask for the sealing key and seal again" };
 const NO_KEY: Refusal = { code: "noSealingKey", canRetry: true, advice: "ask for the sealing key in a moment" };
 const BAD_SEAL: Refusal = { code: "badSeal", canRetry: false, advice: "seal again" };
@@ -67,7 +67,7 @@ export function createEffects(parts: EffectsParts): Effects {
   const validatorCount = host.world.scenario.weights.length;
   const nodeCount = nodeCountOf(host.world.scenario);
   const waiting = new Map<TransactionHash, number[]>();
-  /** Undefined: as in the first epoch. */
+  /** Undefined while the identity is that of the first epoch. */
   let seat: SigningIdentity | undefined;
 
   function broadcast(message: Message): void {
@@ -129,7 +129,7 @@ export function createEffects(parts: EffectsParts): Effects {
 
   const isKnown = (hash: TransactionHash): boolean => replica.isPending(hash) || parts.store.locate(hash) !== undefined;
 
-  /** D6, by the rule that nodes ship with. */
+  /** D6: uses the same batch ingress as real nodes. */
   const fromBatch = createBatchIngress({
     parse: (bytes) => host.transactions.parse(bytes),
     isPending: isKnown,
@@ -161,7 +161,7 @@ export function createEffects(parts: EffectsParts): Effects {
     parts.input({ type: "transactions", source: { type: "client" }, transactions: [withOwnShare(parsed.transaction)] });
   }
 
-  /** Validators of even index get their shares from workers; the machines of the others compute them. Nobody can tell. */
+  /** Validators with an even index get their shares from workers, and the other replicas compute them. The results are identical. */
   function withOwnShare(transaction: ParsedTransaction): ParsedTransaction {
     const { sealed: envelope } = transaction;
     const secretShare = envelope === undefined || validator % 2 === 1 ? undefined : parts.secretShare();

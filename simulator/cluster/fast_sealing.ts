@@ -1,7 +1,7 @@
-/** A double of the sealing suite for simulation: the protocol of crypto/sealing/ word for word, over integers modulo 2^31 − 1 under addition. A point is
- *  its own discrete logarithm times a constant, so every law of the real group holds, every operation takes microseconds, and whoever wants can
- *  read all secrets: strategies must not divide by the base. Hash and cipher are cheap mixing of 32-bit words.
- *  Encodings are 32 bytes and canonical as the real ones are: any other bytes are refused. Never used outside of simulation and tests. */
+/** A fast test double of the sealing suite: exactly the protocol of crypto/sealing/, over the integers modulo 2^31 − 1 under addition. A
+ *  point is its discrete logarithm times a constant, so every law of the real group holds and operations take microseconds. It is
+ *  insecure: Byzantine strategies must not divide by the base. Hash and cipher are cheap mixing of 32-bit words. Encodings are 32 bytes
+ *  and canonical, like the real ones. Only for simulation and tests. */
 
 import type { AeadInput, Group } from "../../crypto/sealing/group.ts";
 import { createSealingSuite } from "../../crypto/sealing/suite.ts";
@@ -12,10 +12,10 @@ export function createFastSealing(): SealingSuite {
   return createSealingSuite(fastGroup);
 }
 
-/** Prime, so that every number but zero has an inverse. Products of two are exact in halves (`multiply`). */
+/** A prime, so that every nonzero number has an inverse. `multiply` splits a factor in halves to keep products exact. */
 const ORDER = 2 ** 31 - 1;
 const BASE = 0x1234_5677;
-/** Last byte of an encoded point: points are no scalars. The identity alone has zero there. */
+/** The last byte of an encoded point, which distinguishes points from scalars. Only the identity has zero there. */
 const POINT_MARK = 0x50;
 const HASH_BYTES = 64;
 
@@ -73,7 +73,7 @@ function multiply(left: number, right: number): number {
   return (high * 0x1_0000 + left * (right & 0xffff)) % ORDER;
 }
 
-/** By the extended Euclidean algorithm; the inverse of zero is asked by nobody. */
+/** Uses the extended Euclidean algorithm. Never called with zero. */
 function invert(value: number): number {
   let [remainder, next] = [ORDER, value];
   let [coefficient, nextCoefficient] = [0, 1];
@@ -103,7 +103,7 @@ function parseNumber(bytes: Uint8Array, mark: number): number | undefined {
   return value < ORDER ? value : undefined;
 }
 
-/** Never zero: identities would come about by chance once in 2^31 draws. */
+/** Never returns zero, which would otherwise give the identity once in 2^31 draws. */
 function numberFromHash(bytes: Uint8Array): number {
   const wide = (wordAt(bytes, 0) >>> 0) + (wordAt(bytes, 4) & 0xf_ffff) * 2 ** 32;
   return (wide % (ORDER - 1)) + 1;

@@ -1,9 +1,8 @@
-/** Deterministic doubles of the signature suites for simulation: a thousand times faster than the curves, same laws (SIM4).
- *  A BLS signature here is magic ‖ 23 words mixed from the secret key and the message; aggregation adds word by word
- *  modulo 2^32, so it is associative and independent of order, exactly as adding curve points is. A check needs the secret
- *  keys, which the suite remembers from `publicKeyOf`; a key that it never saw verifies nothing, and nobody without a validator's
- *  secret key finds a signature that passes for it, unless by trying 2^96 of them.
- *  Never used outside simulation and tests: whoever holds the suite could sign for everybody. */
+/** Deterministic test doubles of the signature suites, a thousand times faster than the curves and with the same laws (SIM4). A BLS
+ *  signature is magic ‖ 23 words mixed from the secret key and the message. Aggregation adds word by word modulo 2^32, so it is
+ *  associative and commutative, like adding curve points. Verification needs the secret keys, which the suite remembers from
+ *  `publicKeyOf`; an unknown key verifies nothing. A forgery without the secret key takes 2^96 tries. Only for simulation and tests: the
+ *  holder of the suite could sign for everybody. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
@@ -89,7 +88,7 @@ export function createFastBls(): FastBls {
   };
 }
 
-/** Ed25519's double: 64 bytes mixed from secret key and message; the same rule of remembered keys. */
+/** The Ed25519 double: 64 bytes mixed from secret key and message. It remembers keys in the same way. */
 export function createFastEd25519(): {
   publicKeyOf(secretKey: Uint8Array): Uint8Array;
   sign(secretKey: Uint8Array, message: Uint8Array): Uint8Array;
@@ -177,7 +176,7 @@ function mixInto(words: Int32Array, secret: KeyState, message: Uint8Array): void
   }
 }
 
-/** The empty sum ("infinity") is not. */
+/** The empty sum (the point at infinity) is not well formed. */
 function isWellFormed(signature: Uint8Array): boolean {
   if (signature.length !== SIGNATURE_BYTES || wordAt(signature, 0) !== MAGIC) return false;
   for (let index = 1; index <= WORDS; index++) if (wordAt(signature, index) !== 0) return true;
@@ -193,7 +192,7 @@ function serialize(words: Int32Array): Uint8Array {
   return bytes;
 }
 
-/** Little-endian. Making a DataView costs more than all words of a signature do. */
+/** Little-endian. Creating a DataView would cost more than reading all words of a signature. */
 function wordAt(bytes: Uint8Array, index: number): number {
   const at = 4 * index;
   return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24);

@@ -1,6 +1,6 @@
-/** Brings the faults of a scenario about: at their time, or when what they wait for happens. Lasting faults end after their time, with
- *  the core phase where they touch its members, or with the heal phase. What is lost for good stays lost: a wiped validator comes back as an
- *  observer, a damaged or outdated store stays down. */
+/** Injects a scenario's faults, at their time or on their trigger. A lasting fault ends after its duration, in the core phase if it
+ *  affects core members, or in the heal phase. Permanent losses stay: a wiped validator returns as an observer, and one with a corrupt or
+ *  outdated store stays down. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
@@ -11,11 +11,11 @@ import type { SimulatedCluster } from "./cluster.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
 export interface FaultController {
-  /** Before anything runs: who starts late, what is timed. */
+  /** Schedules the timed faults and starts all nodes except those that start late. */
   begin(): void;
   observe(fact: Fact): void;
   onSave(validator: number, durable: Durable, edge: "before" | "after"): void;
-  /** No fault begins any more; those that touch only these validators end, and they run. */
+  /** Stops injecting faults, ends those that affect only these validators, and starts them. */
   healCore(core: readonly number[]): void;
   healAll(): void;
 }
@@ -28,7 +28,7 @@ interface Watched {
 
 /** How long a damaged or wiped validator is down before its operator tries to start it. */
 export const RESTART_AFTER_MS = 200;
-/** So long a connection that one end has lost keeps the other end from taking a new one: `takeoverMs` in `p2p/limits.ts`. */
+/** How long a half-open connection keeps the other end from accepting a new one: `takeoverMs` in `p2p/limits.ts`. */
 const HALF_OPEN_MS = 2_000;
 
 export function createFaultController(cluster: SimulatedCluster, scenario: Scenario): FaultController {
@@ -77,7 +77,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       case "halfOpen":
         for (const [name, cut] of cutsOf(index, action)) network.begin(name, cut);
         return cluster.resetLinks(action.from, action.to);
-      // Without connections, what stands still in one is the same as what waits on the link.
+      // The simulator has no connections, so a frozen connection is the same as a stalled link.
       case "freeze":
         network.begin(index, { ...action, type: "stall" });
         return cluster.refreshLinks();
@@ -152,7 +152,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
     }
   }
 
-  /** Another fault may still hold it down. */
+  /** Starts the validator unless another fault still keeps it down. */
   function startUnlessDown(validator: number): void {
     const isHeld = [...active.values()].some(({ action }) => isDown(action) && action.validator === validator);
     if (!isHeld) cluster.startValidator(validator);
@@ -165,7 +165,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       each.seen++;
       if (each.seen < timesOf(when)) continue;
       watched.splice(watched.indexOf(each), 1);
-      // A fault never strikes in the middle of a step: observers hear facts while effects are being performed.
+      // Deferred so that a fault never fires in the middle of a step: observers receive facts while effects are being performed.
       if (when.on === "save") fire(each);
       else scheduler.after(0, () => fire(each));
     }
@@ -208,7 +208,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
   };
 }
 
-/** Faults that have no length of their own but whose victim comes back by itself. */
+/** The default duration of faults from which the validator recovers by itself. */
 function momentMs(action: FaultAction): number | undefined {
   switch (action.type) {
     case "reset":
@@ -226,7 +226,7 @@ function momentMs(action: FaultAction): number | undefined {
   }
 }
 
-/** Nothing gets through either way. Each cut has a name of its own in the network. */
+/** Cuts both directions. Each cut has its own id in the network. */
 function cutsOf(
   index: number,
   { from, to }: Extract<FaultAction, { type: "halfOpen" }>,

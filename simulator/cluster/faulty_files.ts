@@ -1,8 +1,8 @@
-/** Files in memory that behave as badly as a disk may: after a crash, writes that were not synced are lost, torn at
+/** In-memory files with a disk's worst allowed behaviour: after a crash, writes that were not synced are lost, torn at
  *  sectors or kept, and directory changes that were not synced are undone. POSIX promises no more than this.
  *
  *  kill: the process dies and the kernel keeps everything, but what was unsynced is still unsynced. powerLost: nothing unsynced survives.
- *  torn: a random part does. contentLost: all changes of directories do, and nothing else.
+ *  torn: a random part survives. contentLost: only directory changes survive.
  *
  *  A failed sync behaves as on Linux: the new bytes can still be read, and no later sync writes them unless they are written again. */
 
@@ -14,7 +14,7 @@ const SECTOR_BYTES = 512;
 
 interface Inode {
   current: Uint8Array;
-  /** Content that a power cut cannot take away. */
+  /** Content that survives a power cut. */
   durable: Uint8Array;
   /** Positions of bytes that a failed sync has left in the page cache alone. */
   readonly dropped: Set<number>;
@@ -34,7 +34,7 @@ export class FaultyDisk {
   #isDead = false;
   /** Bytes that still fit; writes beyond it fail with ENOSPC after filling up what is left. */
   freeBytes = Number.POSITIVE_INFINITY;
-  /** Asked at each sync of a file; true makes it fail with EIO. */
+  /** Called at each sync of a file; true makes it fail with EIO. */
   isSyncFailing: (path: string) => boolean = () => false;
 
   constructor(names: ReadonlyMap<string, Uint8Array> = new Map()) {
@@ -47,7 +47,7 @@ export class FaultyDisk {
     return new Map(Array.from(this.#names, ([path, { current }]) => [path, current.slice()]));
   }
 
-  /** Ends this disk's life and gives the one that the next process finds. */
+  /** Crashes this disk and returns the disk that the next process finds. */
   crash(mode: CrashMode): FaultyDisk {
     this.#isDead = true;
     if (mode === "kill") return this.#copy();
@@ -215,7 +215,7 @@ function applyChange(names: Map<string, Inode>, { removed, added }: DirectoryCha
   if (added !== undefined) names.set(...added);
 }
 
-/** What the device holds once the kernel has written all that it still means to write. */
+/** The device's content once the kernel has written back all dirty pages. */
 function writtenBack({ current, durable, dropped }: Inode): Uint8Array {
   const bytes = current.slice();
   for (const at of dropped) bytes[at] = durable[at] ?? 0;

@@ -1,5 +1,5 @@
-/** A simulated disk under the store that ships: its logs, journal and pruning run on files in memory, which lose and tear what was not synced. That store
- *  answers with promises. So whoever runs the scheduler awaits `settle` whenever `isBusy`, and no simulated time passes meanwhile. */
+/** A simulated disk under the shipped file store: its logs, journal and pruning run on in-memory files that lose and tear unsynced data.
+ *  That store is asynchronous, so the caller of the scheduler awaits `settle` whenever `isBusy`, while simulated time stands still. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { messageOf } from "../../node/command/failure.ts";
@@ -11,15 +11,15 @@ import type { StoreId } from "../../types/ids.ts";
 import type { DiskOpening, SimulatedDisk } from "./disk.ts";
 import { type CrashMode, FaultyDisk } from "./faulty_files.ts";
 
-/** It knows crashes only: nothing is adopted from others, damaged or rolled back. */
+/** Supports only crashes: no state sync, corruption or rollback. */
 export interface FileDisk extends SimulatedDisk {
   readonly isBusy: boolean;
-  /** Rejects with what the store has refused. */
+  /** Waits for the store's pending work, and rejects with its error. */
   settle(): Promise<void>;
-  /** One step of pruning. From the first change on for which `endsBefore` holds ("remove NAME", for example) nothing reaches the disk, and the process has to
-   *  end. Resolves to whether that was so. */
+  /** Runs one pruning step. From the first change that matches `endsBefore` (for example "remove NAME"), nothing reaches the disk and the
+   *  process must exit. Resolves to whether that happened. */
   prune(endsBefore: (change: string) => boolean): Promise<boolean>;
-  /** What the next `crash` leaves of unsynced writes, in the place of what its caller says. */
+  /** Overrides what the next `crash` leaves of unsynced writes. */
   crashMode: CrashMode | undefined;
 }
 
@@ -37,7 +37,7 @@ export async function createFileDisk(options: {
   let writing: Durable | undefined;
   let refusal: string | undefined;
   let saves = 0;
-  /** Begun one after the other, by `settle`. */
+  /** Pending work, which `settle` runs in order. */
   const work: (() => Promise<unknown>)[] = [];
 
   function onDurableWrite(_: number, label: string): void {
@@ -49,7 +49,7 @@ export async function createFileDisk(options: {
   let store = await open();
 
   async function reopen(): Promise<void> {
-    // Its disk is gone, so this only frees its index.
+    // The old store's disk is gone, so closing only frees its index.
     await Promise.allSettled([store.close()]);
     hasEnded = false;
     try {
@@ -83,7 +83,7 @@ export async function createFileDisk(options: {
     },
     commit() {
       assert(writing !== undefined, "a write was begun");
-      // All is written before `save` returns; its promise only tells how that went.
+      // Everything is written before `save` returns; its promise only reports the outcome.
       const saved = Promise.allSettled([store.save(writing)]);
       work.push(async () => {
         const [outcome] = await saved;

@@ -1,5 +1,5 @@
-/** Where a test takes hold of a simulated cluster: what links carry, what machines ask for, what they get. A run sets none of these, and then they
- *  change neither what happens nor what is drawn. */
+/** Hooks by which tests intercept a simulated cluster's messages, effects and inputs. Unset hooks change neither behaviour nor random
+ *  draws. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -15,12 +15,12 @@ export interface Passing {
 }
 
 export interface Hooks {
-  /** Does the link carry it? */
+  /** Return false to drop the message. */
   filter?: ((passing: Passing) => boolean) | undefined;
-  /** Sees what a node's machine asks for, once what has to be durable is. True: the test does it in the driver's place, or nobody. */
+  /** Sees each effect of a replica, after its durable part is written. Return true to keep the driver from performing it. */
   intercept?: ((node: number, effect: ReplicaEffect) => boolean) | undefined;
-  /** What a node's machine gets instead of an input. */
+  /** Replaces an input of a node's replica. */
   receive?: ((node: number, input: ReplicaInput) => ReplicaInput) | undefined;
-  /** What nodes that start from now on are configured with. */
+  /** Edits the configuration of nodes that start from now on. */
   configure?: ((config: ReplicaConfig) => ReplicaConfig) | undefined;
 }

@@ -15,13 +15,13 @@ export interface Host {
   readonly transactions: TransactionChecker;
   readonly hooks: Hooks;
   emit(fact: Fact): void;
-  /** Sends one message; what becomes of it is the network's business. */
+  /** Sends one message; the network decides on its delivery. */
   transmit(from: number, to: number, message: WireMessage, extraDelayUs: number): void;
-  /** Just before or after a write is synced. A fault may stop the validator in it. */
+  /** Called just before and after a write is synced. A fault may stop the validator here. */
   onSave(validator: number, durable: Durable, edge: "before" | "after"): void;
   peerOf(validator: number): PeerKey;
   validatorOf(peer: PeerKey): number | undefined;
-  /** How `receiver` knows the sender of a message. */
+  /** The sender of a message, as `receiver` identifies it. */
   senderOf(from: number, receiver: number): Exclude<Sender, { readonly type: "self" }>;
   /** Validators that run and that this one has a link with, in order. */
   linked(validator: number): readonly ValidatorIndex[];

@@ -1,11 +1,11 @@
-/** Tells the run of each sealing key that becomes live at one validator, once. */
+/** Emits a `keyLive` fact once for each sealing key that becomes live at a validator. */
 
 import type { LiveSealingKey } from "../../engine/sealing/keygen/interface.ts";
 import { isShareRevealed } from "./assembly.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
-/** What it returns is called after each step. */
+/** The returned function is called after each step. */
 export function createKeyUpdates(): (validator: SimulatedValidator, host: Host) => void {
   let reported: LiveSealingKey | undefined;
   return ({ index: validator, replica, keygen }, { scheduler, world, emit }) => {

@@ -1,9 +1,9 @@
-/** E2: tells a simulated node which validators it has direct links with, as node/network/linked_validators.ts does. */
+/** E2: notifies a simulated node of its direct validator links, as node/network/linked_validators.ts does. */
 
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
-/** Does nothing on a chain without members. A node without keys has no direct link with anybody. */
+/** Does nothing on a chain without members. A node without keys has no direct links. */
 export function reportLinks({ world, linked }: Host, nodes: readonly SimulatedValidator[], node: number): void {
   if (world.scenario.members === undefined) return;
   const keys = linked(node).flatMap((other) => (nodes[other]?.isSigning === true ? [world.storeKeys[other] as string] : []));

@@ -8,7 +8,7 @@ export interface LocalClock {
   now(): Moment;
   /** Simulated microseconds that a local duration takes. */
   durationUs(localMs: number): number;
-  /** Sets the wall clock off by so much from the true time. */
+  /** Offsets the wall clock from the true time. */
   skew(offsetMs: number): void;
   drift(partsPerMillion: number): void;
 }
@@ -16,7 +16,7 @@ export interface LocalClock {
 export function createLocalClock(nowUs: () => number): LocalClock {
   let rate = 1;
   let offsetMs = 0;
-  // Local time runs in pieces of constant rate.
+  // Local time is piecewise linear.
   let pieceUs = 0;
   let pieceLocalMs = 0;
   const monotonicMs = (): number => pieceLocalMs + ((nowUs() - pieceUs) * rate) / 1_000;

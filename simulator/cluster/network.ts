@@ -1,6 +1,6 @@
-/** The simulated network answers one question: after which delays are copies of this message delivered? None is a drop, many a
- *  duplicate, and reordering falls out. It decides by the topology and the faults in force; each link and each fault draws from a
- *  stream of its own, so that removing one fault changes nothing elsewhere. */
+/** The simulated network computes the delays after which copies of a message are delivered. No copy is a drop, several are duplicates,
+ *  and reordering follows from the delays. It applies the topology and the active faults. Each link and each fault has its own random
+ *  stream, so removing one fault changes nothing elsewhere. */
 
 import { assert } from "../../types/assert.ts";
 import type { Writable } from "../../types/writable.ts";
@@ -21,15 +21,15 @@ export interface Dispatch {
 export interface SimulatedNetwork {
   /** Delays in microseconds, one for each copy. */
   delays(dispatch: Dispatch, nowUs: number): readonly number[];
-  /** Did a link fault decide about the message that was asked for last? */
+  /** Whether a link fault affected the last message passed to `delays`. */
   readonly wasShaped: boolean;
-  /** Does `to` hear `from`, as far as partitions, cuts and stalls go? */
+  /** Whether `from` can reach `to`, given partitions, cuts and stalls. */
   isOpen(from: number, to: number): boolean;
   begin(index: number, action: NetworkAction): void;
   end(index: number): void;
   /** From now on faults spare the links among these validators. */
   spare(validators: readonly number[]): void;
-  /** What a stall holds back may leave: `release` is called with each message's act when the stall ends. */
+  /** Returns true if the link is stalled. `act` is then passed to the `onRelease` listener when the stall ends. */
   hold(from: number, to: number, act: () => void): boolean;
   readonly onRelease: (listener: (act: () => void) => void) => void;
 }
@@ -52,7 +52,7 @@ export function createSimulatedNetwork(options: {
 }): SimulatedNetwork {
   const { seed, count, topology } = options;
   const actions = new Map<number, NetworkAction>();
-  /** Faults that every message has to be held against. */
+  /** Faults that are applied to every message. */
   const shaping: Active[] = [];
   const streams: (Stream | undefined)[] = [];
   const baseUs = baseDelays(topology, count);
@@ -195,7 +195,7 @@ function baseDelays(topology: Topology, count: number): readonly (readonly [numb
   return bounds;
 }
 
-/** Builders live where validators do, in turn. */
+/** Builders are assigned to the validators' regions round-robin. */
 function between(topology: Extract<Topology, { type: "regions" }>, from: number, to: number): readonly [number, number] {
   const { regions, matrix, jitter } = topology;
   const row = matrix.regions.indexOf(regions[from % regions.length] ?? "");
@@ -207,7 +207,7 @@ function between(topology: Extract<Topology, { type: "regions" }>, from: number,
 
 const inUs = ([min, max]: readonly [number, number]): readonly [number, number] => [Math.round(min * 1_000), Math.round(max * 1_000)];
 
-/** 1 where the receiver hears the sender under a partition into these groups, by link. */
+/** By link: 1 if the sender reaches the receiver under a partition into these groups. */
 function hearing(groups: readonly (readonly number[])[], count: number): Uint8Array {
   const hears = new Uint8Array(count * count);
   for (const group of groups) for (const from of group) for (const to of group) hears[from * count + to] = 1;

@@ -1,5 +1,5 @@
-/** The asking side of sync in simulated time: one candidate after the other within one deadline, and exactly one `response` or
- *  `requestFailed` at the end, as node/network/sync_client.ts does it. */
+/** The client side of sync requests in simulated time, as in node/network/sync_client.ts: it tries candidates in turn within one
+ *  deadline, and ends with exactly one `response` or `requestFailed`. */
 
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createSlicedSyncServer, type SyncServerOptions } from "../../node/network/sync_server.ts";
@@ -18,7 +18,7 @@ export interface Requests {
 }
 
 const ATTEMPTS_MAX = 3;
-/** Open requests of one validator; more are answered with a failure at once. */
+/** Limit on one validator's open requests; further ones fail at once. */
 const OPEN_MAX = 256;
 
 interface Open {
@@ -30,7 +30,7 @@ interface Open {
   empty: { readonly from: number; readonly response: SyncResponse } | undefined;
 }
 
-/** Answers to peers that catch up, each in one go: a node's driver takes pauses within long ones. */
+/** Serves peers that catch up. Each response is built at once, whereas a node's driver yields during long ones. */
 export function createAnswers(
   { world }: Host,
   parts: Omit<SyncServerOptions, "answerBytesMax" | "commonHeightsApart">,
@@ -47,7 +47,7 @@ export function createRequests(options: {
   readonly self: number;
   readonly host: Host;
   readonly input: (input: ReplicaInput) => void;
-  /** Now, or when a frozen process goes on. */
+  /** Runs `act` now, or when the paused process resumes. */
   readonly whenRunning: (act: () => void) => void;
 }): Requests {
   const { self, host, input } = options;
@@ -98,14 +98,14 @@ export function createRequests(options: {
         return;
       }
       open.set(effect.requestId, request);
-      // Never within the step that asked: a failure at once is a failure all the same, and comes in as an input.
+      // Deferred past the requesting step, so that even an immediate failure arrives as an input.
       host.scheduler.after(0, () => {
         if (open.get(effect.requestId) === request) options.whenRunning(() => attempt(request));
       });
     },
     onResponse(from, requestId, response) {
       const request = open.get(requestId);
-      // The transport pairs an answer with the one who was asked; anything else is not even looked at.
+      // The transport matches a response to the peer that was asked, and ignores any other.
       if (request === undefined || request.candidates[request.attempt - 1] !== from) return;
       if (!isEmptyResponse(response)) return finish(request, { from, response });
       request.empty ??= { from, response };

@@ -4,7 +4,7 @@
 import type { Writable } from "../../types/writable.ts";
 import type { Stream } from "../trace/streams.ts";
 
-/** Something goes round in circles: far more happens within one simulated second than any healthy cluster does. */
+/** Thrown when far more events happen within one simulated second than in any healthy cluster. */
 export class Livelock extends Error {
   override readonly name = "Livelock";
 }
@@ -17,7 +17,7 @@ export interface Scheduler {
   /** Events run so far. */
   readonly count: number;
   after(delayUs: number, act: () => void): void;
-  /** Runs events up to `untilUs`, or until `isDone` holds (asked after each event). True when it held. Throws Livelock. */
+  /** Runs events up to `untilUs`, or until `isDone` holds (checked after each event). Returns whether it held. Throws Livelock. */
   run(untilUs: number, isDone: () => boolean): boolean;
 }
 

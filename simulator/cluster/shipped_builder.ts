@@ -1,5 +1,5 @@
-/** The shipped builder (`engine/builder/`) on a simulated node, asked at the moments at which `node/builder/agent.ts` asks it. What its bundles hold is heard at
- *  the moment of sealing, for the checkers: nobody else can tell. */
+/** Runs the shipped builder (`engine/builder/`) on a simulated node, called at the same points as in `node/builder/agent.ts`. The content
+ *  of its bundles is captured before encryption, for the checkers only. */
 
 import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
 import type { ConsiderRequest, FinalOutcome } from "../../engine/builder/interface.ts";
@@ -85,6 +85,6 @@ export interface SearcherGroup {
   readonly searcher: number;
   readonly transactions: readonly Uint8Array[];
   readonly heights: readonly [number, number];
-  /** What it says that it brings the builder. */
+  /** The tip that the searcher claims the builder will earn. */
   readonly tip: bigint;
 }

@@ -7,7 +7,7 @@ import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "..
 import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
 import type { World } from "./world.ts";
 
-/** The seat that a node signs for. Left out: that of its own number, in the first epoch. */
+/** The epoch and validator index that a node signs for. By default, its node number in the first epoch. */
 export interface SigningIdentity {
   readonly domain: SigningDomain;
   readonly self: ValidatorIndex;

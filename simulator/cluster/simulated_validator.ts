@@ -1,4 +1,4 @@
-/** What the cluster and its faults do with one simulated validator. */
+/** The interface through which the cluster and its faults control one simulated validator. */
 
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -19,11 +19,11 @@ export interface SimulatedValidator {
   /** False for an observer: a validator whose store was wiped. */
   readonly isSigning: boolean;
   readonly replica: Replica | undefined;
-  /** The application of its machine. */
+  /** The replica's application. */
   readonly application: Application | undefined;
-  /** Its machine's part in making the sealing key; undefined where the chain seals nothing. */
+  /** The replica's part in the DKG; undefined on a chain without sealing. */
   readonly keygen: Keygen | undefined;
-  /** May be exchanged while it is down. */
+  /** May be replaced while the validator is down. */
   disk: SimulatedDisk;
   readonly clock: LocalClock;
   start(): void;
@@ -34,16 +34,16 @@ export interface SimulatedValidator {
   wipe(): void;
   setDisk(change: { readonly isFull?: boolean; readonly syncMs?: readonly [number, number] }): void;
   receive(message: WireMessage, from: number): void;
-  /** Gives its machine an input in its turn. */
+  /** Queues an input for the replica. */
   input(input: ReplicaInput): void;
-  /** What it tells who catches up; undefined while it is down. */
+  /** Serves a sync request; undefined while the validator is down. */
   readonly answer: ((request: SyncRequest) => SyncResponse) | undefined;
   submit(bytes: Uint8Array, client: number): void;
-  /** What a peer misses whose link has just come up. */
+  /** Sends a newly linked peer the messages that it missed. */
   greet(peer: number): void;
   reportStatus(peer: number): void;
   notePeerGone(peer: number): void;
-  /** These two only while it runs. */
+  /** These two are available only while the validator runs. */
   readonly machineStatus: Replica["status"];
   readonly status: PeerStatus;
   readonly inputQueueLength: number;

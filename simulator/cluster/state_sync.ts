@@ -1,5 +1,5 @@
-/** Beginning with a snapshot of others in simulated time (E30): the shipped joiner, driven as node/state_sync/state_sync.ts does it. It hears what reaches its validator,
- *  sends its own requests, and restarts the validator on the store that has begun anew. */
+/** State sync in simulated time (E30): drives the shipped state machine as node/state_sync/state_sync.ts does. It observes its
+ *  validator's incoming messages, sends its own requests, and restarts the validator on the adopted store. */
 
 import { isBodyUnderRoot } from "../../engine/replica/blocks/block_flow.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
@@ -23,18 +23,19 @@ import type { SimulatedValidator } from "./simulated_validator.ts";
 export interface SimulatedStateSync {
   /** A message has reached the validator. */
   hear(message: WireMessage, from: number): void;
-  /** The replica is not to fetch blocks now. */
+  /** Whether the replica must not fetch blocks now. */
   readonly holdsBlocks: boolean;
 }
 
 const TICK_US = 500_000;
 const DEADLINE_MS = 500;
-/** A real node needs seconds for as many blocks as make a snapshot worth it. Leads are small here, so blocks would always overtake the search for one. */
+/** A real node needs seconds to fetch enough blocks to justify a snapshot. Simulated gaps are small, so without this delay block sync
+ *  would always finish first. */
 const FAR_BLOCKS_US = 3_000_000;
-/** Requests of joiners have numbers from here on. */
+/** State sync's request ids start here. */
 export const FIRST_REQUEST_ID = 2 ** 40;
 
-/** One for each validator of a scenario that has common heights. Their machines get no blocks while these hold them back. */
+/** Starts state sync for each validator of a scenario with common heights. Their replicas get no blocks while state sync holds them back. */
 export function startAllStateSync(parts: {
   readonly host: Host;
   readonly nodes: readonly SimulatedValidator[];
@@ -66,7 +67,7 @@ function startSimulatedStateSync(
   let stateSync: StateSync | undefined;
   let farSinceUs: number | undefined;
 
-  /** A new process knows nothing of what the last one asked for. */
+  /** A restarted process knows nothing of the previous one's requests. */
   function current(): StateSync | undefined {
     if (validator.state !== "up") return undefined;
     if (stateSync !== undefined && life === validator.life) return stateSync;
@@ -97,7 +98,7 @@ function startSimulatedStateSync(
     return { ...reached, finalHeight, checkpointPages, timeMs: validator.clock.now().wallMs };
   }
 
-  /** By what other nodes have really stored, never by what they claim. */
+  /** Goes by what other nodes have actually stored, not by what they claim. */
   function areBlocksSlow(): boolean {
     const lead = Math.max(...nodes.map(({ disk }) => disk.store.finalHeight)) - validator.disk.store.finalHeight;
     farSinceUs = lead >= (joiningLead ?? Number.POSITIVE_INFINITY) ? (farSinceUs ?? host.scheduler.nowUs) : undefined;
@@ -136,7 +137,7 @@ function startSimulatedStateSync(
     }
   }
 
-  /** What a node begins with is checked here once more, as it will not be judged again: a block that is not what its header says is a bug. */
+  /** Checks the adopted history once more, since the node will not validate it again. A body that does not match its header is a bug. */
   function adopt(history: LoadedHistory): void {
     const { snapshots } = validator.disk.store;
     const wrong = history.blocks.find((blockHash) => {

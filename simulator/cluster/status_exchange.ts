@@ -1,5 +1,5 @@
-/** Statuses between peers: looked at at intervals and sent when they changed, in any case after five intervals, as p2p/ does it. At
- *  the same moments each validator's sizes are told, for the checker of bounds. */
+/** Status exchange between peers, as in p2p/: a status is checked at intervals and sent if it changed, or after five intervals at the
+ *  latest. Each validator's sizes are reported at the same times, for the bounds checker. */
 
 import type { Fact } from "../trace/facts.ts";
 import type { Scheduler } from "./scheduler.ts";

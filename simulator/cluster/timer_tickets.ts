@@ -1,10 +1,10 @@
-/** Which setting of a timer counts, as in node/driver/timers.ts: an expiry of an earlier setting is worthless. */
+/** Tracks the current setting of each timer, as in node/driver/timers.ts, so that the expiry of an earlier setting is ignored. */
 
 import type { ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { TimerTicket } from "../../node/driver/timers.ts";
 
 export interface TimerTickets {
-  /** The machine decided to set or cancel this timer: what was armed before no longer counts. */
+  /** Called when the replica sets or cancels the timer, which invalidates its earlier setting. */
   invalidate(timer: ReplicaTimer): void;
   ticketOf(timer: ReplicaTimer): TimerTicket;
   isCurrent(ticket: TimerTicket): boolean;

@@ -1,5 +1,5 @@
-/** Parsing and checks of signatures and seals, done once for the whole cluster: what the worker threads of a validator find out
- *  depends on the bytes alone. Whether a validator has the key for a seal check depends on the validator. */
+/** Parses transactions and checks their signatures and seals once for the whole cluster, since the results depend only on the bytes. Only
+ *  whether a validator has the key for a seal check differs between validators. */
 
 import { createParser } from "../../engine/replica/blocks/parse.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
@@ -13,9 +13,9 @@ export interface TransactionChecker {
   parse(bytes: Uint8Array): ParseResult;
   /** Is the signature of a parsed transaction valid, if it needs one? */
   isSigned(parsed: Parsed): boolean;
-  /** Is this one, which `parse` gave? */
+  /** Verifies a signature check that `parse` returned. */
   isSignedBy(check: SignatureCheck): boolean;
-  /** Is its seal proven, if it has one? `unknownKey`: cannot be told with this key. */
+  /** Verifies the seal's proof, if there is a seal. `unknownKey`: it cannot be checked with this key. */
   sealVerdict(parsed: Parsed, key: SealingKey | undefined): "valid" | "invalid" | "unknownKey";
 }
 

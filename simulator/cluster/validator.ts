@@ -1,7 +1,7 @@
-/** One simulated validator: the shipped replica under the driver's contract (node/driver/driver.ts) in simulated time. Inputs of one turn are
- *  stepped in order, what they make durable is written in one write that takes its time, and only then are their effects
- *  performed (R9, SIM3). Between any two of these points a fault may stop it. There is no second guard around its signatures, as
- *  node/driver/signer.ts is one: what the machine decides is what gets signed. */
+/** One simulated validator: the shipped replica under the driver's contract (node/driver/driver.ts), in simulated time. A turn steps its
+ *  inputs in order, persists their results in one write that takes time, and only then performs their effects (R9, SIM3). A fault may
+ *  stop it between any two of these points. It has no double-sign guard like node/driver/signer.ts: it signs whatever the replica
+ *  decides. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
@@ -38,13 +38,13 @@ export function createSimulatedValidator(options: {
     readonly status: () => Replica["status"];
     readonly secretShare: () => Uint8Array | undefined;
   }) => ByzantineMachine | undefined;
-  /** Of a builder: a block that it may bid for. Left out: a validator. */
+  /** Called on a builder's node for each block that it may bid for. Omitted for a validator. */
   readonly onBuildable?: (opportunity: Opportunity) => void;
 }): SimulatedValidator {
   return new Validator(options);
 }
 
-/** Rounds of feeding back what was signed before others have their turn, as in node/driver/driver.ts. */
+/** Limit on rounds of feeding back signed messages before yielding, as in node/driver/driver.ts. */
 const FEEDBACK_ROUNDS_MAX = 16;
 
 type Options = Parameters<typeof createSimulatedValidator>[0];
@@ -71,7 +71,7 @@ class Validator implements SimulatedValidator {
   #effects: Effects | undefined;
   #feedback: ReplicaInput[] = [];
   #isSaving = false;
-  /** Only a step changes it. */
+  /** Cached, since only a step changes it. */
   #status: Replica["status"] | undefined;
   /** What became due while the process was frozen. */
   #onResume: (() => void)[] = [];
@@ -207,7 +207,7 @@ class Validator implements SimulatedValidator {
     this.input({ type: "peerGone", peer: this.#host.peerOf(peer) });
   }
 
-  /** Connects a machine with what is around it. */
+  /** Wires a replica to its disk, network and clients. */
   #connect(replica: Replica): void {
     const { store } = this.disk;
     this.replica = replica;
@@ -382,7 +382,7 @@ class Validator implements SimulatedValidator {
     for (const evidence of durable.evidence) this.#host.emit({ type: "evidence", atUs, validator: this.index, evidence });
   }
 
-  /** Runs a piece of the product. What it throws is a bug, or a refusal of the store: the process ends. */
+  /** Runs product code. An exception is a bug or a store error, and halts the process. */
   #guard<Result>(act: () => Result): Result | undefined {
     try {
       return act();

@@ -1,4 +1,4 @@
-/** The input queue of a simulated validator: as it ships, and the run is told what it drops. */
+/** The shipped input queue, wrapped so that it reports dropped inputs as facts. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { createInputQueue, type InputQueue } from "../../node/driver/input_queue.ts";

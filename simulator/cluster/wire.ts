@@ -1,4 +1,4 @@
-/** What the simulator knows of a message without opening it: its kind, its view, roughly its size; and its passage through the codecs. */
+/** A message's kind, view and approximate size, and its round trip through the codecs. */
 
 import { assert } from "../../types/assert.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
@@ -64,7 +64,7 @@ export function sizeOf(message: WireMessage): number {
   }
 }
 
-/** The message as it comes out of its own encoding, for the tier that exercises the codecs. */
+/** Encodes and decodes a message, for the tier that exercises the codecs. */
 export function throughCodec(message: WireMessage): WireMessage {
   switch (message.type) {
     case "request":

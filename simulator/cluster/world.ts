@@ -42,7 +42,7 @@ export interface Ed25519Suite {
   readonly verify: VerifyEd25519;
 }
 
-/** fast: the doubles of fast_signatures.ts. real: the libraries that validators use, and every message goes through its codec. */
+/** fast: the doubles of fast_signatures.ts. bls: the libraries that validators use, and every message goes through its codec. */
 export type SignatureTier = "fast" | "bls";
 
 export interface World {
@@ -55,7 +55,7 @@ export interface World {
   readonly ed25519SecretKeys: readonly Uint8Array[];
   /** Ed25519 secret keys of builders, whose accounts are the public ones; none where the scenario has no builders. */
   readonly builderSecretKeys: readonly Uint8Array[];
-  /** What names the owner of each node's store: Ed25519 public keys, of validators, then of builders. */
+  /** The Ed25519 public key that owns each node's store: validators first, then builders. */
   readonly storeKeys: readonly string[];
   readonly genesis: Genesis;
   readonly chainId: ChainId;
@@ -68,16 +68,16 @@ export interface World {
   readonly sealingSecretKeys: readonly Uint8Array[];
   /** Undefined where the scenario seals nothing. */
   readonly sealing: SealingConfig | undefined;
-  /** A key generation at genesis, with the part of validator `self`; undefined for an observer. Only where the scenario seals. */
+  /** Creates the DKG state at genesis for validator `self`, which is undefined for an observer. Only for scenarios with sealing. */
   createKeygen(self: ValidatorIndex | undefined, cheat?: KeygenCheat): Keygen;
   /** `node` decides only which modules it lacks. */
   createApplication(node?: number): Application;
-  /** Of a node whose store has this name; the machine stands at genesis. `node`: undefined for one without keys. Undefined on a chain with one
-   *  validator set for good. */
+  /** Epoch options at genesis for a node with this store id. `node` is undefined for a node without keys. Returns undefined on a chain
+   *  with a fixed validator set. */
   createEpochs(node: number | undefined, store: StoreId, custody?: Custody): EpochOptions | undefined;
 }
 
-/** Its WebAssembly is compiled while this module loads, about 10 ms, since a run never waits. */
+/** The WebAssembly is compiled while this module loads (about 10 ms), because a run is synchronous. */
 const REAL_SEALING = await loadSealingSuite();
 
 export interface WorldOptions {
@@ -215,7 +215,7 @@ const INDEX_SEED = sha256(asciiBytes("sealstone/simulator/index"));
 
 const REAL_ED25519: Ed25519Suite = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519, verify: verifyEd25519 };
 
-/** Has nothing due in the phases in which its owner is silent. */
+/** Wraps a DKG so that it sends nothing in the phases in which its owner is silent. */
 function withSilence(keygen: Keygen, cheat: KeygenCheat): Keygen {
   return {
     apply: (block) => keygen.apply(block),

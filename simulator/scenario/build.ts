@@ -1,5 +1,5 @@
-/** Scenarios in code. Each call gives a new builder, so a common beginning can be shared; `build` fills in the defaults of files and
- *  asserts that the same schema has nothing to say. */
+/** Builds scenarios in code. Each call returns a new builder, so a common prefix can be shared. `build` applies the defaults and the
+ *  schema of scenario files. */
 
 import { assert } from "../../types/assert.ts";
 import type {
@@ -21,7 +21,7 @@ import type {
 import { mistakesText } from "./read.ts";
 import { parseScenario } from "./schema.ts";
 
-/** `validators`: so many of weight 1; or `weights`. Everything else as in a file. */
+/** Give `validators`, a count of validators with weight 1, or `weights`. Everything else is as in a file. */
 export interface ScenarioOptions {
   readonly seed?: number;
   readonly validators?: number;
@@ -31,9 +31,9 @@ export interface ScenarioOptions {
   readonly application?: Scenario["application"];
   /** Left out: no sealed transactions. */
   readonly sealing?: Partial<Omit<SealingPlan, "mix">> & { readonly mix?: Readonly<Partial<SealingPlan["mix"]>> };
-  /** Left out: a chain without. Fields that are left out are as in a file. */
+  /** Omit for a chain without builders. Omitted fields default as in a file. */
   readonly builders?: readonly Partial<BuilderPlan>[];
-  /** Left out: a chain without. */
+  /** Omit for a chain without markets. */
   readonly markets?: Partial<MarketPlan>;
   readonly workload?: {
     readonly clients?: number;
@@ -47,7 +47,7 @@ export interface ScenarioOptions {
 /** When a fault begins, and how long it lasts. */
 export type Moment = ({ readonly atMs: number } | { readonly when: Trigger }) & { readonly forMs?: number };
 
-/** A direction: `to` hears `from`. */
+/** The direction of messages from `from` to `to`. */
 export interface Direction {
   readonly from: readonly number[];
   readonly to: readonly number[];
@@ -75,7 +75,7 @@ export interface ScenarioBuilder {
   crash(validator: number, moment: Moment & { readonly unsynced?: "kept" | "lost" | "torn" }): ScenarioBuilder;
   pause(validator: number, moment: Moment): ScenarioBuilder;
   upgrade(validator: number, moment: Moment): ScenarioBuilder;
-  /** Left out of the start; begins after `forMs`. */
+  /** The validator starts only after `forMs`. */
   lateStart(validator: number, options: { readonly forMs: number }): ScenarioBuilder;
   wipe(validator: number, moment: Moment): ScenarioBuilder;
   diskFull(validator: number, moment: Moment): ScenarioBuilder;

@@ -1,5 +1,5 @@
-/** How the parts of a scenario go together: who is named exists, lists are not contradictory, times lie in their phase, and what is expected
- *  can come true (SC2). Each value by itself was checked before (schema.ts). */
+/** Cross-field validation of a scenario: named validators exist, lists are consistent, times lie within their phase, and the expectation
+ *  is achievable (SC2). schema.ts has checked each value by itself. */
 
 import { matrixMistakes } from "./latency.ts";
 import type { Fault, FaultAction, FaultType, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
@@ -10,7 +10,7 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** Faults whose validator never signs again. */
+/** Faults after which the validator never signs again. */
 export const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
 
 /** All mistakes, in the order of the file. */
@@ -30,7 +30,7 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
   ];
 }
 
-/** Validators that no fault takes for good, that have no strategy and that lack no module. */
+/** Validators that are not Byzantine, not lost permanently to a fault, and lack no module. */
 export function lastingHonest({
   weights,
   faults,
@@ -42,7 +42,7 @@ export function lastingHonest({
   return weights.map((_, index) => index).filter((index) => !gone.has(index));
 }
 
-/** All that run: validators, then builders. */
+/** The number of nodes: validators plus builders. */
 export const nodeCountOf = ({ weights, builders }: Pick<Scenario, "weights" | "builders">): number =>
   weights.length + (builders?.length ?? 0);
 
@@ -138,7 +138,7 @@ function memberMistakes({ members, application, weights, phases, expect }: Scena
   return mistakes;
 }
 
-/** SC7: so many validators every set of the chain can do without, also the smallest that its changes can lead to. */
+/** SC7: the number of failures that every validator set of the chain tolerates, including the smallest that its changes can produce. */
 export function sparedByEverySet({ seats, changes }: MembersPlan): number {
   const going = changes.filter(({ type }) => type === "leave" || type === "expel").length;
   return Math.floor((Math.max(4, seats - going) - 1) / 3);
@@ -157,7 +157,7 @@ function faultMistakes({ when, action, forMs }: Fault, path: string, scenario: S
   return mistakes;
 }
 
-/** Builders share links, crashes and disks with validators. A store lost for good is a matter of who signs. */
+/** Link, crash and disk faults apply to builders too. Permanent loss of a store applies only to validators. */
 function nodesOf({ type }: FaultAction, scenario: Scenario): number {
   return LOST_FOR_GOOD.includes(type) ? scenario.weights.length : nodeCountOf(scenario);
 }
@@ -215,7 +215,7 @@ function byzantineMistakes({ byzantine, weights }: Scenario): Mistake[] {
   });
 }
 
-/** `pass` and `stall` end with a healed cluster that must move on; `break` needs Byzantine validators who can do it. */
+/** `pass` and `stall` end with a healed cluster that must make progress; `break` needs enough Byzantine weight. */
 function expectationMistakes(scenario: Scenario): Mistake[] {
   const { weights, byzantine, expect } = scenario;
   const total = sumOf(weights);

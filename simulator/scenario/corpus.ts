@@ -1,4 +1,4 @@
-/** The scenarios that are checked in, as `corpus/<name>.yaml`: what must hold, must stall or must break, and what once went wrong elsewhere. */
+/** The checked-in scenarios, `corpus/<name>.yaml`: runs that must pass, stall or break, and failures known from other systems. */
 
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";

@@ -1,4 +1,4 @@
-/** What a scenario file may leave out, and what then holds. Part of the format: a value that changes here changes the meaning of files. */
+/** Defaults for scenario files. They are part of the format: changing one changes the meaning of existing files. */
 
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import type { BuilderPlan, MarketPlan, Phases, Protocol, SealedKind, SealingPlan, Topology, Workload, WorkloadKind } from "./manifest.ts";
@@ -54,7 +54,7 @@ export const DEFAULT_SEALING: SealingPlan = {
   mix: { valid: 6, failing: 2, refused: 1, copied: 1 },
 };
 
-/** What a builder of a file may leave out. */
+/** Defaults for each builder. */
 export const DEFAULT_BUILDER = {
   strategy: "plain",
   bond: 1_000_000,
@@ -66,7 +66,7 @@ export const DEFAULT_BUILDER = {
 /** What `markets: {}` means. */
 export const DEFAULT_MARKETS: MarketPlan = { perSecond: 10 };
 
-/** Times so short that sets change within a run. */
+/** Durations short enough for the validator set to change within a run. */
 export const DEFAULT_MEMBERS: MembersParameters = {
   ...DEFAULT_MEMBERS_PARAMETERS,
   epochMsMin: 1_000,
@@ -75,7 +75,7 @@ export const DEFAULT_MEMBERS: MembersParameters = {
   voiceMs: 600_000,
 };
 
-/** Views that a core may need grow with the validators: each may have to lead, and lose, a few. */
+/** The core's view bound grows with the validator count, since each validator may lead a few failed views. */
 export function defaultPhases(validators: number): Phases {
   return { faultsMs: 6_000, coreHeights: 4, viewsMax: 6 * validators + 40, settleMsMax: 60_000 };
 }

@@ -1,4 +1,5 @@
-/** A scenario on one line: all options as `key=value`, in the order of the manifest. Made for people who compare runs; not read back. */
+/** Formats a scenario on one line, as `key=value` pairs in the order of the manifest. It is for people who compare runs, and is not
+ *  parsed. */
 
 import { unreachable } from "../../types/assert.ts";
 import type {

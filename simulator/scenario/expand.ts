@@ -1,6 +1,7 @@
-/** A seed as a scenario: every option is drawn from streams of the seed, one stream per concern, so that a new option elsewhere changes little.
- *  Swarm testing (Groce et al., ISSTA 2012): each seed enables its own subset of fault, trigger and strategy classes (SC3), so that some runs
- *  are about crashes alone and some about Byzantine validators alone. Whatever is drawn, an honest quorum lasts, so `pass` is what must come. What seeds mean is fixed by a digest (SC5). */
+/** Expands a seed into a scenario. Each concern has its own random stream, so that a new option changes little elsewhere. As in swarm
+ *  testing (Groce et al., ISSTA 2012), each seed enables its own subset of fault, trigger and strategy classes (SC3), so some runs have
+ *  only crashes and some only Byzantine validators. An honest quorum always survives, so every seed must pass. A digest pins the meaning
+ *  of seeds (SC5). */
 
 import { createStream, type Stream } from "../trace/streams.ts";
 import { sparedByEverySet } from "./check.ts";
@@ -23,7 +24,7 @@ import { drawBoundaryFaults, drawEpochRules, drawMembers, drawStateSync } from "
 import { createCountedBudget, createLossBudget, type LossBudget } from "./loss_budget.ts";
 import type { Protocol, Scenario } from "./manifest.ts";
 
-/** Views that a run's fault phase is meant to make, were there no faults. */
+/** The number of views that the fault phase should last if it had no faults. */
 const VIEWS_AIM: readonly [number, number] = [20, 60];
 const FAULTS_MS_MIN = 4_000;
 const FAULTS_MS_MAX = 12_000;
@@ -31,7 +32,7 @@ const FAULTS_MS_MAX = 12_000;
 const LARGE_COUNT = 8;
 const LARGE_FAULTS_MS_MAX = 6_000;
 
-/** However small blocks are, so many must hold all that clients send, or the run never ends. */
+/** This many blocks must hold the whole load, however small blocks are, or the run would never end. */
 const BLOCKS_OF_LOAD_MAX = 60;
 const SETTLE_MS_MAX = 120_000;
 
@@ -46,7 +47,7 @@ export function expandSeed(seed: number): Scenario {
   return drawScenario({ seed, name: `seed ${seed}`, weights, application }, { stream, budget: createLossBudget(weights) });
 }
 
-/** SC7: a family of seeds of its own, in which the validator set changes. All else is drawn as for the others. */
+/** SC7: a separate family of seeds in which the validator set changes. Everything else is drawn as for other seeds. */
 export function expandEpochSeed(seed: number): Scenario {
   const stream = (name: string): Stream => createStream(seed, `expand/epochs/${name}`);
   const { members, validators } = drawMembers(stream("members"));

@@ -1,4 +1,4 @@
-/** Draws one fault action of a given type, within what a run may still lose. */
+/** Draws one fault action of a given type, within the run's loss budget. */
 
 import { unreachable } from "../../types/assert.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -8,16 +8,16 @@ import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 /** Faults that need two validators. */
 export const LINK_TYPES = ["partition", "cut", "link", "bandwidth", "stall", "reset", "message"] as const satisfies readonly FaultType[];
 
-/** Kinds that a faulty link may single out. Those of the sealed mempool come in through links that touch all kinds. */
+/** Message kinds that a link fault may select. The encrypted mempool's messages are affected by link faults that apply to all kinds. */
 const DRAWN_KINDS = MESSAGE_KINDS.slice(0, MESSAGE_KINDS.indexOf("list"));
 
 export interface ActionDraw {
   readonly weights: readonly number[];
   readonly faultsMs: number;
   readonly budget: LossBudget;
-  /** Whose clock is off by more than others tolerate: less than a third of the weight. */
+  /** Validators whose clock is off by more than others tolerate; less than a third of the weight. */
   readonly skewed: Set<number>;
-  /** Who starts late: once. */
+  /** Validators that start late, each at most once. */
   readonly late: Set<number>;
 }
 
@@ -25,7 +25,7 @@ export interface ActionDraw {
 const SKEW_TOLERATED_MS = 900;
 const SKEW_MS_MAX = 6_000;
 
-/** What does not fit any more becomes a crash. */
+/** An action that exceeds the budget becomes a crash. */
 export function drawAction(stream: Stream, type: FaultType, draw: ActionDraw): FaultAction {
   const { weights, budget } = draw;
   const validator = stream.below(weights.length);
@@ -74,7 +74,7 @@ export function drawAction(stream: Stream, type: FaultType, draw: ActionDraw): F
   }
 }
 
-/** Rarely the counter is an old copy too. */
+/** Sometimes the store's counter is rolled back too. */
 function drawHiding(stream: Stream): { readonly hidesCounter?: true } {
   return stream.chance(0.3) ? { hidesCounter: true } : {};
 }
@@ -108,7 +108,7 @@ function drawLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count
         type,
         ...(stream.chance(0.4) ? allEnds(count) : drawEnds(stream, count)),
         kinds,
-        // All lost is a class of its own: of one kind it shows what stands in for that kind.
+        // Total loss is its own class: losing all messages of one kind exercises the fallback for that kind.
         loss: stream.chance(0.15) ? 1 : percent(),
         duplicate: percent(),
         reorder: percent(),
@@ -127,7 +127,7 @@ function drawLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count
   }
 }
 
-/** Halves, one left out, a bridge, a ring of neighbourhoods, or three parts. */
+/** Two halves, one isolated validator, a bridge, a ring of overlapping groups, or three parts. */
 function drawGroups(stream: Stream, count: number): readonly (readonly number[])[] {
   const order = stream.shuffled(Array.from({ length: count }, (_, index) => index));
   const middle = Math.ceil(count / 2);
@@ -158,7 +158,7 @@ const allEnds = (count: number): Ends => {
   return { from: all, to: all };
 };
 
-/** One link, one way; or all that one validator says; or all that it hears. */
+/** One direction of one link, or all outgoing or all incoming links of one validator. */
 function drawEnds(stream: Stream, count: number): Ends {
   const { from, to } = drawPair(stream, count);
   const others = (self: number): readonly number[] => allEnds(count).from.filter((index) => index !== self);

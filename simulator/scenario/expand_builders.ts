@@ -1,5 +1,5 @@
-/** SC4 Draws the builders of a seed, and what happens to them: in a fifth of the chains with a ledger one or two, honest or not. They weigh nothing, so that
- *  any number of them may misbehave or be away; each partition puts them into one of its groups. */
+/** SC4 Draws a seed's builders and their faults. A fifth of the chains with a ledger get one or two builders, honest or not. Builders
+ *  have no weight, so any number of them may misbehave or be down. Each partition puts them into one of its groups. */
 
 import type { Stream } from "../trace/streams.ts";
 import {
@@ -17,7 +17,7 @@ const HONEST_CHANCE = 0.55;
 const CHANCES = [1, 1, 0.5, 0.25] as const;
 const BONDS = [1_000, 5_000, 1_000_000] as const;
 
-/** Undefined: the chain takes none. */
+/** Returns undefined for a chain without builders. */
 export function drawBuilders(stream: Stream, { isLedger }: { readonly isLedger: boolean }): readonly BuilderPlan[] | undefined {
   if (!stream.chance(BUILDER_CHANCE) || !isLedger) return undefined;
   const byzantineValidators = BUILDER_STRATEGIES.slice(2);
@@ -30,7 +30,7 @@ export function drawBuilders(stream: Stream, { isLedger }: { readonly isLedger: 
   }));
 }
 
-/** What befalls builders alone. */
+/** Draws faults that affect only builders. */
 export function drawBuilderFaults(
   stream: Stream,
   { validators, builders, faultsMs }: { readonly validators: number; readonly builders: number; readonly faultsMs: number },
@@ -68,7 +68,7 @@ export function drawBuilderFaults(
   return Array.from({ length: stream.between(1, 2) }, () => draw(validators + stream.below(builders)));
 }
 
-/** In most runs with builders and Byzantine validators, those who propose act against builders instead. */
+/** In most runs with builders, the Byzantine validators switch to strategies against builders. */
 export function againstBuilders(byzantineValidators: readonly ByzantineRole[], stream: Stream): readonly ByzantineRole[] {
   if (stream.chance(0.3)) return byzantineValidators;
   const strategies = stream.shuffled(PROPOSER_STRATEGIES);

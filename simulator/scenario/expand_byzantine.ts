@@ -1,4 +1,5 @@
-/** Draws who misbehaves, and how: none in half of the runs, else one to three strategies among validators that the loss budget allows. */
+/** Draws the Byzantine roles: none in half of the runs, otherwise one to three strategies among the validators that the loss budget
+ *  allows. */
 
 import type { Stream } from "../trace/streams.ts";
 import type { LossBudget } from "./loss_budget.ts";
@@ -25,7 +26,7 @@ export function drawByzantine(
   const drawn = strategies.map((strategy, index) =>
     byzantineOf(stream, byzantineValidators[index % byzantineValidators.length] as number, strategy),
   );
-  // One strategy in several hands is a conspiracy.
+  // Several validators with the same strategy collude.
   const shared = strategies[0];
   if (shared === undefined || !stream.chance(0.3)) return drawn;
   const others = byzantineValidators.filter(

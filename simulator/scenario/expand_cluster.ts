@@ -1,4 +1,4 @@
-/** Draws the cluster of a seed: weights, topology, protocol paces, workload. */
+/** Draws a seed's cluster: weights, topology, protocol timings and workload. */
 
 import type { Stream } from "../trace/streams.ts";
 import { DEFAULT_PROTOCOL } from "./defaults.ts";
@@ -69,7 +69,7 @@ export function drawProtocol(
   };
 }
 
-/** One chain in six is of the first rules; most of these change to the latest under way. */
+/** One chain in six starts under the first rules, and most of these switch to the latest during the run. */
 export function drawNewRules(stream: Stream): Pick<Protocol, "newRulesFromHeight"> {
   if (!stream.chance(1 / 6)) return {};
   return { newRulesFromHeight: stream.chance(0.25) ? 0 : stream.between(2, 30) };
@@ -101,7 +101,7 @@ export function drawWorkload(stream: Stream, { viewMs, isLarge }: { readonly vie
   };
 }
 
-/** Rarely more is sent than blocks have room for, and pools are small, so that they fill up. */
+/** Occasionally the load exceeds block capacity and mempools are small, so that they fill up. */
 export function drawOverload(
   stream: Stream,
   drawn: { readonly protocol: Protocol; readonly workload: Workload },
@@ -116,7 +116,7 @@ export function drawOverload(
   };
 }
 
-/** Undefined: the chain seals nothing. */
+/** Returns undefined for a chain without sealing. */
 export function drawSealing(
   stream: Stream,
   { protocol, isLarge }: { readonly protocol: Protocol; readonly isLarge: boolean },
@@ -135,7 +135,7 @@ export function drawSealing(
   };
 }
 
-/** SC6: undefined: the chain has none. */
+/** SC6: returns undefined for a chain without markets. */
 export function drawMarkets(
   stream: Stream,
   { isLedger, perSecondMax }: { readonly isLedger: boolean; readonly perSecondMax: number },

@@ -6,8 +6,9 @@ import { SAVE_CONTENTS } from "./fault_schema.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type Fault, type FaultAction, type FaultType, MESSAGE_KINDS, type Trigger } from "./manifest.ts";
 
-/** skippedViews: proposals are lost until more views were skipped than a proposal carries TCs for. crashStorm: again and again at the edges of
- *  durable writes. longOutage: one is away so long that it catches up by ranges. noQuorum: halves without a quorum, for seconds. */
+/** skippedViews: proposals are lost until more views are skipped than a proposal carries TCs for. crashStorm: repeated crashes just
+ *  before or after durable writes. longOutage: one validator is down so long that it catches up by range requests. noQuorum: a split into
+ *  halves without a quorum, for seconds. */
 export const SCENES = ["skippedViews", "crashStorm", "longOutage", "noQuorum"] as const;
 export type Scene = (typeof SCENES)[number];
 
@@ -20,9 +21,9 @@ export interface Swarm {
 
 export const FAULTS_MAX = 8;
 
-/** What writes of any chain hold. */
+/** Write contents that occur on every chain. */
 const OPEN_CONTENTS = SAVE_CONTENTS.slice(0, SAVE_CONTENTS.indexOf("shares"));
-/** Messages of the sealed mempool. */
+/** Messages of the encrypted mempool. */
 const SEALED_MESSAGES = MESSAGE_KINDS.slice(MESSAGE_KINDS.indexOf("list"), MESSAGE_KINDS.indexOf("bid"));
 
 const TRIGGERS = ["time", "height", "view", "leader", "save"] as const satisfies readonly Trigger["on"][];
@@ -74,7 +75,7 @@ export function drawFaults(stream: Stream, drawing: Drawing): readonly Fault[] {
   return faults;
 }
 
-/** Up to two faults that meet sealed transactions alone: their messages in trouble, or a crash around the write of shares. */
+/** Draws up to two faults that affect only sealed transactions: a link fault on their messages, or a crash around the write of shares. */
 export function drawSealedFaults(stream: Stream, { weights, faultsMs, swarm }: Omit<Drawing, "budget">): readonly Fault[] {
   if (swarm.faultsMax === 0 || weights.length === 1) return [];
   const all = weights.map((_, index) => index);
@@ -105,7 +106,7 @@ export function drawSealedFaults(stream: Stream, { weights, faultsMs, swarm }: O
 }
 
 function drawTrigger(stream: Stream, action: FaultAction, { swarm, weights, faultsMs }: Drawing): Trigger {
-  // What is to happen between a record and its message has to strike the one who saves.
+  // A fault between a record and its message must hit the validator that saves.
   const validator = "validator" in action && stream.chance(0.7) ? action.validator : stream.below(weights.length);
   const whose = stream.chance(0.5) ? { validator } : {};
   const on = stream.pick(swarm.triggers);
@@ -127,7 +128,7 @@ function drawSave(stream: Stream, validator: number): Omit<Extract<Trigger, { on
   return { validator, content: stream.pick(OPEN_CONTENTS), edge: stream.chance(0.5) ? "before" : "after" };
 }
 
-/** Short mostly; sometimes until the heal phase. */
+/** Most faults are short; some last until the heal phase. */
 function drawLength(stream: Stream, action: FaultAction, faultsMs: number): { readonly forMs?: number } {
   switch (action.type) {
     case "reset":
@@ -168,7 +169,7 @@ function drawScene(stream: Stream, scene: Scene, { weights, faultsMs }: Drawing)
       } as const;
       const skipped: Fault = { when: at(beginMs), action: lost, forMs };
       if (!stream.chance(0.6)) return [skipped];
-      // Who is away meanwhile has none of the TCs and must fetch them by range.
+      // A validator that is down meanwhile misses the TCs and must fetch them by range.
       const away = { type: "crash", validator: stream.below(weights.length), unsynced: "lost" } as const;
       return [skipped, { when: at(beginMs + 100), action: away, forMs: Math.floor(forMs * 0.8) }];
     }

@@ -1,13 +1,14 @@
-/** SC7 Draws how the validator set of a seed changes, and the faults that wait for a boundary: a few views in all, which others would seldom meet. */
+/** SC7 Draws a seed's validator set changes, and faults triggered by epoch boundaries. A boundary lasts only a few views, so other faults
+ *  would seldom hit it. */
 
 import type { Stream } from "../trace/streams.ts";
 import { DEFAULT_MEMBERS } from "./defaults.ts";
 import type { Fault, FaultAction, MemberChange, MembersPlan, MessageKind, Protocol } from "./manifest.ts";
 
 const WISHES = ["replace", "replace", "add", "leave", "expel", "newKeys", "newStore"] as const;
-/** No fault phase is shorter. */
+/** Changes are requested by this time, which is within the shortest fault phase. */
 const ASKED_MS_MAX = 3_000;
-/** What ends an epoch and tells of it. */
+/** The message kinds that end an epoch or announce its end. */
 const BOUNDARY_KINDS: readonly MessageKind[] = [
   "proposal",
   "vote",
@@ -19,7 +20,7 @@ const BOUNDARY_KINDS: readonly MessageKind[] = [
   "signatures",
 ];
 
-/** `validators`: with those that have no seat at genesis. */
+/** `validators` includes those that are not active at genesis. */
 export function drawMembers(stream: Stream): { readonly members: MembersPlan; readonly validators: number } {
   const seats = stream.pick([4, 4, 4, 4, 5, 5, 6, 7, 7, 8]);
   const holders = stream.shuffled(Array.from({ length: seats }, (_, index) => index));
@@ -40,7 +41,7 @@ export function drawMembers(stream: Stream): { readonly members: MembersPlan; re
   return { members: { seats, ...beginning, parameters, changes }, validators };
 }
 
-/** No run gets there. */
+/** A height that no run reaches. */
 const NEVER_HEIGHT = 1_000_000;
 
 /** E41, E43: some chains switch to epoch rules 2 while they run, and some never do. Under those rules some have silent candidates. */
@@ -52,7 +53,8 @@ export function drawEpochRules(stream: Stream, members: MembersPlan): MembersPla
   return { ...plan, silent: stream.shuffled(idle).slice(0, stream.between(1, 3)) };
 }
 
-/** On some chains whoever is far behind begins with a snapshot of others (E30), on half of those with a checkpoint above or below it (E25). */
+/** On some chains a validator that is far behind uses state sync (E30), on half of those with a checkpoint above or below the snapshot
+ *  (E25). */
 export function drawStateSync(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
   if (!stream.chance(0.2)) return {};
   const commonHeightsApart = stream.pick([4, 8, 16]);

@@ -1,4 +1,4 @@
-/** Building blocks of the scenario's schema. Every message says what is allowed, so that it can be put right without other documents. */
+/** Building blocks of the scenario schema. Every error message says what is allowed, so that no other document is needed. */
 
 import * as z from "zod";
 
@@ -30,10 +30,10 @@ export const millisecondsRange = (max: number) => {
   return z.tuple([milliseconds(max), milliseconds(max)], { error }).refine(([least, most]) => least <= most, { error });
 };
 
-/** Names in any script. What would break a line or turn the text around it is refused: control characters, separators of lines, marks of direction. */
+/** Names may use any script, but no control characters, line separators or bidirectional marks. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202A-\u202E\u2066-\u2069]/u;
 
-/** One name is one sequence of characters, however the editor composed its accents. */
+/** Normalizes a name, so that composed and decomposed accents compare equal. */
 export const text = (max: number) => {
   const error = `must be 1 to ${max} printable characters`;
   const isPrintable = (value: string): boolean => value !== "" && [...value].length <= max && !UNPRINTABLE.test(value);
@@ -51,7 +51,7 @@ export const listOf = <Item extends z.ZodType>(
   return z.array(item, { error }).min(min, { error }).max(max, { error });
 };
 
-/** An object whose unknown keys are mistakes. */
+/** An object that rejects unknown keys. */
 export const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
   z.strictObject(shape, {
     error: (issue) => {

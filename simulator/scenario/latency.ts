@@ -1,5 +1,5 @@
-/** Latency matrices that scenarios name: our small one, or a JSON file of measured round trips, `{ unit: "ms", kind: "rtt", regions, matrix }`
- *  with `matrix[i][j]` from `regions[i]` to `regions[j]`. Never opens a file: text comes from whoever may read. */
+/** Latency matrices for scenarios: the built-in small one, or a JSON file of measured round trips, `{ unit: "ms", kind: "rtt", regions,
+ *  matrix }` with `matrix[i][j]` from `regions[i]` to `regions[j]`. The caller supplies the file's text. */
 
 import * as z from "zod";
 import { readJson } from "../../node/config/json_text.ts";
@@ -42,7 +42,7 @@ export function parseMatrix(text: string, name: string): MatrixResult {
   return mistake === undefined ? { ok: true, matrix } : refuse(`${name}: ${mistake}`);
 }
 
-/** What is wrong with a matrix: it must be square, with a name for each row and round trips within bounds. */
+/** Validates a matrix: it must be square, with a name for each row and round trips within bounds. */
 export function matrixMistakes({ regions, roundTripMs }: LatencyMatrix): readonly string[] {
   const size = regions.length;
   const mistakes: string[] = [];

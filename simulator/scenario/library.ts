@@ -1,4 +1,5 @@
-/** Scenarios that can be called by name: the drills, which are named by what goes wrong and run on real processes too, and the corpus. */
+/** Scenarios that can be run by name: the corpus, and the chaos scenarios in `drills/`, which are named after their fault and also run on
+ *  real processes. */
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -9,7 +10,7 @@ import { readScenarioFile, type ScenarioFileResult } from "./read_file.ts";
 export interface LibraryEntry {
   readonly name: string;
   readonly file: string;
-  /** What it is for: the comment that the file begins with, on one line. */
+  /** The file's leading comment, on one line. */
   readonly purpose: string;
 }
 

@@ -1,8 +1,8 @@
-/** Which validators a drawn scenario may lose for good, to a strategy or to damage: together strictly below a third of the weight, so that an
- *  honest quorum lasts (SC1, SIM7). */
+/** Limits the validators that a drawn scenario loses permanently, to a Byzantine strategy or to corruption. Together they stay strictly
+ *  below a third of the weight, so that an honest quorum survives (SC1, SIM7). */
 
 export interface LossBudget {
-  /** Takes a validator if there is room; true when it is taken, now or before. */
+  /** Adds a validator if the budget allows. Returns true if it is included, now or from before. */
   take(validator: number): boolean;
   readonly taken: ReadonlySet<number>;
 }

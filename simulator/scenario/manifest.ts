@@ -1,5 +1,5 @@
-/** A scenario: topology, workload, faults, Byzantine validators and what must come of it, as plain data. Drivers read it and never add to it.
- *  All times are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
+/** A scenario as plain data: topology, workload, faults, Byzantine validators and the expected outcome. Drivers only read it. All times
+ *  are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
 
 import type { MembersParameters } from "../../types/members/members.ts";
 
@@ -37,15 +37,16 @@ export interface Scenario {
   readonly topology: Topology;
   readonly protocol: Protocol;
   readonly application: "ledger" | "null";
-  /** Sealed transactions, and a key that the validators generate. Left out: a chain without. Asks for the ledger and equal weights. */
+  /** The encrypted mempool, with a key that the validators generate. Optional. Requires the ledger and equal weights. */
   readonly sealing?: SealingPlan;
-  /** Builders, nodes after the validators: the first has the index after the last validator's. Left out: a chain without. Asks for the ledger. */
+  /** Builder nodes, numbered after the validators. Optional. Requires the ledger. */
   readonly builders?: readonly BuilderPlan[];
-  /** E13: the first so many validators have seats at genesis, the others may get one. Left out: one set for good. Asks for the ledger and weights of 1. */
+  /** E13: the first `seats` validators are active at genesis, and the others may join. If omitted, the set is fixed. Requires the ledger
+   *  and weights of 1. */
   readonly members?: MembersPlan;
-  /** Order books, and traders. Left out: a chain without. Asks for the ledger. */
+  /** Order books and traders. Optional. Requires the ledger. */
   readonly markets?: MarketPlan;
-  /** Declared modules, their clients and upgrade plans. Left out: a chain without. Asks for the ledger. */
+  /** Declared modules, their clients and upgrade plans. Optional. Requires the ledger. */
   readonly modules?: ModulesPlan;
   readonly workload: Workload;
   readonly faults: readonly Fault[];
@@ -80,20 +81,22 @@ export interface Protocol {
   readonly snapshotBlocks: number;
   /** Time of one durable write, drawn uniformly. */
   readonly syncMs: readonly [number, number];
-  /** Blocks of one answer to a peer that catches up, in bytes. Left out: as nodes have it. Few make answers end within a block. */
+  /** Size limit in bytes for the blocks of one catch-up response. Defaults to that of real nodes. A small limit makes responses end
+   *  within a block. */
   readonly answerBytesMax?: number | undefined;
   /** The chain begins with the first rules of the protocol and changes to the latest at this height (R15); 0: never. Left out: it begins with the latest. */
   readonly newRulesFromHeight?: number | undefined;
-  /** How far common heights are apart (E26). Left out: as nodes have it, which is farther than a run gets. */
+  /** The distance between common heights (E26). Defaults to that of real nodes, which no run reaches. */
   readonly commonHeightsApart?: number | undefined;
-  /** A validator whose peers are so many heights ahead begins with their snapshot (E30). Left out: only when they have pruned what it lacks. */
+  /** A validator whose peers are this many heights ahead uses state sync (E30). If omitted, it does so only when they have pruned blocks
+   *  that it lacks. */
   readonly joiningLead?: number | undefined;
-  /** A validator that starts behind the others is given a checkpoint so many heights below the end of their chain (E25). Left out: none is. */
+  /** A validator that starts behind the others gets a checkpoint this many heights below their head (E25). If omitted, it gets none. */
   readonly checkpointDepth?: number | undefined;
 }
 
 export interface MembersPlan {
-  /** E38. Left out: the chain begins with members. */
+  /** E38: the height from which the chain has members. If omitted, from genesis. */
   readonly fromHeight?: number | undefined;
   readonly seats: number;
   readonly parameters: MembersParameters;
@@ -102,8 +105,8 @@ export interface MembersPlan {
   readonly silent?: readonly number[] | undefined;
 }
 
-/** What owners ask for. A member is named by the validator whose key owns it. join: it registers, and all owners are for it. expel: all are against it.
- *  rotate: its seat is to go to the keys and the store of `to`; that may be itself, whose store is then named. */
+/** A request by members' owners. A member is named by the validator whose key owns it. join: it registers, and all owners vote for it.
+ *  expel: all vote against it. rotate: it moves to the keys and store of `to`, which may be itself, to register its own store. */
 export type MemberChange = { readonly atMs: number; readonly validator: number } & (
   | { readonly type: "join" | "leave" | "expel" }
   | { readonly type: "rotate"; readonly to: number }
@@ -130,7 +133,7 @@ export interface ModuleChoice {
 export interface UpgradeStep {
   /** The plan is submitted at this time, or when the step before it is over. */
   readonly atMs: number;
-  /** The plan's height is so far above the final height at that moment. */
+  /** The plan's height is this far above the final height at submission. */
   readonly heightsAhead: number;
   readonly modules: readonly ModuleChoice[];
   readonly defect?: (typeof PLAN_DEFECTS)[number];
@@ -151,11 +154,11 @@ export const PLAN_DEFECTS = [
 ] as const;
 
 export interface SealingPlan {
-  /** How long each phase of the key generation waits for who is slow, in block time. */
+  /** How long each DKG phase waits for slow validators, in block time. */
   readonly keygenWindowMs: number;
   /** Blocks with fewer sealed transactions send their shares to everybody at once. */
   readonly fewSealed: number;
-  /** After a block is final, seeds are waited for this long before everybody sends shares to everybody. */
+  /** After a block is final, validators wait this long for seeds before they broadcast their shares. */
   readonly openMs: number;
   /** Newer inclusion lists of one view come at most this often. */
   readonly listIntervalMs: number;
@@ -163,19 +166,19 @@ export interface SealingPlan {
   readonly poolTransactionsMax: number;
   /** Sealed transactions per simulated second, all clients of the workload together, once there is a key. */
   readonly perSecond: number;
-  /** Relative shares of them. */
+  /** Relative shares of each kind of sealed transaction. */
   readonly mix: Readonly<Record<SealedKind, number>>;
 }
 
 export interface BuilderPlan {
   readonly strategy: BuilderStrategyName;
-  /** What it registers with, in the smallest unit of the fee asset. */
+  /** The bond that the builder registers with, in the smallest unit of the fee asset. */
   readonly bond: number;
   /** Bundles that searchers submit to it per simulated second. */
   readonly bundlesPerSecond: number;
-  /** What it takes to build and seal a bid, drawn uniformly. */
+  /** The time to build and seal a bid, drawn uniformly. */
   readonly buildMs: readonly [number, number];
-  /** Chance that a Byzantine validator acts on an opportunity; else it bids as `plain` does. */
+  /** Chance that a Byzantine builder misbehaves on an opportunity; otherwise it bids as `plain` does. */
   readonly chance: number;
 }
 
@@ -184,11 +187,11 @@ export interface MarketPlan {
   readonly perSecond: number;
 }
 
-/** plain and aggressive are the shipped strategies. lateBids: after the cut-off. unheldTails: of transactions that nobody else has.
- *  overbidding: beyond the bond, also by several bids together. wrongTails: the root of another tail. brokenBundles: that do not pass the check.
- *  rubbishBundles: sealed well, of what is no bundle. badGroups: transactions that are malformed or badly signed. twoFaced: several bids of one
- *  sequence. foreignBids: for another height, parent or chain, of somebody else's account, or without its key's signature. emptyPromises: a share of
- *  what never comes in. splitGroups: single transactions out of the groups that searchers gave it. */
+/** plain and aggressive are the shipped strategies. lateBids: bids after the cut-off. unheldTails: tails of transactions that nobody else
+ *  has. overbidding: bids beyond the bond, singly or in sum. wrongTails: the root of another tail. brokenBundles: bundles that fail their
+ *  check. rubbishBundles: valid encryptions of something that is not a bundle. badGroups: malformed or badly signed transactions.
+ *  twoFaced: several bids with one sequence number. foreignBids: bids for another height, parent, chain or account, or without a valid
+ *  signature. emptyPromises: a share of revenue that never arrives. splitGroups: single transactions taken out of searchers' groups. */
 export const BUILDER_STRATEGIES = [
   "plain",
   "aggressive",
@@ -206,8 +209,8 @@ export const BUILDER_STRATEGIES = [
 ] as const;
 export type BuilderStrategyName = (typeof BUILDER_STRATEGIES)[number];
 
-/** valid: bundles that run. failing: ordered, charged, and FAILED or without effect in a way that a code names. refused: what no
- *  validator may take. copied: bytes or ciphertexts of others again. */
+/** valid: bundles that execute. failing: ordered and charged, but FAILED or without effect, with a specific code. refused: transactions
+ *  that every validator must reject. copied: copies of others' bytes or ciphertexts. */
 export const SEALED_KINDS = ["valid", "failing", "refused", "copied"] as const;
 export type SealedKind = (typeof SEALED_KINDS)[number];
 
@@ -216,15 +219,15 @@ export interface Workload {
   readonly clients: number;
   /** Transactions per simulated second, all clients together. */
   readonly perSecond: number;
-  /** For a while it is another number. */
+  /** A different rate for a limited time. */
   readonly burst?: { readonly atMs: number; readonly forMs: number; readonly perSecond: number };
   /** Relative shares of what clients send; see simulator/workload. */
   readonly mix: Readonly<Record<WorkloadKind, number>>;
 }
 
-/** transfer: plain. linked: chains that succeed or fail together. pend: pending transfers, posted, voided or left to expire.
- *  invalid: fails in a way that a result code names. duplicate: the same bytes again, anywhere. replay: an old nonce or a final
- *  transaction again. lie: malformed or badly signed bytes. promised: money for one promised to many. dear: offers far more than the fee. */
+/** transfer: plain. linked: chains that succeed or fail together. pend: pending transfers, posted, voided or left to expire. invalid:
+ *  fails with a specific result code. duplicate: the same bytes again, to any validator. replay: an old nonce or a final transaction
+ *  again. lie: malformed or badly signed bytes. promised: one balance spent several times. dear: a high-fee transaction. */
 export const WORKLOAD_KINDS = ["transfer", "linked", "pend", "invalid", "duplicate", "replay", "lie", "promised", "dear"] as const;
 export type WorkloadKind = (typeof WORKLOAD_KINDS)[number];
 
@@ -233,9 +236,9 @@ export interface Phases {
   readonly faultsMs: number;
   /** Then a core with a quorum heals, while everybody else stays as bad as before: it must gain `coreHeights` final heights. */
   readonly coreHeights: number;
-  /** Views that the core may need for it, and afterwards all together. */
+  /** Limit on the views that the core may need for this, and afterwards the whole cluster. */
   readonly viewsMax: number;
-  /** Then all heal; at the end all honest validators agree and nothing submitted is left without an answer. */
+  /** Then all faults heal. Within this time all honest validators must agree, and every submission must have an outcome. */
   readonly settleMsMax: number;
 }
 
@@ -261,15 +264,15 @@ export type Trigger =
 export interface Fault {
   readonly when: Trigger;
   readonly action: FaultAction;
-  /** How long it lasts. Left out: until the heal phase (for its validator or link), or at once over where nothing lasts. */
+  /** The fault's duration. If omitted, it lasts until the heal phase (for its validator or link), or ends at once if it is instantaneous. */
   readonly forMs?: number;
 }
 
 export type FaultAction =
-  /** Validators of different groups do not hear each other; who is in no group hears nobody. One validator may be in several
-   *  groups: so a bridge is [[0,1,2],[2,3,4]], and a ring of majorities has each validator's neighbourhood as one group. */
+  /** Validators in different groups cannot reach each other, and one in no group is isolated. A validator may be in several groups: a
+   *  bridge is [[0,1,2],[2,3,4]], and a ring of majorities has each validator's neighbourhood as one group. */
   | { readonly type: "partition"; readonly groups: readonly (readonly number[])[] }
-  /** One-way: `to` does not hear `from`. */
+  /** One-way: messages from `from` to `to` are lost. */
   | { readonly type: "cut"; readonly from: readonly number[]; readonly to: readonly number[] }
   | {
       readonly type: "link";
@@ -289,13 +292,13 @@ export type FaultAction =
   | { readonly type: "stall"; readonly from: readonly number[]; readonly to: readonly number[] }
   /** What is in flight either way is lost; the link comes up again at once. */
   | { readonly type: "reset"; readonly from: readonly number[]; readonly to: readonly number[] }
-  /** `from` has lost its connections with `to`, which does not know: what it sends there is lost until it finds out. */
+  /** `from` has lost its connections to `to`, which has not noticed; what `to` sends is lost until it does. */
   | { readonly type: "halfOpen"; readonly from: readonly number[]; readonly to: readonly number[] }
   /** The connections stay, and nothing flows from `from` to `to`. */
   | { readonly type: "freeze"; readonly from: readonly number[]; readonly to: readonly number[] }
-  /** One message, named by what it is: its copies arrive after these delays; none: it is lost. What the shrinker works with. */
+  /** Scripts one message: its copies arrive after these delays, and with no delays it is lost. The shrinker uses this. */
   | { readonly type: "message"; readonly message: MessageName; readonly delaysMs: readonly number[] }
-  /** kill -9; starts again after `forMs`. `lose`: what becomes of writes that were not synced yet. */
+  /** kill -9, and a restart after `forMs`. `unsynced`: what happens to writes that were not synced yet. */
   | { readonly type: "crash"; readonly validator: number; readonly unsynced: "kept" | "lost" | "torn" }
   | { readonly type: "pause"; readonly validator: number }
   /** Orderly stop and start again, as a rolling upgrade does. */
@@ -305,11 +308,11 @@ export type FaultAction =
   | { readonly type: "wipe"; readonly validator: number }
   | { readonly type: "diskFull"; readonly validator: number }
   | { readonly type: "slowDisk"; readonly validator: number; readonly syncMs: readonly [number, number] }
-  /** Damage that the next start must notice: it refuses, and the validator stays down. */
+  /** Corruption that the next start must detect. The validator refuses to start and stays down. */
   | { readonly type: "bitFlip"; readonly validator: number }
   | { readonly type: "truncate"; readonly validator: number }
-  /** An old copy of the store is put back. With `hidesCounter` its counter is an old copy too: the start cannot notice, and the validator may
-   *  contradict itself until it sees its own signature on something that it does not know. */
+  /** Restores an old copy of the store. With `hidesCounter` the counter is rolled back too, so the start cannot detect it, and the
+   *  validator may equivocate until it sees its own signature on something that it has no record of. */
   | { readonly type: "rollback"; readonly validator: number; readonly saves: number; readonly hidesCounter?: boolean }
   | { readonly type: "clockSkew"; readonly validator: number; readonly offsetMs: number }
   | { readonly type: "clockDrift"; readonly validator: number; readonly partsPerMillion: number };
@@ -325,7 +328,7 @@ export interface MessageName {
   readonly nth: number;
 }
 
-/** Strategies of any chain. */
+/** Strategies that apply to any chain. */
 export const OPEN_STRATEGIES = [
   "equivocatingLeader",
   "doubleVote",
@@ -386,6 +389,6 @@ export interface ByzantineRole {
   readonly strategy: StrategyName;
   /** Chance that it acts in a view. */
   readonly chance: number;
-  /** Views in which it acts; `chance` is not asked then. What the shrinker works with. */
+  /** The views in which it acts, instead of `chance`. The shrinker uses this. */
   readonly views?: readonly number[];
 }

@@ -1,4 +1,4 @@
-/** Scenario files as text: YAML or JSON, one schema. Never opens a file by itself; a matrix that the scenario names is asked for. */
+/** Parses scenario text, YAML or JSON, with one schema. It opens no files: the caller's `readText` supplies any latency matrix. */
 
 import { CST, Lexer, LineCounter, Parser, parseDocument } from "yaml";
 import { DEPTH_MAX, readJson } from "../../node/config/json_text.ts";
@@ -8,7 +8,7 @@ import { type ParsedScenario, parseScenario } from "./schema.ts";
 
 export type ScenarioFormat = "yaml" | "json";
 
-/** Reads `text`. All mistakes come at once: those of the text, else those of shape, else those of how fields go together. */
+/** Parses `text` and reports all errors of the first failing stage: syntax, shape, or cross-field validation. */
 export function readScenario(
   text: string,
   { format, readText }: { readonly format: ScenarioFormat; readonly readText?: TextReader },
@@ -19,12 +19,12 @@ export function readScenario(
 
 export type Value = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly mistakes: readonly Mistake[] };
 
-/** What the text says, before any schema. */
+/** Parses the text without applying the schema. */
 export function readValue(text: string, format: ScenarioFormat): Value {
   return format === "json" ? parseJson(text) : parseYaml(text);
 }
 
-/** The format that a file's name tells; undefined for none that we read. */
+/** The format for a file's extension; undefined if it is unsupported. */
 export function formatOf(path: string): ScenarioFormat | undefined {
   const name = path.toLowerCase();
   if (name.endsWith(".json")) return "json";
@@ -62,7 +62,7 @@ function parseYaml(given: string): Value {
   }
 }
 
-/** The library recurses once for each level when it builds a document. Its parser keeps the open collections in a list, so it is asked first. */
+/** The library recurses once per nesting level when it builds a document. Its parser is iterative, so it checks the depth first. */
 function nestingMistakeOf(text: string): Mistake | undefined {
   const lines = new LineCounter();
   lines.addNewLine(0);
@@ -76,7 +76,7 @@ function nestingMistakeOf(text: string): Mistake | undefined {
   return undefined;
 }
 
-/** What comes along when a scenario is copied from a page, and reads like something else. */
+/** Detects artefacts of copying from a web page, which would otherwise give misleading errors. */
 function leftoversOf(text: string): readonly Mistake[] {
   return text.split("\n").flatMap((line, index) => {
     const path = `line ${index + 1}`;

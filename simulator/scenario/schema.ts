@@ -1,5 +1,5 @@
-/** The shape of a scenario file, and the scenario that comes of it. Unknown keys are mistakes; what has a default may be left out
- *  (defaults.ts). Each mistake names its path and what is allowed there. How fields go together is judged in check.ts. */
+/** The schema of a scenario file. Unknown keys are errors, and fields with a default may be omitted (defaults.ts). Each error names its
+ *  path and what is allowed there. check.ts does the cross-field validation. */
 
 import * as z from "zod";
 import { pathText } from "../../node/config/json_file.ts";
@@ -216,7 +216,7 @@ function fileSchema(readText: TextReader) {
     version: z.literal(1, { error: "must be 1, the version of this format" }),
     name: text(200).default(DEFAULT_NAME),
     seed: integer(0, SEED_MAX).default(DEFAULT_SEED),
-    /** So many of weight 1, in place of `weights`. */
+    /** A count of validators with weight 1, instead of `weights`. */
     validators: integer(1, VALIDATORS_MAX).optional(),
     weights: listOf(integer(1, WEIGHT_MAX), { what: "weights", min: 1, max: VALIDATORS_MAX }).optional(),
     topology: topologySchema(readText).default(DEFAULT_TOPOLOGY as { type: "uniform"; delayMs: [number, number] }),

@@ -3,7 +3,7 @@
 
 import type { LatencyMatrix } from "./manifest.ts";
 
-/** What a manifest calls it. */
+/** The name by which scenarios refer to it. */
 export const SMALL_MATRIX_NAME = "small";
 
 export const SMALL_MATRIX: LatencyMatrix = {

@@ -1,4 +1,4 @@
-/** Does what a trigger waits for happen here? Of triggers by time nobody asks. */
+/** Matches triggers against facts and writes. Time triggers are scheduled elsewhere. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
@@ -9,7 +9,7 @@ import type { SaveContent, Trigger } from "./manifest.ts";
 export interface Saving {
   readonly validator: number;
   readonly durable: Durable;
-  /** Just before the write begins, or when it is synced and nothing has come of it yet. */
+  /** Just before the write begins, or after it is synced and before its effects. */
   readonly edge: "before" | "after";
 }
 
@@ -28,7 +28,7 @@ export function isReachedBySaving(when: Trigger, { validator, durable, edge }: S
   return when.on === "save" && when.validator === validator && when.edge === edge && holds(durable, when.content);
 }
 
-/** How often it has to happen. */
+/** The number of occurrences that the trigger waits for. */
 export const timesOf = (when: Trigger): number => ("nth" in when ? when.nth : 1);
 
 function holds(durable: Durable, content: SaveContent): boolean {

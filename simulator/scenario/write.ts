@@ -1,5 +1,5 @@
-/** Scenarios as YAML: short, in a stable order, one line per fault and Byzantine validator. What the reader fills in is left out, so reading it back
- *  gives an equal scenario. Never judges: a scenario with mistakes is written as it is. */
+/** Writes scenarios as compact YAML in a stable order, with one line per fault and Byzantine validator. Defaults are omitted, and reading
+ *  the result gives an equal scenario. It does not validate. */
 
 import { Document, isCollection, isMap, isPair, isSeq, type Node } from "yaml";
 import {
@@ -82,7 +82,7 @@ function workloadOf({ clients, perSecond, burst, mix }: Workload): Plain {
   return isSame(inOrder, DEFAULT_WORKLOAD.mix) ? scalars : { ...scalars, mix: without(inOrder, { ...NO_MIX }) };
 }
 
-/** `{}` where all is as usual: its presence says that the chain seals. */
+/** Gives `{}` if all values are defaults, since the key's presence enables sealing. */
 function sealingOf({ mix, ...rest }: SealingPlan): Plain {
   const scalars = without({ ...rest }, { ...DEFAULT_SEALING });
   const inOrder = Object.fromEntries(Object.keys(NO_SEALED_MIX).map((kind) => [kind, mix[kind as keyof typeof mix]]));
