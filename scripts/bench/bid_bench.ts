@@ -23,7 +23,7 @@ import {
 } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
 import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
-import { medianUs } from "./calibration.ts";
+import { medianUs } from "./harness.ts";
 
 /** Microseconds of one core for one bid; `ratio` is `check` by `proofs`. */
 export interface BidFigures {

@@ -2,7 +2,7 @@
  *  more full nodes that they are on the same cores (`--no-bids`: they follow and bid in vain), the share of blocks that they win, how long bids wait, and views lost when all of them are killed. Validators, builders and clients share this machine's cores. */
 
 import { type ClusterBench, runTestnet } from "./cluster.ts";
-import type { Figure } from "./report.ts";
+import { type Figure, figure, quotient } from "./report.ts";
 
 export const BUILT_CLUSTER_BENCH: ClusterBench = {
   name: "built",
@@ -30,14 +30,19 @@ async function benchBuiltCluster(seconds: number, say: (line: string) => void): 
     figure("finality p50, two builders with bundles", bundles.finalityMs.p50, "ms"),
     figure(
       "built over self-built on the same processes, without bundles",
-      ratio(tails.finalityMs.p50, inVain.finalityMs.p50),
+      quotient(tails.finalityMs.p50, inVain.finalityMs.p50),
       "×",
       "≤ 1.1",
     ),
-    figure("built over self-built on the same processes, with bundles", ratio(bundles.finalityMs.p50, inVain.finalityMs.p50), "×", "≤ 1.1"),
+    figure(
+      "built over self-built on the same processes, with bundles",
+      quotient(bundles.finalityMs.p50, inVain.finalityMs.p50),
+      "×",
+      "≤ 1.1",
+    ),
     figure(
       "built, with bundles, over self-built without builders' processes",
-      ratio(bundles.finalityMs.p50, self.finalityMs.p50),
+      quotient(bundles.finalityMs.p50, self.finalityMs.p50),
       "×",
       "≤ 1.1",
     ),
@@ -48,14 +53,6 @@ async function benchBuiltCluster(seconds: number, say: (line: string) => void): 
     figure("CPU of a validator for a view, self-built", self.cpuMsPerView, "ms"),
     figure("CPU of a validator for a view, two builders with bundles", bundles.cpuMsPerView, "ms"),
   ];
-}
-
-function figure(name: string, value: number | null | undefined, unit: string, target?: string): Figure {
-  return { name, value: value ?? null, unit, relativeTo: undefined, target };
-}
-
-function ratio(value: number | null, reference: number | null): number | null {
-  return value === null || reference === null ? null : value / reference;
 }
 
 const share = (fraction: number | null | undefined): number | null => (fraction === undefined || fraction === null ? null : 100 * fraction);

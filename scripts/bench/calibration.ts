@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../crypto/hashes.ts";
-import { medianOf } from "./median.ts";
+import { medianUs } from "./harness.ts";
 import { measureRoundTripUs } from "./round_trip.ts";
 
 /** All in microseconds. */
@@ -36,19 +36,6 @@ export async function calibrate(): Promise<Calibration> {
   const roundTripUs = await measureRoundTripUs();
   const finalityPathUs = 1.5 * roundTripUs + 2 * (fdatasyncUs + signatures.blsSignUs + signatures.blsVerifyUs);
   return { ...signatures, hash64Us: calibrateHash(), fdatasyncUs, roundTripUs, finalityPathUs };
-}
-
-/** Median over rounds of the mean time of `work` within a round. */
-export function medianUs(options: { readonly rounds: number; readonly calls: number; readonly work: () => void }): number {
-  const { rounds, calls, work } = options;
-  for (let call = 0; call < calls; call++) work();
-  const samples: number[] = [];
-  for (let round = 0; round < rounds; round++) {
-    const startMs = performance.now();
-    for (let call = 0; call < calls; call++) work();
-    samples.push(((performance.now() - startMs) * 1_000) / calls);
-  }
-  return medianOf(samples);
 }
 
 function calibrateSignatures(): Pick<Calibration, "blsSignUs" | "blsVerifyUs" | "ed25519VerifyUs"> {

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { MarketsSummary } from "../../modules/markets/sim/testnet/tally.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
-import type { Figure } from "./report.ts";
+import { type Figure, figure, quotient } from "./report.ts";
 
 /** The fields of a testnet summary that are read here. */
 export interface TestnetSummary {
@@ -61,15 +61,9 @@ const PLANS: readonly RunPlan[] = [
     args: ["--load", "0"],
     secondsMin: 10,
     read: ({ firstFinalMs, cpu, memoryBytes }) => [
-      { name: "first final block", value: firstFinalMs, unit: "ms", relativeTo: undefined, target: "≤ 2000" },
-      { name: "idle CPU, busiest validator", value: percent(maxOf(cpu)), unit: "% of a core", relativeTo: undefined, target: "≤ 2" },
-      {
-        name: "idle memory, largest validator",
-        value: megabytes(maxOf(memoryBytes.map(({ last }) => last))),
-        unit: "MB",
-        relativeTo: undefined,
-        target: "≤ 200",
-      },
+      figure("first final block", firstFinalMs, "ms", "≤ 2000"),
+      figure("idle CPU, busiest validator", percent(maxOf(cpu)), "% of a core", "≤ 2"),
+      figure("idle memory, largest validator", megabytes(maxOf(memoryBytes.map(({ last }) => last))), "MB", "≤ 200"),
     ],
   },
   {
@@ -148,7 +142,7 @@ const PLANS: readonly RunPlan[] = [
         relativeTo: "hash64Us",
         target: undefined,
       },
-      { name: "from quote to receipt, p50", value: markets?.medianMs.quote ?? null, unit: "ms", relativeTo: undefined, target: undefined },
+      figure("from quote to receipt, p50", markets?.medianMs.quote, "ms"),
     ],
   },
   {
@@ -158,11 +152,10 @@ const PLANS: readonly RunPlan[] = [
     secondsMin: 10,
     read({ markets }) {
       const { fill = null, transfer = null } = markets?.medianMs ?? {};
-      const ratio = fill === null || transfer === null ? null : fill / transfer;
       return [
         { name: "from order to final fill, p50", value: fill, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
         { name: "from transfer to receipt, p50", value: transfer, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
-        { name: "fill over transfer", value: ratio, unit: "×", relativeTo: undefined, target: "≤ 1.3" },
+        figure("fill over transfer", quotient(fill, transfer), "×", "≤ 1.3"),
       ];
     },
   },
@@ -173,7 +166,7 @@ const PLANS: readonly RunPlan[] = [
     secondsMin: 30,
     read: ({ catchUp }) => [
       { name: "catch-up", value: catchUp?.blocksPerSecond ?? null, unit: "blocks/s", relativeTo: "blsVerifyUs", target: undefined },
-      { name: "catch-up, blocks fetched", value: catchUp?.blocks ?? null, unit: "blocks", relativeTo: undefined, target: undefined },
+      figure("catch-up, blocks fetched", catchUp?.blocks, "blocks"),
     ],
   },
 ];
@@ -231,8 +224,8 @@ function memoryFigures(when: string, { memoryBytes }: TestnetSummary): Figure[] 
   const last = megabytes(maxOf(memoryBytes.map((memory) => memory.last)));
   const growth = megabytes(maxOf(memoryBytes.map((memory) => memory.last - memory.first)));
   return [
-    { name: `memory, ${when}, largest validator`, value: last, unit: "MB", relativeTo: undefined, target: "≤ 200" },
-    { name: `memory growth, ${when}, largest`, value: growth, unit: "MB", relativeTo: undefined, target: "flat" },
+    figure(`memory, ${when}, largest validator`, last, "MB", "≤ 200"),
+    figure(`memory growth, ${when}, largest`, growth, "MB", "flat"),
   ];
 }
 

@@ -2,7 +2,6 @@
  *  real nodes; times are processor time. Run: node scripts/bench/history_bench.ts [heights] [seconds of load] */
 
 import fs from "node:fs";
-import os from "node:os";
 import path from "node:path";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
@@ -11,6 +10,7 @@ import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { type ChainId, Height, type StateRoot } from "../../types/ids.ts";
+import { inDirectory, medianOf } from "./harness.ts";
 import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
 
 const FEW = 10_000;
@@ -28,15 +28,6 @@ export async function benchHistory({ heights, loadSeconds }: { readonly heights:
     })),
     pruning: await inDirectory((directory) => pruneUnderLoad(loadSeconds, directory)),
   };
-}
-
-async function inDirectory<Result>(work: (directory: string) => Promise<Result>): Promise<Result> {
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-history-bench-"));
-  try {
-    return await work(directory);
-  } finally {
-    fs.rmSync(directory, { recursive: true, force: true });
-  }
 }
 
 /** A save here has many heights, and a node syncs its logs every hundred or so. */
@@ -84,7 +75,7 @@ async function openingAt(height: number, directory: string): Promise<number> {
     timesMs.push(ms);
     await result.close();
   }
-  return timesMs.sort((left, right) => left - right)[OPENINGS >> 1] as number;
+  return medianOf(timesMs);
 }
 
 /** Writes what so many seconds bring, as fast as it can, with one step of pruning for each. Sizes count from the first step on. */

@@ -11,9 +11,9 @@ import { parseArgs } from "node:util";
 import { integerOf, printResult } from "../../node/command/options.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { benchFinality, type LoadedCluster, sendTransfers, statusOf } from "./beside_snapshots.ts";
+import { medianOf } from "./harness.ts";
 import { type ChainSize, endOf, VALIDATORS } from "./long_chain.ts";
 import { copyNetwork, prepareNetwork, stagesOf, stateMBOf } from "./long_network.ts";
-import { medianOf } from "./median.ts";
 import { type NodeEvent, watchNode } from "./watched_node.ts";
 
 export const JOINING_PARTS = ["start", "idle", "newcomer", "finality"] as const;

@@ -14,6 +14,7 @@ import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
+import { medianOf } from "./harness.ts";
 import { STATES } from "./states.ts";
 
 /** Microseconds of CPU unless the name says otherwise. `perHash64` is a figure divided by `hash64Us`. */
@@ -215,9 +216,9 @@ function runBlocks(world: World, shape: { readonly transactions: number; readonl
 function medianBlock(world: World, shape: { readonly transactions: number; readonly operations: number }) {
   const runs = Array.from({ length: 7 }, () => runBlocks(world, shape));
   return {
-    parseUs: median(runs.map(({ parseUs }) => parseUs)),
-    checkUs: median(runs.map(({ checkUs }) => checkUs)),
-    executeUs: median(runs.map(({ executeUs }) => executeUs)),
+    parseUs: medianOf(runs.map(({ parseUs }) => parseUs)),
+    checkUs: medianOf(runs.map(({ checkUs }) => checkUs)),
+    executeUs: medianOf(runs.map(({ executeUs }) => executeUs)),
   };
 }
 
@@ -245,8 +246,8 @@ function benchRoot(world: World): number {
   measure(true);
   measure(false);
   const [spread, narrow] = [
-    median([measure(true), measure(true), measure(true)]),
-    median([measure(false), measure(false), measure(false)]),
+    medianOf([measure(true), measure(true), measure(true)]),
+    medianOf([measure(false), measure(false), measure(false)]),
   ];
   return (spread - narrow) / leaves;
 }
@@ -263,7 +264,7 @@ function benchSimulation(world: World): number {
   const simulation = { height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000_000 + height), payee: accounts[0] as AccountId, groups };
   const rounds = Array.from({ length: 7 }, () => elapsedUs(() => ledger.query("dryRun", simulation)));
   if (rounds[0]?.value?.every(({ result }) => result.isIncluded) !== true) throw new Error("bench simulation failed");
-  return median(rounds.map(({ us }) => us)) / count;
+  return medianOf(rounds.map(({ us }) => us)) / count;
 }
 
 function openAccounts(world: World): number {
@@ -291,11 +292,11 @@ function benchSnapshot(world: World, hasher: PairHasher) {
   const target = createLedger({ genesis, chainId, modules: STATES, hasher });
   const restoring = elapsedUs(() => target.restore(snapshot));
   if (!restoring.value || target.root !== ledger.root) throw new Error("bench snapshot was not restored");
-  const takenMs = median(rounds.map(({ taken }) => taken)) / 1_000;
+  const takenMs = medianOf(rounds.map(({ taken }) => taken)) / 1_000;
   return {
     snapshotMs: takenMs,
     snapshotMsPerMiB: takenMs / mebibytes,
-    copyOnWriteUsPerPage: median(rounds.map(({ copying }) => copying)) / snapshot.chunks.length,
+    copyOnWriteUsPerPage: medianOf(rounds.map(({ copying }) => copying)) / snapshot.chunks.length,
     restoreMsPerMiB: restoring.us / 1_000 / mebibytes,
   };
 }
@@ -309,7 +310,7 @@ function elapsedUs<T>(work: () => T): { readonly us: number; readonly value: T }
 }
 
 export function medianUs(rounds: number, repeats: number, work: () => unknown): number {
-  return median(
+  return medianOf(
     Array.from({ length: rounds }, () => {
       const { us } = elapsedUs(() => {
         for (let repeat = 0; repeat < repeats; repeat++) work();
@@ -317,10 +318,6 @@ export function medianUs(rounds: number, repeats: number, work: () => unknown): 
       return us / repeats;
     }),
   );
-}
-
-export function median(values: readonly number[]): number {
-  return [...values].sort((left, right) => left - right)[values.length >> 1] as number;
 }
 
 if (import.meta.main) {

@@ -21,7 +21,8 @@ import {
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { buildTransaction, OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
-import { loadHasher, median, medianUs } from "./ledger_bench.ts";
+import { medianOf } from "./harness.ts";
+import { loadHasher, medianUs } from "./ledger_bench.ts";
 import { STATES } from "./states.ts";
 
 /** Microseconds of CPU for each operation; of a fill, for each fill. */
@@ -255,11 +256,11 @@ function measure(world: MarketsWorld): MarketsFigures {
     world.run(byMaker(world, () => ({ kind: KINDS.cancelAll, options: 3 }), 1));
   }
   return {
-    placeUs: median(times.place),
-    cancelUs: median(times.cancel),
-    quoteUs: median(times.quote),
-    fillUs: median(times.fill),
-    operationsPerSecond: 1e6 / median(times.mixed),
+    placeUs: medianOf(times.place),
+    cancelUs: medianOf(times.cancel),
+    quoteUs: medianOf(times.quote),
+    fillUs: medianOf(times.fill),
+    operationsPerSecond: 1e6 / medianOf(times.mixed),
   };
 }
 
@@ -271,7 +272,7 @@ function measureScattered(world: MarketsWorld, { firstMaker, makers }: { readonl
     }));
     return world.run(Array.from({ length: makers }, (_, maker) => world.transaction(firstMaker + maker, cancels))).us / (makers * LAYERS);
   });
-  return median(times);
+  return medianOf(times);
 }
 
 function memoryBytes(): number {

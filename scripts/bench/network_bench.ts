@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
@@ -142,8 +143,6 @@ function quantiles(samples: number[]): Quantiles {
   return { p50: at(0.5), p99: at(0.99) };
 }
 
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 /** Sends a probe and resolves when `echoes` answers to it have come. */
 class Prober {
   #sequence = 1;
@@ -180,7 +179,7 @@ class Prober {
     const samples: number[] = [];
     for (let round = 0; round < rounds; round++) {
       samples.push(await this.once(echoes, send));
-      if (pauseMs > 0) await pause(pauseMs);
+      if (pauseMs > 0) await sleep(pauseMs);
     }
     return samples.slice(Math.floor(rounds / 10));
   }
@@ -214,9 +213,9 @@ export async function benchNetwork(): Promise<NetworkBench> {
       peers.push({ validator: ValidatorIndex.of(self), addresses: JSON.parse(await firstLine(child)) as string[] });
     }
     const linkingMs = performance.now();
-    while (node.linked.size < COUNT - 1) await pause(5);
+    while (node.linked.size < COUNT - 1) await sleep(5);
     const linkMs = performance.now() - linkingMs;
-    await pause(2_000);
+    await sleep(2_000);
     const direct = (sequence: number): Message => asMessage(probe(ECHO, sequence, FRAME_TRANSACTION_BYTES));
     const roundTrips = await prober.many(2_000, 0, 1, (sequence) => node.network.send(ValidatorIndex.of(1), direct(sequence)));
     const cpuBefore = process.cpuUsage();

@@ -4,7 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { segmentsAmong } from "../../storage/logs/segment_header.ts";
-import { medianOf } from "./median.ts";
+import { medianOf } from "./harness.ts";
 
 export const FILE_KINDS = [
   "blocks",

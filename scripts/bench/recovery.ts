@@ -2,6 +2,7 @@
  *  looked up every `LOOK_MS`. What the hostile one costs is compared within the run, with the same validator when it is told the same and does nothing. */
 
 import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { ByzantineRole } from "../../simulator/scenario/manifest.ts";
 import type { LiveCommand, ProcessAct } from "../../testnet/control/commands.ts";
@@ -10,7 +11,8 @@ import { type KeptTestnet, keepTestnet } from "../../testnet/control/keeper.ts";
 import type { LiveTestnet } from "../../testnet/control/live_testnet.ts";
 import type { LiveStatus } from "../../testnet/control/status.ts";
 import type { ClusterBench } from "./cluster.ts";
-import type { Figure } from "./report.ts";
+import { medianOf } from "./harness.ts";
+import { type Figure, figure } from "./report.ts";
 
 const SIZES = [4, 7] as const;
 const LOAD = 40;
@@ -50,7 +52,7 @@ async function benchRecovery(validators: number, say: (line: string) => void): P
   try {
     await kept.testnet.start();
     const stage = stageOf(kept.testnet, validators);
-    await pause(WARM_UP_MS);
+    await sleep(WARM_UP_MS);
     const figures: Figure[] = [];
     for (const [what, measure] of Object.entries(MEASURES)) {
       say(`  ${what}`);
@@ -86,7 +88,7 @@ function stageOf(testnet: LiveTestnet, validators: number): Stage {
       await end();
       while (performance.now() < sinceMs + GIVE_UP_MS) {
         if ((await look()).finalHeight > finalHeight) return performance.now() - sinceMs;
-        await pause(LOOK_MS);
+        await sleep(LOOK_MS);
       }
       return null;
     },
@@ -105,7 +107,7 @@ const MEASURES: Readonly<Record<string, (stage: Stage) => Promise<readonly Figur
 async function benchSplit(stage: Stage): Promise<readonly Figure[]> {
   const middle = Math.floor(stage.all.length / 2);
   await partition(stage, [stage.all.slice(0, middle), stage.all.slice(middle)]);
-  await pause(SPLIT_MS);
+  await sleep(SPLIT_MS);
   const value = await healed(stage);
   return [figure(`first final block after ${SPLIT_MS / 1_000} s in halves`, value, "ms", `≤ ${2 * VIEW_TIMEOUT_MS_MAX}`)];
 }
@@ -120,7 +122,7 @@ async function benchKilled(stage: Stage): Promise<readonly Figure[]> {
   const untilMs = performance.now() + DOWN_MS;
   while (performance.now() < untilMs) {
     longestMs = Math.max(longestMs, (await look()).quietMs);
-    await pause(LOOK_MS);
+    await sleep(LOOK_MS);
   }
   const lost = lostViewsOf(await look()) - before;
   await act("restart", killed);
@@ -152,7 +154,7 @@ async function benchBlackout(stage: Stage): Promise<readonly Figure[]> {
     stage,
     stage.all.map((validator) => [validator]),
   );
-  await pause(BLACKOUT_MS);
+  await sleep(BLACKOUT_MS);
   const before = (await stage.look()).transactionsFinal;
   const healedMs = performance.now();
   const value = await healed(stage);
@@ -171,7 +173,7 @@ async function benchFlood(stage: Stage): Promise<readonly Figure[]> {
   const calm: Window[] = [];
   const flooded: Window[] = [];
   const young = await observe(stage, hostile);
-  await pause(SETTLE_MS);
+  await sleep(SETTLE_MS);
   for (let round = 0; round < FLOOD_ROUNDS; round++) {
     await conduct(stage, { validator: hostile, strategy: "byteFlood", chance: 0 });
     calm.push(await observe(stage, hostile));
@@ -208,7 +210,7 @@ async function observe({ look }: Stage, hostile: number): Promise<Window> {
     const { finalityMs, validators } = await look();
     if (finalityMs !== null) latenciesMs.push(finalityMs);
     for (const row of validators) if (row.validator !== hostile) memoryBytes = Math.max(memoryBytes, row.memoryBytes ?? 0);
-    await pause(10 * LOOK_MS);
+    await sleep(10 * LOOK_MS);
   }
   return { latenciesMs, memoryBytes };
 }
@@ -231,19 +233,9 @@ async function level({ look }: Stage): Promise<void> {
   while (performance.now() < untilMs) {
     const { validators, isFinal } = await look();
     if (isFinal && validators.every(({ behind }) => behind !== null && behind < 2)) return;
-    await pause(10 * LOOK_MS);
+    await sleep(10 * LOOK_MS);
   }
 }
 
 /** Since the first view: those that made no block. */
 const lostViewsOf = ({ finalHeight, validators }: LiveStatus): number => Math.max(...validators.map(({ view }) => view ?? 0)) - finalHeight;
-
-const medianOf = (values: readonly number[]): number =>
-  values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
-const figure = (name: string, value: number | null, unit: string, target?: string): Figure => ({
-  ...{ name, value, unit, target },
-  relativeTo: undefined,
-});

@@ -30,6 +30,16 @@ export interface Report {
   readonly sections: readonly Section[];
 }
 
+/** A figure that is not compared with the calibration. */
+export function figure(name: string, value: number | null | undefined, unit: string, target?: string): Figure {
+  return { name, value: value ?? null, unit, relativeTo: undefined, target };
+}
+
+/** Null if the run did not produce both values. */
+export function quotient(value: number | null | undefined, reference: number | null): number | null {
+  return value === undefined || value === null || reference === null ? null : value / reference;
+}
+
 /** How a figure relates to its calibration figure: times as one operation of it where the unit is a time; otherwise, for rates,
  *  the share of what one core could do of that operation. Undefined where there is nothing to compare. */
 export function ratioOf(figure: Figure, calibration: Calibration | undefined): number | undefined {

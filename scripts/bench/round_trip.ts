@@ -5,7 +5,7 @@ import type { Libp2p, Stream } from "@libp2p/interface";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p } from "libp2p";
-import { medianOf } from "./median.ts";
+import { medianOf } from "./harness.ts";
 
 const PROTOCOL = "/sealstone-bench/echo/1";
 const FRAME_BYTES = 300;

@@ -2,7 +2,7 @@
  *  transaction against the primitives that it needs. Four validators and the clients share this machine's cores. */
 
 import { type ClusterBench, runTestnet } from "./cluster.ts";
-import type { Figure } from "./report.ts";
+import { type Figure, figure, quotient } from "./report.ts";
 import { benchPrimitives, type SealingFigures } from "./sealing_bench.ts";
 
 export const SEALED_CLUSTER_BENCH: ClusterBench = {
@@ -40,39 +40,31 @@ async function benchSealedCluster(seconds: number, say: (line: string) => void):
   const cpuUs = ((meanOf(mixed.cpu) - meanOf(base.cpu)) * 1e6) / (mixed.sealed?.perSecond ?? Number.NaN);
   const openUs = ((meanOf(open.cpu) - meanOf(base.cpu)) * 1e6) / (LOADED_RATE - OPEN_RATE);
   return [
-    plain(`open finality p50 at ${LOADED_RATE}/s`, open.finalityMs.p50, "ms"),
-    plain(`sealed finality p50 at ${LOADED_RATE}/s`, sealed.sealed?.finalityMs.p50, "ms"),
-    plain("sealed over open, at equal load", ratio(sealed.sealed?.finalityMs.p50, open.finalityMs.p50), "×", "≤ 1.25"),
-    plain(
+    figure(`open finality p50 at ${LOADED_RATE}/s`, open.finalityMs.p50, "ms"),
+    figure(`sealed finality p50 at ${LOADED_RATE}/s`, sealed.sealed?.finalityMs.p50, "ms"),
+    figure("sealed over open, at equal load", quotient(sealed.sealed?.finalityMs.p50, open.finalityMs.p50), "×", "≤ 1.25"),
+    figure(
       `sealed over open in one run, ${OPEN_RATE} + ${SEALED_RATE}/s`,
-      ratio(mixed.sealed?.finalityMs.p50, mixed.finalityMs.p50),
+      quotient(mixed.sealed?.finalityMs.p50, mixed.finalityMs.p50),
       "×",
       "≤ 1.25",
     ),
-    plain(`opened after final p50 at ${SEALED_RATE}/s`, mixed.sealed?.openMs.p50, "ms"),
-    plain(`opened after final p50 at ${LOADED_RATE}/s`, sealed.sealed?.openMs.p50, "ms", "≤ 10"),
-    plain(`sealed transactions, ${SUSTAINED_RATE}/s offered`, sustained.sealed?.perSecond, "tx/s"),
-    plain(`sealed transactions, ${SATURATING_RATE}/s offered`, saturated.sealed?.perSecond, "tx/s", "≥ 500"),
-    plain(`operations in bundles of ${BUNDLE.operations}`, bundles.sealed?.operationsPerSecond, "op/s", "≥ 10000"),
-    plain("primitives of one sealed transaction and validator", primitivesUs(primitives), "us"),
-    plain("CPU of one sealed transaction and validator", cpuUs, "us"),
-    plain("CPU of one open transaction and validator", openUs, "us"),
-    plain("CPU beyond an open transaction's, over primitives", (cpuUs - openUs) / primitivesUs(primitives), "×"),
-    plain("CPU over primitives", cpuUs / primitivesUs(primitives), "×", "≤ 1.3"),
+    figure(`opened after final p50 at ${SEALED_RATE}/s`, mixed.sealed?.openMs.p50, "ms"),
+    figure(`opened after final p50 at ${LOADED_RATE}/s`, sealed.sealed?.openMs.p50, "ms", "≤ 10"),
+    figure(`sealed transactions, ${SUSTAINED_RATE}/s offered`, sustained.sealed?.perSecond, "tx/s"),
+    figure(`sealed transactions, ${SATURATING_RATE}/s offered`, saturated.sealed?.perSecond, "tx/s", "≥ 500"),
+    figure(`operations in bundles of ${BUNDLE.operations}`, bundles.sealed?.operationsPerSecond, "op/s", "≥ 10000"),
+    figure("primitives of one sealed transaction and validator", primitivesUs(primitives), "us"),
+    figure("CPU of one sealed transaction and validator", cpuUs, "us"),
+    figure("CPU of one open transaction and validator", openUs, "us"),
+    figure("CPU beyond an open transaction's, over primitives", (cpuUs - openUs) / primitivesUs(primitives), "×"),
+    figure("CPU over primitives", cpuUs / primitivesUs(primitives), "×", "≤ 1.3"),
   ];
 }
 
 /** One check, one share, one seed check, and of n validators one combines. */
 function primitivesUs({ checkUs, shareUs, seedCheckUs, combineUs }: SealingFigures): number {
   return checkUs + shareUs + seedCheckUs + (combineUs[`n${VALIDATORS}`] ?? Number.NaN) / VALIDATORS;
-}
-
-function plain(name: string, value: number | null | undefined, unit: string, target?: string): Figure {
-  return { name, value: value ?? null, unit, relativeTo: undefined, target };
-}
-
-function ratio(value: number | null | undefined, reference: number | null): number | null {
-  return value === undefined || value === null || reference === null ? null : value / reference;
 }
 
 const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -10,7 +10,7 @@ import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes } from "../../types/bytes.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { KeyDeal, SealingSuite, Share } from "../../types/sealing/sealing.ts";
-import { medianUs } from "./calibration.ts";
+import { medianUs } from "./harness.ts";
 
 /** Microseconds of one core for one call. `perShare` are the same figures divided by one share, the cost of one multiplication. */
 export interface SealingFigures {

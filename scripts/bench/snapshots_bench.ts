@@ -1,8 +1,6 @@
 /** What a snapshot costs the store, without the network between: writing it (E28), serving (E29), and beginning with it (E30).
  *  Run: node scripts/bench/snapshots_bench.ts [accounts] */
 
-import fs from "node:fs";
-import os from "node:os";
 import path from "node:path";
 import process from "node:process";
 import { createLedger } from "../../ledger/ledger.ts";
@@ -10,6 +8,7 @@ import { createRealFiles } from "../../storage/files/real_files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
 import { Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { inDirectory } from "./harness.ts";
 import { createWorld, loadHasher } from "./ledger_bench.ts";
 import { STATES } from "./states.ts";
 
@@ -35,15 +34,12 @@ export interface SnapshotFigures {
 const PARTS_ASKED = 16;
 
 /** Works in a fresh directory below the system's temporary one and removes it. */
-export async function benchSnapshots(options: { readonly accounts: number }): Promise<SnapshotFigures> {
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sealstone-snapshots-bench-"));
-  const open = (name: string): Snapshots =>
-    new Snapshots(createRealFiles(), { directory: path.join(directory, name), limits: STORE_LIMITS });
-  try {
-    return await benchLoading(options.accounts, open);
-  } finally {
-    fs.rmSync(directory, { recursive: true, force: true });
-  }
+export function benchSnapshots(options: { readonly accounts: number }): Promise<SnapshotFigures> {
+  return inDirectory((directory) => {
+    const open = (name: string): Snapshots =>
+      new Snapshots(createRealFiles(), { directory: path.join(directory, name), limits: STORE_LIMITS });
+    return benchLoading(options.accounts, open);
+  });
 }
 
 async function benchLoading(accounts: number, open: (name: string) => Snapshots): Promise<SnapshotFigures> {

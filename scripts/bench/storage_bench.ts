@@ -3,7 +3,6 @@
 
 import fs from "node:fs";
 import { open } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
 import type { Durable } from "../../engine/replica/interface.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -24,6 +23,7 @@ import {
 } from "../../types/ids.ts";
 import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { inDirectory } from "./harness.ts";
 
 export interface Spread {
   readonly p50: number;
@@ -58,9 +58,8 @@ const VOTE_BYTES = 500;
 const BLOCK_BYTES = TRANSACTIONS * (TRANSACTION_BYTES + 4);
 
 /** Works in a fresh directory below `parent` and removes it. */
-export async function benchStorage(parent: string = os.tmpdir()): Promise<StorageFigures> {
-  const directory = fs.mkdtempSync(path.join(parent, "sealstone-storage-bench-"));
-  try {
+export function benchStorage(parent?: string): Promise<StorageFigures> {
+  return inDirectory(async (directory) => {
     const data = path.join(directory, "data");
     let store = await openFileStore({ directory: data, identity: { chainId: hashOf<ChainId>(1, 0), validatorKey: "bench" } });
     const bare = bareAppender(directory);
@@ -91,9 +90,7 @@ export async function benchStorage(parent: string = os.tmpdir()): Promise<Storag
     };
     await store.close();
     return figures;
-  } finally {
-    fs.rmSync(directory, { recursive: true, force: true });
-  }
+  }, parent);
 }
 
 function readRates(store: Store): Pick<StorageFigures, "finalityReadsPerSecond" | "blockReadsPerSecond" | "transactionLookupsPerSecond"> {
