@@ -1,6 +1,7 @@
-/** Cheats who cannot complain, and uses it later. Deals when all but f others have, and rubbish to those f, who are away; shows nothing when it is asked what
- *  it dealt to them, or something else; and keeps its shares, seeds and proofs to itself from then on. Where such a deal counted, the key would lack the
- *  victims' shares as well as the Byzantine validator's, and nothing would open any more (KG7). Under a key of rules 1 that is so: there it waits for the next key (KG8). */
+/** Cheats offline validators in the distributed key generation (DKG), and exploits that later. It deals once all but f others have, with
+ *  invalid shares for those f, who cannot complain. Asked to reveal their shares, it stays silent or reveals something else. Afterwards
+ *  it withholds its decryption shares, seeds and proofs. If such a deal counted, the victims' shares and its own would be missing, and
+ *  nothing could be decrypted (KG7). A key of rules 1 has that weakness, so there it waits for the next key (KG8). */
 
 import { unchanged } from "./ballots.ts";
 import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
@@ -22,7 +23,7 @@ export function createAbsentCheating(): Strategy {
 
 function cheatOf(suite: KeygenCheat["suite"], { self, count, stream }: ByzantineContext): KeygenCheat {
   const isMute = stream.chance(0.5);
-  /** Who has dealt, this one included. */
+  /** The validators that have dealt, including this one. */
   const present = new Set<number>([self]);
   const enough = count - Math.floor((count - 1) / 3);
   return {
@@ -33,7 +34,7 @@ function cheatOf(suite: KeygenCheat["suite"], { self, count, stream }: Byzantine
         present.add(new DataView(given.context.slice(-2).buffer).getUint16(0, true));
         return suite.isDealWellFormed(given);
       },
-      // Sealed to another key than the victim's: well-formed, and worth nothing to it.
+      // Encrypts the victim's share to another key, so the deal is well formed but useless to the victim.
       deal: (given) =>
         suite.deal({
           ...given,

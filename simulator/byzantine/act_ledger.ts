@@ -1,6 +1,6 @@
-/** What a Byzantine validator has signed, by view, and what its honest machine knows of. By it a strategy tells whether one more signature
- *  contradicts an earlier one, and hides from its own machine what would stop it: a certificate with its signature on a ballot
- *  that the machine never signed (failure 10). Bounded. */
+/** A bounded record, by view, of what a Byzantine validator has signed and which of it its honest replica knows. A strategy uses it to
+ *  detect its own equivocations, and to hide what would stop its replica: a certificate with its signature on a ballot that the replica
+ *  never signed (failure 10). */
 
 import type { Justification } from "../../types/blocks/block.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
@@ -11,16 +11,16 @@ import { createShelf } from "./memory.ts";
 import type { ByzantineContext } from "./strategy.ts";
 
 export interface ActLedger {
-  /** The machine signs this ballot. */
+  /** Records a ballot that the honest replica signs. */
   noteMachine(ballot: Ballot): void;
-  /** The strategy signs this ballot. */
+  /** Records a ballot that the strategy signs. */
   noteOwn(ballot: Ballot): void;
   hasSigned(ballot: Ballot): boolean;
   /** Did we sign something of this view that no honest validator signs together with `ballot`? */
   contradicts(ballot: Ballot): boolean;
   /** Everything signed in a view. */
   signedIn(view: number): readonly Ballot[];
-  /** What the machine may see of `message`: nothing by which it would learn that its key signed something behind its back. */
+  /** Filters `message` so that the replica does not learn that its key signed something without it. */
   concealed(message: WireMessage, context: ByzantineContext): readonly WireMessage[];
 }
 
@@ -67,8 +67,7 @@ export function createActLedger(): ActLedger {
   };
 }
 
-/** The certificates by which the machine would learn something: of answers those of single blocks and of lost views, and those that prove
- *  what is final. */
+/** The certificates that the replica would learn from a message. For responses: those of single blocks, TCs, and proofs of finality. */
 function certificatesIn(message: WireMessage): readonly Certificate[] {
   if (message.type === "certificate") return [message.certificate];
   if (message.type === "proposal") return justifying(message.proposal);
@@ -85,7 +84,7 @@ function justifying({ parentCertificate, timeoutCertificates }: Justification): 
   return parentCertificate === undefined ? timeoutCertificates : [parentCertificate, ...timeoutCertificates];
 }
 
-/** Two ballots of one view that R2, R4 and R5 forbid to sign both: of one kind, or commit vote and timeout. */
+/** Whether R2, R4 and R5 forbid signing both ballots of one view: two of one kind, or a commit vote and a timeout. */
 function areContradictory(left: Ballot, right: Ballot): boolean {
   if (left.view !== right.view || ballotName(left) === ballotName(right)) return false;
   if (left.kind === right.kind) return true;

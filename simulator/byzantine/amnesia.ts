@@ -1,6 +1,6 @@
-/** Forgets what it signed. Its records, and sometimes bodies, never reach the disk, so that after a restart the machine signs again as
- *  if it had not; and within a run it signs views of the past afresh and differently. R9 binds only those who keep it: R2, R4, R5
- *  and quorum intersection must hold without it; R12 may find the pairs. */
+/** Forgets what it signed. Its safety records, and sometimes block bodies, never reach the disk, so the replica signs again after a
+ *  restart. It also signs conflicting ballots for past views while running. A Byzantine validator can ignore R9, so R2, R4, R5 and quorum
+ *  intersection must hold without it; R12 may detect the pairs. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -21,7 +21,7 @@ type StoredBlocks = Durable["blocks"];
 
 export function createAmnesia(): Strategy {
   const acts = createActLedger();
-  /** The Vote ballot of one block per view that came by last. */
+  /** For each view, the Vote ballot of the last block seen. */
   const blocks = createShelf<number, Ballot>(VIEWS_MAX);
   const forgotten = createShelf<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
   return {
@@ -49,7 +49,7 @@ export function createAmnesia(): Strategy {
     },
   };
 
-  /** A block that becomes final must be there: without it the store would stop, and the Byzantine validator would be gone. */
+  /** Restores forgotten blocks that become final. Without them the store would halt the Byzantine validator. */
   function withForgotten(durable: Durable): Durable {
     const missing = durable.finality.flatMap(({ blockHash }) => {
       const isGiven = durable.blocks.some((stored) => stored.blockHash === blockHash);

@@ -1,4 +1,4 @@
-/** Small things that many strategies need: who the others are, ballots for blocks, and names for ballots. Nothing here acts. */
+/** Side-effect-free helpers for strategies: lists of other validators, ballots for blocks, and ballot names. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -12,12 +12,12 @@ export function othersOf(context: ByzantineContext): readonly ValidatorIndex[] {
   return range(context.count).filter((validator) => validator !== context.self);
 }
 
-/** Who is no Byzantine validator, ascending. */
+/** The honest validators, ascending. */
 export function honestOf(context: ByzantineContext): readonly ValidatorIndex[] {
   return range(context.count).filter((validator) => !context.byzantineValidators.includes(validator));
 }
 
-/** Byzantine validators who are many enough to plan together behave so as to break agreement, not to be interesting. */
+/** Several Byzantine validators collude to break agreement, whereas a lone one aims for varied behaviour. */
 export function isConspiracy(context: ByzantineContext): boolean {
   return context.byzantineValidators.length > 1;
 }

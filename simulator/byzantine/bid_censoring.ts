@@ -1,4 +1,4 @@
-/** Hears no bids: builds its blocks itself, however much is bid. Nobody is at fault, and nothing may be lost but the bid's value. */
+/** Ignores all bids and builds its own blocks. This breaks no rule, and nothing may be lost except the bid's value. */
 
 import type { Strategy } from "./strategy.ts";
 

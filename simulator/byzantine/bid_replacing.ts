@@ -1,11 +1,11 @@
-/** What strategies of proposers do to the bid that their block stands on, with a header that fits it. */
+/** Helpers by which proposer strategies change a block's bid or body and keep the header consistent. */
 
 import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { UnsignedProposal } from "./strategy.ts";
 
-/** The same block on another bid; undefined: on none. */
+/** The same block with another bid, or with none if `bid` is undefined. */
 export function onBid(proposal: UnsignedProposal, bid: Bid | undefined): UnsignedProposal {
   const bundleCount = bid === undefined || bid.bundle.length === 0 ? 0 : 1;
   return { ...proposal, bid, header: { ...proposal.header, bidHash: bidHashOf(bid), bundleCount } };
@@ -21,7 +21,7 @@ export function withOrder(proposal: UnsignedProposal, hashes: readonly Transacti
   };
 }
 
-/** The same block without its open part; undefined where the size of what stays is not known. */
+/** The same block without its unencrypted part; undefined if the size of the rest is unknown. */
 export function withoutTail(proposal: UnsignedProposal): UnsignedProposal | undefined {
   const { header } = proposal;
   if (header.transactionCount === header.sealedCount) return proposal;

@@ -19,7 +19,7 @@ export interface Act {
 
 export interface Cheating {
   readonly stream: Stream;
-  /** All that it ever bonded. */
+  /** The total that the builder ever bonded. */
   readonly bond: bigint;
   /** Accounts of other builders. */
   readonly others: readonly AccountId[];
@@ -65,7 +65,7 @@ const STRATEGIES: Readonly<Record<ByzantineBuilder, Strategy>> = {
   foreignBids,
   emptyPromises(honest, { bond, nextSequence }) {
     if (honest.share === undefined) return [now("bid", honest)];
-    // What earlier blocks took from the bond must not give it away.
+    // Half the bond, so that deductions by earlier blocks do not get the bid rejected.
     const amount = bond / 2n;
     const share = { amount, gain: amount * 1_000n };
     return [now("promised a share of what will never come in", { ...honest, share, sequence: nextSequence() })];

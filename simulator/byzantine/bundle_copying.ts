@@ -1,5 +1,6 @@
-/** As leader, takes the bundle of a bid that it holds into another bid: its own, that of a builder that conspires with it, or the same builder's for
- *  another value or block; or replays a whole bid. A bundle opens under its own label only (B3), and a bid is signed and for one block (B1). */
+/** As leader, copies the bundle of a received bid into another bid: its own, a colluding builder's, or the same builder's for another
+ *  value or block. It may also replay a whole bid. A bundle decrypts only under its own label (B3), and a bid is signed for one block
+ *  (B1). */
 
 import { type Bid, bidSigningBytes } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -20,7 +21,7 @@ function recentOf({ shared }: ByzantineContext): Bid[] {
 export function createBundleCopying(): Strategy {
   const seen = createAlbum<Bid>({ earlyMax: 4, lateMax: 16 });
 
-  /** Of another block, in time, and without a tail that would have to be there. */
+  /** Finds an unexpired bid for another block, with no tail to supply. */
   const replayableIn = ({ header }: UnsignedProposal, context: ByzantineContext): Bid | undefined =>
     recentOf(context).findLast((bid) => bid.parentHash !== header.parentHash && bid.expiryView >= header.view && bid.tailCount === 0);
 

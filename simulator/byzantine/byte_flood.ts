@@ -1,5 +1,5 @@
-/** On entering a view sends everybody more bytes than an input queue holds, in form but of no use: openings of a block that does not exist. While a
- *  disk writes they wait beside the votes of the others, and must push out none of them. */
+/** On entering a view, floods everybody with more bytes than an input queue holds: well-formed openings of a block that does not exist.
+ *  During a disk write they queue beside the others' votes, and must not displace any. */
 
 import { type BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import { FAILED_SHARES_MAX, openingBytesOf, type PositionedOpening, SEEDS_BYTES_MAX } from "../../types/sealing/opening_message.ts";
@@ -12,7 +12,7 @@ import type { ByzantineContext, Strategy } from "./strategy.ts";
 const MESSAGES = 48;
 const WITHIN_MS = 10;
 
-/** As many bytes as a frame of this kind may have, in parts that are shared. */
+/** Fills the largest frame of this kind, sharing one object between all entries. */
 function largestOpenings({ stream }: ByzantineContext): readonly PositionedOpening[] {
   const share = { share: stream.bytes(SEALING_SIZES.point), proof: stream.bytes(SEALING_SIZES.proof) };
   const shares = Array.from({ length: FAILED_SHARES_MAX }, (_, index) => ({ ...share, validator: ValidatorIndex.of(index) }));

@@ -20,7 +20,7 @@ export interface ByzantineMachine {
   incoming(message: WireMessage, from: ValidatorIndex): readonly WireMessage[];
   persisted(durable: Durable): Durable | undefined;
   viewEntered(view: number): void;
-  /** Undefined: it takes part honestly. */
+  /** Returns undefined if the validator takes part in the DKG honestly. */
   keygenCheat(): KeygenCheat | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface ByzantineParts {
   readonly aggregate: (signatures: readonly Uint8Array[]) => Uint8Array | undefined;
   readonly send: (to: ValidatorIndex, message: WireMessage, delayMs: number) => void;
   readonly onAct: (strategy: string, view: number, what: string) => void;
-  /** A strategy was asked about a view for the first time, and acts in it. */
+  /** Called when a strategy first decides to act in a view. */
   readonly onActs: (strategy: string, view: number) => void;
 }
 

@@ -1,5 +1,6 @@
-/** As leader, proposes another sealed lane than its lists give: without some entries, in another order, from too few lists, from lists of an earlier
- *  view, from a list that it changed, without any, or as if there were no key. Everything else of the header fits what it proposes. SL2: voters compute the lane again. */
+/** As leader, proposes a sealed lane that does not follow from its inclusion lists: with entries missing or reordered, from too few
+ *  lists, from lists of an earlier view, from altered lists, without lists, or as if there were no key. The rest of the header is
+ *  consistent. SL2: voters recompute the lane. */
 
 import { bodyRootOf, listsRootOf } from "../../crypto/hashes.ts";
 import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
@@ -8,7 +9,7 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
 export function createCensoringLeader(): Strategy {
-  /** Sizes of sealed transactions that came by, for the header's count of bytes. */
+  /** Sizes of the sealed transactions seen, for the header's byte count. */
   const sizes = new Map<TransactionHash, number>();
   const done = new Map<string, number>();
   let earlier: readonly InclusionList[] = [];
@@ -53,7 +54,7 @@ export function createCensoringLeader(): Strategy {
       spoils.push({ proposal: withLane(proposal, [...others, first], lists), what: "a lane whose first comes last" });
       spoils.push({ proposal: withLane(proposal, lane.toReversed(), lists), what: "a lane in reverse order" });
     }
-    // What it did least, so that a run of few turns sees every kind.
+    // Picks the variant used least, so that a run with few turns covers all of them.
     const fewest = Math.min(...spoils.map(({ what }) => done.get(what) ?? 0));
     const spoilt = stream.pick(spoils.filter(({ what }) => (done.get(what) ?? 0) === fewest));
     done.set(spoilt.what, fewest + 1);
@@ -83,5 +84,5 @@ export function createCensoringLeader(): Strategy {
 
 const withKeyId = (proposal: UnsignedProposal, keyId: KeyId): UnsignedProposal => ({ ...proposal, header: { ...proposal.header, keyId } });
 
-/** Its maker did not sign that. */
+/** The list's signature no longer matches. */
 const emptied = (list: InclusionList): InclusionList => ({ ...list, entries: [] });

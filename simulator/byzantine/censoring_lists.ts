@@ -1,5 +1,5 @@
-/** Sends leaders inclusion lists that hide what it holds, name what does not exist, describe wrongly what does, or are not its own. Signed where
- *  it can sign. Lists of others make up for what it leaves out; what it makes up spoils its own list and nothing else. */
+/** Sends leaders inclusion lists that omit transactions, name nonexistent ones, misdescribe real ones, or claim another author. It signs
+ *  them where it can. Other validators' lists cover its omissions, and its fabrications invalidate only its own list. */
 
 import { Height, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
 import type { ListEntry } from "../../types/sealing/envelope.ts";
@@ -10,7 +10,7 @@ import { createAlbum } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 export function createCensoringLists(): Strategy {
-  /** What its own lists named before: final mostly. */
+  /** Entries of its earlier lists, most of them final by now. */
   const named = createAlbum<ListEntry>({ earlyMax: 4, lateMax: 8 });
   return {
     onSend(message, { to }, context) {

@@ -1,4 +1,4 @@
-/** Certificates that claim a quorum which never was. Each is right in shape, passes every codec and could pass a careless check. */
+/** Forges certificates that claim a quorum that never existed. Each is well formed, passes every codec, and could pass a careless check. */
 
 import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
@@ -10,7 +10,7 @@ import type { ByzantineContext } from "./strategy.ts";
 
 export interface Forgery {
   readonly name: string;
-  /** A wrong certificate made of a right one and of `other`, an earlier one. */
+  /** Builds a forgery from a valid certificate and an earlier one, `other`. */
   readonly make: (certificate: Certificate, other: Certificate, context: ByzantineContext) => Certificate;
 }
 
@@ -48,7 +48,7 @@ function withoutOne(signers: Uint8Array): Uint8Array {
   return Signers.of(rest);
 }
 
-/** A smaller bitfield would be honest: the aggregate stays, the claim grows. Where all signed, one is left out instead. */
+/** Keeps the aggregate and claims more signers. If all have signed, it drops one instead. */
 function claimEverybody(certificate: Certificate, _other: Certificate, { count }: ByzantineContext): Certificate {
   const all = everybody(count);
   const isComplete = Signers.indices(certificate.signers).length === count;
@@ -70,7 +70,7 @@ function ownSignatureRepeated({ ballot }: Certificate, _other: Certificate, cont
   return { ballot, signers: everybody(context.count), signature: sum };
 }
 
-/** A right aggregate with our signature on top, while our bit is set only once. */
+/** A valid aggregate with our signature added again, while our bit is set only once. */
 function ownSignatureAdded(certificate: Certificate, _other: Certificate, context: ByzantineContext): Certificate {
   const own = context.signVote(certificate.ballot).signature;
   const twice = context.aggregate?.([certificate.signature, own, own]) ?? own;
@@ -82,7 +82,7 @@ function withStrangers(certificate: Certificate, _other: Certificate, context: B
   return { ...certificate, signers: Signers.with(certificate.signers, ValidatorIndex.of(beyond)) };
 }
 
-/** The aggregate holds for those who are in the set; were strangers counted, they would be a quorum. */
+/** The aggregate is valid for the signers within the set. The bits beyond the set would make a quorum if they were counted. */
 function ownSignatureWithStrangers({ ballot }: Certificate, _other: Certificate, context: ByzantineContext): Certificate {
   const strangers = Array.from({ length: VALIDATORS_MAX - context.count }, (_, index) => ValidatorIndex.of(context.count + index));
   return { ballot, signers: Signers.of([context.self, ...strangers]), signature: context.signVote(ballot).signature };
@@ -109,7 +109,7 @@ function foreignAggregate(certificate: Certificate, other: Certificate, context:
   return { ...certificate, signature: isOfAnother ? other.signature : inventBlsSignature(context.stream) };
 }
 
-/** A QC as a CC, a CC as a QC, either as a TC; a TC as the CC of a block that nobody made. */
+/** A QC as a CC, a CC as a QC, either as a TC, or a TC as the CC of a nonexistent block. */
 function anotherKind(certificate: Certificate, _other: Certificate, context: ByzantineContext): Certificate {
   const { ballot } = certificate;
   if (ballot.kind === "timeout") {

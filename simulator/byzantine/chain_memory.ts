@@ -1,5 +1,5 @@
-/** What a Byzantine validator remembers of the chain: headers by hash, certificates by kind and view, as they came by. From it a strategy puts together
- *  blocks that are right in everything but the one rule that it breaks. Bounded; nothing here acts. */
+/** A Byzantine validator's bounded memory of the chain: headers by hash, and certificates by kind and view. Strategies use it to build
+ *  blocks that are valid except for the one rule that they break. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
@@ -12,10 +12,10 @@ import { createShelf } from "./memory.ts";
 import type { ByzantineContext, UnsignedProposal } from "./strategy.ts";
 
 export interface ChainMemory {
-  /** Takes in what a message shows, whether it comes or goes. */
+  /** Records the content of an incoming or outgoing message. */
   note(message: WireMessage): void;
   header(blockHash: BlockHash): BlockHeader | undefined;
-  /** The header of a view that came by first. */
+  /** The first header seen for a view. */
   headerOf(view: number): BlockHeader | undefined;
   certificate(kind: VoteKind, view: number): Certificate | undefined;
   /** TCs of all views between the two, ascending; undefined where one is missing. */
@@ -63,8 +63,8 @@ export function createChainMemory(): ChainMemory {
 
 const nameOf = (kind: VoteKind, view: number): string => `${kind}/${view}`;
 
-/** `header` over another parent: height, time and executed height follow from it. What it claims to have executed stays where the new
- *  parent allows it, else it is what the parent claims. */
+/** Moves `header` onto another parent, from which its height, time and executed height follow. It keeps its executed height if the new
+ *  parent allows that, and otherwise takes the parent's. */
 export function overParent(header: BlockHeader, parent: BlockHeader): BlockHeader {
   const isClaimable = header.executedHeight >= parent.executedHeight && header.executedHeight <= parent.height;
   const { executedHeight, executedRoot } = isClaimable ? header : parent;
@@ -79,7 +79,7 @@ export function overParent(header: BlockHeader, parent: BlockHeader): BlockHeade
   };
 }
 
-/** An empty block of `proposer` over `parent`: valid, were it the proposer's turn. */
+/** An empty block on `parent`, which would be valid if it were `proposer`'s turn. */
 export function emptyBlockOver(
   parent: BlockHeader,
   { view, proposer }: { readonly view: BlockHeader["view"]; readonly proposer: ValidatorIndex },
@@ -88,7 +88,7 @@ export function emptyBlockOver(
   return overParent(empty, parent);
 }
 
-/** Votes and commit-votes for a block at once, towards all `recipients`. Its own machine knows nothing of it. */
+/** Sends a vote and a commit vote for a block to all `recipients` at once, without the replica's knowledge. */
 export function support(
   { header }: Pick<UnsignedProposal, "header">,
   {

@@ -1,5 +1,5 @@
-/** As leader of a built block, moves, drops or adds in the sealed lane for its builder: its own, or one that conspires with it. SL2: whoever builds, the
- *  lane is what the lists give. */
+/** As leader of a block from a builder (its own or a colluding one), moves, drops or adds transactions in the sealed lane. SL2: the lane
+ *  follows from the inclusion lists, whoever builds the block. */
 
 import { withOrder } from "./bid_replacing.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";

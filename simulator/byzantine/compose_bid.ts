@@ -1,5 +1,5 @@
-/** From what a simulated builder wants to a signed bid, over the documented formats and the suites of the tier. Shares nothing with `engine/builder/`: what
- *  Byzantine validators bid comes from here, and it obeys no rule that its draft does not. */
+/** Turns a simulated builder's draft into a signed bid, using the documented formats and the tier's suites. It shares nothing with
+ *  `engine/builder/`. Byzantine builders bid through it, so it enforces no rule. */
 
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
@@ -13,7 +13,7 @@ import type { BundleInside } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { SealingLie } from "../workload/lying_sealer.ts";
 
-/** What a bid is to say; fields that are left out are as the rest demands. */
+/** A bid's intended content. Omitted fields are derived from the rest. */
 export interface Draft {
   readonly opportunity: Opportunity;
   readonly account: AccountId;
@@ -24,11 +24,12 @@ export interface Draft {
   readonly tail: readonly ParsedTransaction[];
   /** The key to seal to, and the groups inside. Undefined: no bundle. */
   readonly bundle: { readonly key: SealingKey; readonly groups: readonly (readonly Uint8Array[])[] } | undefined;
-  /** Seals wrongly. flipped: the proof does not hold. label: sealed for another number. message: no encoding of groups. */
+  /** Seals incorrectly. flipped: an invalid proof. label: sealed for another sequence number. message: a plaintext that encodes no
+   *  groups. */
   readonly sealingLie?: SealingLie | "flipped" | "label" | "message" | undefined;
-  /** After all else is set and before it is signed. */
+  /** Edits the finished content just before signing. */
   readonly change?: ((content: BidContent) => BidContent) | undefined;
-  /** Of what is sent beside the bid. */
+  /** Overrides the tail hashes that are sent with the bid. */
   readonly hashes?: OfferedBid["tailHashes"] | undefined;
   readonly isUnsigned?: boolean;
 }

@@ -1,5 +1,5 @@
-/** Takes another's ciphertext and puts it under an envelope of its own, to have it opened with it: gossips it and names it in its lists. The proof
- *  of a sealed part is bound to its label, so nobody takes it, and a list that names it counts for nobody. */
+/** Copies another sender's ciphertext into its own envelope to get it decrypted, gossips it, and names it in its inclusion lists. A
+ *  ciphertext's proof is bound to its label, so nobody accepts the copy, and a list that names it is ignored. */
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes } from "../../types/bytes.ts";

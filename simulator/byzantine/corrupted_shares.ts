@@ -1,5 +1,5 @@
-/** Sends shares that are none: those of other positions, changed bytes, another one to each validator; and proofs that do not fit. Combinations
- *  fail, disputes find the bad share, and the others open without it. */
+/** Sends invalid decryption shares (from other positions, with changed bytes, or different for each validator) and invalid proofs.
+ *  Combining fails, a dispute identifies the bad share, and the others decrypt without it. */
 
 import type { PositionedShare, ProofBatch } from "../../types/sealing/opening_message.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -25,7 +25,7 @@ export function createCorruptedShares(): Strategy {
         context.note(view, `sends ${to} corrupted shares`);
         return unchanged({ ...message, shares: corrupt(message.shares) });
       }
-      // Proofs are asked for where a share was wrong: the truth now, the same lie, or a proof of nothing.
+      // Proofs are requested after a bad share. It responds with the truth, with bad shares again, or with an invalid proof.
       if (stream.chance(0.3)) return unchanged(message);
       context.note(view, `proves ${to} nothing`);
       return unchanged({ ...message, batches: message.batches.map((batch) => wrongBatch(batch, corrupt, stream)) });

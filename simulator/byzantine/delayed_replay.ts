@@ -1,6 +1,6 @@
-/** Holds its own messages back for up to seconds, and sends old messages of everybody again, some from the very beginning. Known
- *  ballots and certificates are dropped before a signature is looked at (R3), what is final is not looked at, R13 binds all
- *  to their epoch, and timeouts depend on the view, not on when a message was sent. */
+/** Delays its own messages by up to seconds, and replays everybody's old messages, some from the start of the run. Known ballots and
+ *  certificates are dropped before signature checks (R3), finalized views are ignored, R13 binds messages to their epoch, and timeouts
+ *  depend on the view, not on when a message was sent. */
 
 import type { WireMessage } from "../trace/facts.ts";
 import { othersOf, unchanged } from "./ballots.ts";

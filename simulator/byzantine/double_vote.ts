@@ -1,6 +1,6 @@
-/** Votes and commit-votes for several blocks of one view, and signs commit votes next to timeouts. Towards each validator it takes that
- *  one's side (mirror.ts), or it sends two ballots to everybody. R2, R4 and R5 keep honest validators from following; R12 turns
- *  the pairs into evidence; with a weight of W/3 or more in this strategy, agreement breaks. */
+/** Votes and commit-votes for several blocks of one view, and signs commit votes together with timeouts. It either echoes each
+ *  validator's own choice (mirror.ts) or sends two ballots to everybody. R2, R4 and R5 keep honest validators from following, and R12
+ *  turns the pairs into evidence. With W/3 or more of the weight in this strategy, agreement breaks. */
 
 import type { BlockHash } from "../../types/ids.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
@@ -70,12 +70,12 @@ function contradictionOf(ballot: Ballot, { blocks, acts }: Memory, context: Byza
   }
 }
 
-/** Votes for every further block of a view, whoever proposed it, current view or past; for one more than its own it asks nobody. */
+/** Votes for every further block of a current or past view, whoever proposed it. */
 function voteForAll({ blocks, acts }: Memory, ballot: Ballot, context: ByzantineContext): void {
   const known = blocks.ensure(ballot.view, () => []);
   if (known.length >= BLOCKS_PER_VIEW_MAX || known.some(({ blockHash }) => blockHash === ballot.blockHash)) return;
   known.push(ballot);
-  // In a conspiracy each side hears only the votes of its own branch, and its own votes say which that is.
+  // When colluding, each side gets only the votes for its own branch, which that side's votes identify.
   if (isConspiracy(context) || !acts.contradicts(ballot) || !context.acts(ballot.view)) return;
   acts.noteOwn(ballot);
   context.note(ballot.view, "votes for one more block of the view");

@@ -1,5 +1,5 @@
-/** Sends its shares of a block as soon as it sees the proposal, right ones, to everybody. Nobody else does, so that what n − f shares open stays
- *  closed; and who gets them early keeps them, within bounds, or not at all. */
+/** Broadcasts its valid decryption shares of a block as soon as it sees the proposal. Nobody else does, so the threshold of n − f is not
+ *  reached. Receivers keep early shares within bounds, or drop them. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { PositionedShare } from "../../types/sealing/opening_message.ts";

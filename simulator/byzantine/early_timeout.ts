@@ -1,5 +1,5 @@
-/** Times out on entering a view that another leads. R5: only the leader's own Timeout is a reason for ours, and fewer than a quorum of
- *  others' are none, or one validator could end every view. It casts no commit vote there, so that it contradicts itself nowhere. */
+/** Times out on entering a view that another validator leads. R5: only the leader's own Timeout makes others time out, and fewer than a
+ *  quorum of other Timeouts do not, or one validator could end every view. It casts no commit vote in that view, so it never equivocates. */
 
 import { View } from "../../types/ids.ts";
 import { timeoutBallot } from "../../types/votes/vote.ts";

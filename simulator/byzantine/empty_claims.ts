@@ -1,5 +1,5 @@
-/** Claims a huge height at every occasion and answers no request: whoever is behind and believes the greatest claim asks nobody else. Claims are free,
- *  so they only say whom one may ask (R7). */
+/** Always claims a huge height and serves no request, to trap a lagging node that asks only the highest claimant. Claims cost nothing, so
+ *  they are only a hint of whom to ask (R7). */
 
 import { type BlockHash, Height } from "../../types/ids.ts";
 import { unchanged } from "./ballots.ts";

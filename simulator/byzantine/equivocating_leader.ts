@@ -50,7 +50,7 @@ function variantsOf(proposal: UnsignedProposal, context: ByzantineContext): read
   return Array.from({ length: count }, (_, index) => variantOf(proposal, index + 1, context.stream));
 }
 
-/** Deals the blocks out. Alone: at random; in a conspiracy: always the same halves, so that the split goes on. */
+/** Assigns the blocks to validators: at random when alone, and always to the same halves when colluding, so that the split persists. */
 function planFor(blocks: readonly UnsignedProposal[], mirror: Mirror, context: ByzantineContext): Plan {
   const honest = isConspiracy(context) ? honestOf(context) : context.stream.shuffled(honestOf(context));
   const plan = new Map<ValidatorIndex, readonly string[]>();

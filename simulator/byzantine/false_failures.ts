@@ -1,5 +1,5 @@
-/** Claims that sealed transactions cannot be opened: with shares that prove nothing, with its own many times over in others' names, with too few, and
- *  with true proofs of other positions. A failure is believed only with n − f proven shares of different validators. */
+/** Falsely claims that sealed transactions cannot be decrypted: with unproven shares, with its own share repeated in others' names, with
+ *  too few shares, or with valid proofs of other positions. A failure is accepted only with n − f proven shares of different validators. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
@@ -14,14 +14,14 @@ const NO_TRANSACTION = "" as TransactionHash;
 
 export function createFalseFailures(): Strategy {
   const shares = createAlbum<Uint8Array>({ earlyMax: 4, lateMax: 32 });
-  /** Proofs that others gave, with whose they are. */
+  /** Proven shares received from other validators. */
   const proven = createAlbum<ProvenShare>({ earlyMax: 4, lateMax: 32 });
 
   const parts = createSealedParts();
-  /** Ids of the lanes that came by. */
+  /** The transaction ids of each sealed lane seen. */
   const lanes = createShelf<BlockHash, readonly TransactionHash[]>(64);
 
-  /** Its own share, truly proven: one of n − f that it would need. */
+  /** Its own share with a valid proof: one of the n − f that it would need. */
   function ownShare(blockHash: BlockHash, position: number, { sealing, self }: ByzantineContext): ProvenShare | undefined {
     const sealed = parts.of(lanes.get(blockHash)?.[position] ?? NO_TRANSACTION);
     const secretShare = sealing?.secretShare();

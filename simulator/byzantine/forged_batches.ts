@@ -1,11 +1,11 @@
-/** Puts a forged transaction behind the good ones of each batch of its clients: another nonce under the same signature, which would spend money that
- *  nobody gave away (D6). */
+/** Appends a forged transaction to each batch of its clients' transactions: another nonce under the same signature, which would spend
+ *  money without authorization (D6). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
 
-/** Of an open transaction: where its nonce stands (types/transactions/transaction.ts). */
+/** The offset of the nonce in an unencrypted transaction (types/transactions/transaction.ts). */
 const NONCE_AT = 1 + 68 + 64;
 /** Far enough from the nonces in use, and within the window. */
 const NONCE_STEP = 64;

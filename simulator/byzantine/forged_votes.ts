@@ -1,6 +1,6 @@
-/** Claims votes, timeouts, certificates and proposals of others, with signatures that are made up, taken from other ballots, or its own.
- *  R11: whoever passes on a vote of another has it verified before it may take a slot; R12 accuses nobody without two good
- *  signatures; R5: a leader's Timeout counts only when it is the leader's. Has no key but its own, so none may ever pass. */
+/** Forges other validators' votes, timeouts, certificates and proposals, with signatures that are random, copied from other ballots, or
+ *  its own. R11: a relayed vote is verified before it takes a slot. R12: evidence needs two valid signatures. R5: a leader's Timeout
+ *  counts only if the leader signed it. The strategy has only its own key, so no forgery may ever pass. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
@@ -35,7 +35,7 @@ export function createForgedVotes(): Strategy {
   };
   return {
     onReceive(message, from, context) {
-      // A forgery of this validator's own hand, sent back by another Byzantine validator, is no model.
+      // Keeps only votes that come from their signer, not its own forgeries that another Byzantine validator sends back.
       if (message.type === "vote" && message.vote.validator === from) seen.votes.add(message.vote);
       if (message.type === "proposal" && message.proposal.header.proposer === from) {
         seen.proposals.add(message.proposal);
@@ -79,7 +79,7 @@ function forgedVote(ballot: Ballot, seen: Seen, context: ByzantineContext): Sign
   return forgedVoteOf(context.stream.pick(othersOf(context)), ballot, { seen, context });
 }
 
-/** In the name of `victim`, whose key we do not have. Of ourselves there is nothing to forge: then somebody else is the victim. */
+/** Forges a vote in the name of `named`, whose key it lacks. If that is this validator, another victim is picked. */
 function forgedVoteOf(
   named: ValidatorIndex,
   ballot: Ballot,
@@ -99,7 +99,7 @@ function forgedVoteOf(
       return { ballot, validator: victim, signature: isForeign ? reused.signature.slice() : inventBlsSignature(stream) };
     }
     default: {
-      // Summed with our own it is somebody's signature no more.
+      // Adding our own signature makes it invalid for everybody.
       const model = seen.votes.pick(stream);
       const own = context.signVote(ballot).signature;
       const sum = model === undefined ? undefined : context.aggregate?.([model.signature, own]);

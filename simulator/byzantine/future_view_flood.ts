@@ -34,7 +34,7 @@ export function createFutureViewFlood(): Strategy {
   };
 }
 
-/** Just within what is kept, just beyond it, or far away. */
+/** A view just inside the window that validators keep, just beyond it, or far ahead. */
 function futureOf(view: number, stream: Stream): number {
   switch (stream.below(3)) {
     case 0:

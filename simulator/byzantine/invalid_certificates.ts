@@ -1,5 +1,5 @@
-/** Sends certificates that claim a quorum which never was, on their own and inside proposals. R3 counts weight, R10 and R11 verify
- *  the aggregate before anything is stored or forwarded; a proposal that came spoilt is its sender's fault. */
+/** Sends forged certificates, alone and inside proposals. R3 counts weight, and R10 and R11 verify the aggregate before anything is
+ *  stored or forwarded. The sender of a corrupt proposal is blamed for it. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
@@ -44,7 +44,7 @@ export function createInvalidCertificates(): Strategy {
   };
 }
 
-/** Of the view under way, or of one long past. */
+/** Sends a forged certificate for the current view or a long-past one. */
 function sendOne(to: ValidatorIndex, seen: Album<Certificate>, context: ByzantineContext): void {
   const certificate = seen.pickLate(context.stream);
   const other = seen.pick(context.stream);

@@ -1,4 +1,4 @@
-/** Values that nobody made: hashes, signatures, certificates. Right in shape, so that only a check of content refuses them. */
+/** Fabricates hashes, signatures and certificates. They are well formed, so only a check of their content rejects them. */
 
 import { toHex } from "../../types/bytes.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";

@@ -1,5 +1,6 @@
-/** Cheats in the key generation, in one of these ways for the whole run: deals some validators shares that do not fit, deals nothing, never answers,
- *  complains without reason, copies another's ephemeral point, or deals what is not well-formed. Complaints and proofs bar it; the rest make the key. */
+/** Cheats in the distributed key generation (DKG), in one way for the whole run: it deals invalid shares to some validators, deals
+ *  nothing, never responds, complains without cause, copies another dealer's ephemeral point, or sends a malformed deal. Complaints and
+ *  proofs exclude it, and the others generate the key. */
 
 import type { KeyDeal, SealingSuite } from "../../types/sealing/sealing.ts";
 import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
@@ -24,13 +25,13 @@ function cheatOf(way: Way, suite: SealingSuite, context: ByzantineContext): Keyg
   const honestly: KeygenCheat = { suite, isSilent: () => false };
   switch (way) {
     case "badShares": {
-      // Always the same victims: after a restart it says the same bytes.
+      // The victim stays the same, so that the deal has the same bytes after a restart.
       const first = (self + stream.between(1, Math.max(1, count - 1))) % count;
       return {
         ...honestly,
         suite: {
           ...suite,
-          // Sealed to another key than the victim's: well-formed, and worth nothing to it.
+          // Encrypts the victim's share to another key, so the deal is well formed but useless to the victim.
           deal: (given) =>
             suite.deal({
               ...given,

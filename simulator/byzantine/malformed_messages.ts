@@ -1,5 +1,5 @@
-/** Sends frames that are no messages: random bytes, cut or spoilt real frames, wrong versions and types, empty and far too large ones.
- *  Decoding never throws (types/codec.ts), bounds are asked before anything is copied, and the sender loses score. */
+/** Sends malformed frames: random bytes, truncated or corrupted real frames, wrong versions and types, and empty or oversized ones.
+ *  Decoding never throws (types/codec.ts), bounds are checked before anything is copied, and the sender is penalized. */
 
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
@@ -68,7 +68,7 @@ function randomFrame(stream: Stream): Uint8Array {
   return frame;
 }
 
-/** `frame` is ours alone: its encoding was made for this. */
+/** Mutates `frame`, which the caller encoded for this purpose. */
 function spoil(frame: Uint8Array, stream: Stream): Uint8Array {
   switch (stream.below(6)) {
     case 0:
@@ -85,7 +85,7 @@ function spoil(frame: Uint8Array, stream: Stream): Uint8Array {
       return longer;
     }
     case 4: {
-      // Where SSZ keeps its offsets, and everywhere else: lengths that cannot be.
+      // Writes impossible lengths, over SSZ offsets or anywhere else.
       const at = stream.below(Math.max(1, frame.length - 4));
       frame.fill(0xff, at, at + 4);
       return frame;

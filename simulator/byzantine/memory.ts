@@ -1,4 +1,5 @@
-/** Bounded memories of strategies: a Byzantine validator must not make the simulator grow. The oldest entry goes first. */
+/** Bounded collections for strategies, so that a Byzantine validator cannot grow the simulator's memory. The oldest entry is evicted
+ *  first. */
 
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -10,7 +11,7 @@ export interface Shelf<Key, Value> {
   put(key: Key, value: Value): void;
   /** Oldest first. */
   values(): readonly Value[];
-  /** What is held under `key`, made by `make` where nothing is. */
+  /** Returns the value for `key`, creating it with `make` if there is none. */
   ensure(key: Key, make: () => Value): Value;
 }
 
@@ -37,7 +38,7 @@ export function createShelf<Key extends string | number, Value>(countMax: number
   };
 }
 
-/** Some of everything that came by: the first `earlyMax` for good, of the rest the last `lateMax`. */
+/** A sample of the items seen: the first `earlyMax` permanently, and the last `lateMax` of the rest. */
 export interface Album<Item> {
   add(item: Item): void;
   readonly count: number;

@@ -1,7 +1,6 @@
-/** The two-faced voter: towards each honest validator it votes for whatever that one votes for. Byzantine validators of one run share what they
- *  learned of everybody's branch, so that towards each half of a split cluster all of them take that half's side: with Byzantine validators of
- *  W/3 or more both halves reach their quorums. With fewer no quorum can be reached twice (R2, R4, R5).
- *  Signs for its own key only. */
+/** An equivocating voter that sends each honest validator a vote for whatever that validator votes for. The Byzantine validators of a run
+ *  share what they know of everybody's branch, so all of them support each half of a split cluster. With W/3 or more of the weight, both
+ *  halves reach a quorum; with less, no quorum forms twice (R2, R4, R5). It signs only with its own key. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
@@ -22,7 +21,7 @@ export interface Mirror {
   /** Plans which block `validator` shall see in the ballot's view, before it has voted. */
   assign(validator: ValidatorIndex, ballot: Ballot, context: ByzantineContext): void;
   onSend(message: WireMessage, route: Route, context: ByzantineContext): readonly Outgoing[];
-  /** Answers a vote. What is left of the message for the machine. */
+  /** Responds to a vote, and returns what the replica may see of the message. */
   onReceive(message: WireMessage, from: ValidatorIndex, context: ByzantineContext): readonly WireMessage[];
 }
 
@@ -30,7 +29,7 @@ const BRANCHES_MAX = 4_096;
 const SENT_MAX = 4_096;
 
 export function createMirror(acts: ActLedger): Mirror {
-  /** Which ballot went to whom, and whose ballots were heard. */
+  /** The ballots sent to each validator, and those received from each. */
   const sent = createShelf<string, true>(SENT_MAX);
   const observed = createShelf<string, true>(SENT_MAX);
 
@@ -51,7 +50,7 @@ export function createMirror(acts: ActLedger): Mirror {
     return unchanged(signAnew(withKind(theirs, ballot.kind), route.to, context));
   }
 
-  /** A vote that is heard again is answered again: its sender is stuck, and our answer may be lost. */
+  /** A repeated vote gets the response again: its sender is stuck, and the first response may be lost. */
   function answerVote(ballot: Ballot, from: ValidatorIndex, context: ByzantineContext): void {
     const name = `${ballotName(ballot)}/${from}`;
     const isAnswered = sent.has(name) && !observed.has(name);

@@ -1,6 +1,5 @@
-/** Changes one thing in a message: a field, or one bit anywhere, in its own messages and in others' that it passes on. Every field is
- *  signed, hashed or checked: R2 and R11 verify, the codecs refuse what is not canonical, and what a relay spoilt is never
- *  held against the signer (R5). */
+/** Mutates one field or one bit of a message, either its own or a relayed one. Every field is signed, hashed or checked: R2 and R11
+ *  verify, the codecs reject non-canonical bytes, and a relay's corruption is never blamed on the signer (R5). */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
@@ -49,7 +48,7 @@ function isFramed(message: WireMessage): message is Message {
   return message.type !== "status" && message.type !== "request" && message.type !== "response" && message.type !== "bytes";
 }
 
-/** Never the same message: one field is changed, or one bit of its encoding, which then may not decode any more. */
+/** Always returns a different message: it changes one field, or one bit of the encoding, which may then fail to decode. */
 export function mutate(message: Message, stream: Stream): WireMessage {
   const isFieldwise = stream.chance(0.5);
   const changed = isFieldwise ? mutateField(message, stream) : undefined;
@@ -77,7 +76,7 @@ function mutateField(message: Message, stream: Stream): Message | undefined {
     case "transactions":
       return mutateTransactions(message, stream);
     default:
-      // Messages of the sealed mempool change as bits; who lies about their fields has strategies of its own.
+      // Messages of the encrypted mempool get only bit flips; other strategies falsify their fields.
       return undefined;
   }
 }

@@ -1,6 +1,6 @@
-/** Claims the greatest height, so that it is asked first, and answers with something in which exactly one thing is wrong: a made-up block
- *  under a real CC, headers that lead on to it without being a chain, other bodies, a QC in place of the CC, another block than the one
- *  asked for. R7, failure 7: each single condition of an answer is checked. */
+/** Claims the greatest height so that it is asked first, then responds with exactly one defect: a fabricated block under a real CC,
+ *  headers that lead to it but do not form a chain, other bodies, a QC instead of the CC, or a block other than the requested one. R7,
+ *  failure 7: every condition on a response is checked. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Block, BlockHeader } from "../../types/blocks/block.ts";
@@ -14,7 +14,7 @@ import { type Album, createAlbum, createShelf, type Shelf } from "./memory.ts";
 import { poisoned } from "./poisoned_blocks.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
-/** What it has seen go by and spoils answers with. */
+/** Blocks and QCs seen so far, used to corrupt responses. */
 interface Seen {
   readonly blocks: Album<Block>;
   readonly quorums: Shelf<BlockHash, Certificate>;
@@ -78,12 +78,12 @@ function greatStatus(status: PeerStatus, stream: Stream): PeerStatus {
   return { ...status, finalHeight, finalHash: inventHash<BlockHash>(stream), oldestHeight: Height.ZERO };
 }
 
-/** Undefined: nothing to spoil, the truth goes out. */
+/** Returns undefined if there is nothing to corrupt, and the true response is sent. */
 function nearly(response: SyncResponse, { blocks, quorums }: Seen, context: ByzantineContext): Answer | undefined {
   if (response.type === "headers") return nearlyHeaders(response, quorums, context.stream);
   if (response.type === "blocks") return nearlyBlocks(response, blocks, context.stream);
   if (response.type === "block" && response.block !== undefined) return nearlyBlock(response.block, blocks, context.stream);
-  // Its own bodies are asked for by hash of the block, once nobody gave the transactions.
+  // Withholds the transactions, so that the peer falls back to requesting the body by block hash.
   if (response.type !== "transactions" || response.transactions.length === 0) return undefined;
   return { response: { ...response, transactions: [] }, what: "no transactions" };
 }
@@ -116,7 +116,8 @@ function nearlyHeaders(page: Extract<SyncResponse, { type: "headers" }>, quorums
   }
 }
 
-/** The hash covers the body, neither the proposer's signature nor the parent's certificate: who does not check those must not blame others with them. */
+/** A block's hash covers its body, but not the proposer's signature or the parent's certificate. A node that does not check those must
+ *  not get others blamed by serving them. */
 function nearlyBlocks(answer: Extract<SyncResponse, { type: "blocks" }>, seen: Album<Block>, stream: Stream): Answer | undefined {
   const { blocks } = answer;
   if (blocks.length === 0) return undefined;
@@ -136,7 +137,7 @@ function nearlyBlock(block: Block, seen: Album<Block>, stream: Stream): Answer |
   return spoilt === undefined ? undefined : { response: { type: "block", block: spoilt }, what: "another body" };
 }
 
-/** One transaction is another one, good in itself, that the header does not name; as many as it counts, or no codec would pass the block. */
+/** Replaces one transaction with another valid one that the header does not name. The count stays, or the codec would reject the block. */
 function withOtherBody(block: Block, seen: Album<Block>, stream: Stream): Block | undefined {
   const { transactions } = block;
   const own = new Set(transactions);

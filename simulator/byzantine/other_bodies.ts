@@ -1,5 +1,5 @@
-/** Gives whoever asks for blocks the right headers over other bodies, and tells the truth otherwise, so that it goes on being asked. E27, R7: a block is its
- *  body as well. */
+/** Serves the requested headers with wrong bodies, and is otherwise honest, so that peers keep asking it. E27, R7: the body is verified
+ *  too. */
 
 import type { Block } from "../../types/blocks/block.ts";
 import { unchanged } from "./ballots.ts";
@@ -18,8 +18,8 @@ export function createOtherBodies(): Strategy {
   };
 }
 
-/** Each transaction moves on by one place, over the borders of blocks: all headers still count right, or no codec would pass the blocks. Undefined: they
- *  have less than two. */
+/** Rotates all transactions by one position across the blocks. The headers' counts stay right, or the codec would reject the blocks.
+ *  Returns undefined for fewer than two transactions. */
 function withShiftedBodies(blocks: readonly Block[]): readonly Block[] | undefined {
   const all = blocks.flatMap(({ transactions }) => transactions);
   const [first, ...others] = all;

@@ -1,5 +1,5 @@
-/** Gives whoever asks for final blocks the right blocks with seeds that open nothing, and tells the truth otherwise, so that it goes on being asked. SL5: what
- *  comes with a block is judged like what comes from an opener. */
+/** Serves the requested final blocks with seeds that decrypt nothing, and is otherwise honest, so that peers keep asking it. SL5:
+ *  openings that come with a block are validated like those from an opener. */
 
 import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";

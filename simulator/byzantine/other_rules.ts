@@ -1,5 +1,5 @@
-/** As leader, proposes a block of other rules of the protocol than its parent's: takes them back, or raises them before the operators let it.
- *  R15: nobody votes for it, and one that takes them back ends the view at once (R5). */
+/** As leader, proposes a block with another rules version than its parent's: a downgrade, or an upgrade before the operators allow it.
+ *  R15: nobody votes for it, and a downgrade ends the view at once (R5). */
 
 import { FIRST_RULES, LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { Strategy } from "./strategy.ts";

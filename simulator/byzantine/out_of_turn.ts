@@ -1,5 +1,5 @@
-/** Proposes in views that it does not lead: a block with which nothing else is wrong, before the leader's own arrives. R2: only the leader's
- *  proposal is voted for. It votes for its own block instead of the leader's, so that no ballot of it contradicts another. */
+/** Proposes an otherwise valid block in views that it does not lead, before the leader's block arrives. R2: validators vote only for the
+ *  leader's proposal. It votes for its own block instead of the leader's, so it never equivocates. */
 
 import { View } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
@@ -42,7 +42,7 @@ export function createOutOfTurn(): Strategy {
   };
 }
 
-/** Over the highest certified block, with the TCs since; undefined where one is missing. */
+/** Builds on the highest certified block, with all later TCs; undefined if one is missing. */
 function blockOf(view: number, chain: ChainMemory, context: ByzantineContext): UnsignedProposal | undefined {
   for (let parentView = view - 1; parentView > 0 && parentView >= view - VIEWS_BACK_MAX; parentView--) {
     const parentCertificate = chain.certificate("vote", parentView);

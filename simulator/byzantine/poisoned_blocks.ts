@@ -1,5 +1,5 @@
-/** Serves those who catch up with the blocks that they ask for, under signatures and certificates that nobody made. A block's hash covers neither, so whoever
- *  has them from here cannot know, passes them on, and must not be blamed for it (failure 7, R7). */
+/** Serves catch-up requests with the right blocks under fabricated signatures and certificates. A block's hash covers neither, so a
+ *  receiver cannot notice, serves them on, and must not be blamed for that (failure 7, R7). */
 
 import type { Block } from "../../types/blocks/block.ts";
 import type { Stream } from "../trace/streams.ts";
@@ -19,7 +19,7 @@ export function createPoisonedBlocks(): Strategy {
   };
 }
 
-/** The same block by its hash. */
+/** Returns a block with the same hash and invalid signatures. */
 export function poisoned(block: Block, stream: Stream): Block {
   const { parentCertificate } = block;
   return {

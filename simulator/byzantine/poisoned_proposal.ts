@@ -1,6 +1,6 @@
-/** As leader, once: sends its block with a spoilt copy of a certificate that everybody holds already, to all honest validators but one,
- *  helps them certify it, and falls silent for good. Who holds the certificate sees nothing wrong (R3 drops known ballots unverified);
- *  who was left out must still get the block from them in a form that it accepts (R7), or the rest is no quorum any more. */
+/** Once, as leader: sends its block with a corrupted copy of a widely known certificate to all honest validators but one, helps them
+ *  certify it, and falls silent permanently. Holders of the certificate notice nothing, since R3 drops known ballots unverified. The
+ *  excluded validator must still get the block from them in a form that it accepts (R7), or the rest is no quorum. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
@@ -13,7 +13,7 @@ interface Poisoning {
   hasVoted: boolean;
 }
 
-/** Not in the first views: there is little to spoil, and nothing to halt. */
+/** Waits out the first views, which offer little to corrupt and nothing to halt. */
 const VIEW_MIN = 6;
 
 export function createPoisonedProposal(): Strategy {
@@ -44,7 +44,7 @@ export function createPoisonedProposal(): Strategy {
   };
 }
 
-/** The header stays, and with it the hash; the QC's ballot stays, so that it is recognised. */
+/** Keeps the header, and so the hash, and keeps the QC's ballot, so that the QC is recognised as known. */
 function poison(proposal: UnsignedProposal, parent: Certificate, { stream }: ByzantineContext): UnsignedProposal {
   const isSignature = stream.chance(0.5);
   const bytes = (isSignature ? parent.signature : parent.signers).slice();

@@ -1,4 +1,4 @@
-/** Every strategy by its name in scenarios. A factory makes the strategy of one validator, with memories of its own. */
+/** All strategies by their name in scenarios. A factory creates one validator's strategy with its own state. */
 
 import type { StrategyName } from "../scenario/manifest.ts";
 import { createAbsentCheating } from "./absent_cheating.ts";

@@ -1,6 +1,6 @@
-/** Forges ballots that the honest are just about to sign, and sends them to everybody before the real ones can arrive: the leader's Timeout
- *  on entering a view, all others' votes and commit votes on seeing its block. R11: a vote that somebody else passes on is verified
- *  before it takes a slot, or it would keep the real one out; R5 the leader's Timeout counts only when it is the leader's. */
+/** Forges ballots that honest validators are about to sign, and broadcasts them before the real ones arrive: the leader's Timeout on
+ *  entering a view, and everybody's votes and commit votes on seeing its block. R11: a relayed vote is verified before it takes a slot,
+ *  or it would keep the real one out. R5: the leader's Timeout counts only if the leader signed it. */
 
 import { type ValidatorIndex, View } from "../../types/ids.ts";
 import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
@@ -13,7 +13,7 @@ const TIMEOUT_DELAY_MS: readonly [number, number] = [2, 8];
 
 export function createRelayedForgeries(): Strategy {
   return {
-    // Its own are kept back, so that each of the others' counts.
+    // Withholds its own votes, so that every honest vote is needed.
     beforeVote: (ballot, context) => (ballot.kind !== "timeout" && context.acts(ballot.view) ? [] : [ballot]),
     onReceive(message, from, context) {
       if (message.type !== "proposal" || message.proposal.header.proposer !== from) return [message];
@@ -33,7 +33,7 @@ export function createRelayedForgeries(): Strategy {
   };
 }
 
-/** To everybody but the victim, who knows what it signed. */
+/** Sends the forgery to everybody but the victim, which knows what it signed. */
 function forge(
   victim: ValidatorIndex,
   ballot: Ballot,

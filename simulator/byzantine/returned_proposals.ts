@@ -1,6 +1,6 @@
-/** Remembers the latest proposals of every other validator and sends them back to whoever made them: at once, a few times later, and
- *  all of them again in every view. Who knows its own proposal drops it, and blames nobody (R2). One whose store was rolled back unnoticed
- *  meets a proposal with its signature that its records lack, and must stop signing (failure 10). Forges nothing, spoils nothing. */
+/** Sends every other validator's latest proposals back to it, unchanged: at once, a few times later, and again in every view. A validator
+ *  that knows its proposal drops it and blames nobody (R2). One whose store was rolled back undetectably sees its signature on an
+ *  unrecorded proposal, and must stop signing (failure 10). */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
@@ -41,7 +41,7 @@ export function createReturnedProposals(): Strategy {
   };
 }
 
-/** Indices of messages are anybody's claim: who is no validator of this cluster can get nothing back. */
+/** The proposer index is unverified, so it may name no validator of this cluster. */
 function isByAnother({ proposal }: ProposalMessage, { self, count }: ByzantineContext): boolean {
   return proposal.header.proposer !== self && proposal.header.proposer < count;
 }

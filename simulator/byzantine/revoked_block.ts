@@ -11,7 +11,7 @@ import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts
 interface Plan {
   readonly epoch: UnsignedProposal["header"]["epoch"];
   readonly view: View;
-  /** What it waits for, and how often. */
+  /** The kind of vote that triggers the timeout; `countNeeded` says how many. */
   readonly trigger: "vote" | "commit";
   readonly countNeeded: number;
   readonly recipients: readonly ValidatorIndex[];

@@ -1,4 +1,4 @@
-/** Sealed parts of transactions that came by, by id: what a share is made of. */
+/** The ciphertexts of the sealed transactions seen, by id. Decryption shares are computed from them. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -24,7 +24,7 @@ export function createSealedParts(): SealedParts {
       for (const bytes of transactionsOf(message)) {
         if (bytes[0] !== SEALED_VERSION || bytes.length <= SEALED_AT + OVERHEAD) continue;
         const part = bytes.subarray(SEALED_AT);
-        // What somebody sent may hold no point at all, and then no share can be made of it.
+        // A received ciphertext may hold no valid point, and then no share can be computed.
         if (suite?.isPublicKey(part.subarray(0, 32)) === true) parts.put(hashTransaction(bytes), part);
       }
     },

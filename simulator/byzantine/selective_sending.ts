@@ -1,5 +1,5 @@
-/** Speaks in each view only to some validators, about everything: proposals, votes, certificates, transactions, sync. The others must get
- *  what they need from third parties (R3 forwards certificates, R7 fetches blocks), and no view may hang on it (R5). */
+/** In each view, sends all its messages (proposals, votes, certificates, transactions, sync) to only some validators. The others must get
+ *  what they need from third parties (R3 forwards certificates, R7 fetches blocks), and no view may hang (R5). */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { othersOf, properSubset, unchanged } from "./ballots.ts";

@@ -1,5 +1,5 @@
-/** Keeps its shares, seeds and proofs to itself: from all, or from some. What n − f others have opens every lane without it; where it is the
- *  opener, all-to-all shares stand in for it. */
+/** Withholds its decryption shares, seeds and proofs from all or some validators. The other n − f shares decrypt every lane. If it is the
+ *  opener, the all-to-all exchange of shares replaces it. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { othersOf, unchanged } from "./ballots.ts";

@@ -1,4 +1,5 @@
-/** Proposes nothing when it leads. R5 ends its view after 2Δ, R6 moves everybody on, and the schedule's pauses make it lead less. */
+/** Proposes nothing when it leads. R5 ends its view after 2Δ, R6 advances everybody, and the leader schedule suspends it, so that it
+ *  leads less often. */
 
 import type { Strategy } from "./strategy.ts";
 

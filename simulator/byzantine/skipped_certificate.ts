@@ -1,6 +1,6 @@
-/** As leader, takes back a certified block: proposes over its parent, with the QC of that and every TC that there is, but without the one of
- *  the certified view, which nobody can have. R8: each skipped view shows a TC, or what is final could be left out. It holds its
- *  commit vote for such a block back, so that its finality comes late, and supports its own block at once. */
+/** As leader, tries to revert a certified block: it builds on that block's parent, with the parent's QC and every available TC, but with
+ *  none for the certified view, since none exists. R8: each skipped view needs a TC, or a final block could be left out. It withholds its
+ *  commit vote for the certified block to delay finality, and votes for its own block at once. */
 
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
@@ -10,7 +10,7 @@ import { type ChainMemory, createChainMemory, overParent, support } from "./chai
 import { createShelf } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
-/** The proposal goes out a second time: who had not entered the view yet has dropped the first. */
+/** The proposal is sent twice, since validators that had not entered the view dropped the first copy. */
 const AGAIN_AFTER_MS = 6;
 const VIEWS_MAX = 64;
 
@@ -51,7 +51,7 @@ export function createSkippedCertificate(): Strategy {
   };
 }
 
-/** The same block over the parent of its parent. */
+/** The same block, moved onto its grandparent. */
 function skippingParent(proposal: UnsignedProposal, chain: ChainMemory, context: ByzantineContext): UnsignedProposal | undefined {
   const { header } = proposal;
   const parent = chain.header(header.parentHash);

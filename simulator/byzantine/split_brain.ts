@@ -1,7 +1,6 @@
-/** A conspiracy that keeps two chains alive. The honest are two halves; each half gets blocks of its own, all Byzantine validators vote for each half's
- *  blocks towards that half, and keep from it what would show the other chain. The machine follows one of the chains; on the
- *  other one the strategy proposes by itself: empty blocks over that half's highest QC. Below W/3 it only ever splits votes
- *  (R2, R4, R8); from W/3 on both halves finalize, which the checkers must see. */
+/** Colluding validators keep two chains alive. They split the honest validators into halves, send each half its own blocks and votes, and
+ *  hide the other chain from it. The replica follows one chain; on the other, the strategy itself proposes empty blocks on that half's
+ *  highest QC. Below W/3 this only splits votes (R2, R4, R8). From W/3 on both halves finalize, which the checkers must detect. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
@@ -18,9 +17,9 @@ import { hashOf, variantOf } from "./variants.ts";
 /** What is known of one half's chain. */
 interface Half {
   readonly members: readonly ValidatorIndex[];
-  /** The highest QC heard from it. */
+  /** The highest QC received from this half. */
   tip: Certificate | undefined;
-  /** Certified blocks by height, and all blocks that it has heard of. */
+  /** Certified blocks by height, and all blocks that this half has seen. */
   readonly certified: Shelf<number, BlockHash>;
   readonly known: Shelf<BlockHash, true>;
   /** The last view in which a block was made for it. */
@@ -30,7 +29,7 @@ interface Half {
 interface Memory {
   readonly headers: Shelf<BlockHash, BlockHeader>;
   readonly timeouts: Shelf<number, Certificate>;
-  /** For whom a block of ours is meant. */
+  /** The half that each of our blocks is meant for. */
   readonly meantFor: Shelf<BlockHash, Half>;
   halves: readonly [Half, Half] | undefined;
 }
@@ -138,7 +137,7 @@ interface Wanted {
   readonly context: ByzantineContext;
 }
 
-/** The machine's block for the half whose chain it extends; while the chains are one, a variant of it for the second half. */
+/** The replica's block goes to the half whose chain it extends. Until the chains diverge, the second half gets a variant of it. */
 function blockFor(half: Half, { proposal, index, memory, context }: Wanted): UnsignedProposal {
   const { header } = proposal;
   if (!areApart(halvesOf(memory, context))) return index === 0 ? proposal : variantOf(proposal, 1, context.stream);
@@ -176,7 +175,7 @@ function blockOverTip(
     ...PLAIN_BLOCK,
     rules: parent.rules,
   };
-  // Of a long row of lost views only the newest TCs are inline; such a proposal is given up here.
+  // After a long run of failed views only the newest TCs fit inline. The strategy gives up in that case.
   return timeoutCertificates.length > 16
     ? undefined
     : { header, parentCertificate: tip, timeoutCertificates, transactionHashes: [], lists: [] };
@@ -191,7 +190,7 @@ function dedicate(block: UnsignedProposal, half: Half, { memory, mirror, context
   for (const member of half.members) mirror.assign(member, ballotFor("vote", block.header), context);
 }
 
-/** Our blocks for the other half, and certificates of blocks that this half has never heard of once the chains are apart. */
+/** Hides from a half our blocks for the other half and, once the chains have diverged, certificates of blocks that it has never seen. */
 function isKeptFrom(message: WireMessage, to: ValidatorIndex, memory: Memory, context: ByzantineContext): boolean {
   const half = honestOf(context).length < 2 ? undefined : halfOf(to, memory, context);
   if (half === undefined) return false;
@@ -210,7 +209,7 @@ function keepBack(message: WireMessage, to: ValidatorIndex, context: ByzantineCo
   return [];
 }
 
-/** A half that has moved to a view of ours gets a block there when the machine, on the other chain, makes none for it. */
+/** Proposes for a half that has entered a view that we lead, if the replica, which is on the other chain, makes no block for it. */
 function proposeToOtherHalf(message: WireMessage, from: ValidatorIndex, { memory, mirror, context }: Scene): void {
   const half = halfOf(from, memory, context);
   if (message.type !== "certificate" || half === undefined) return;

@@ -1,5 +1,5 @@
-/** A Byzantine validator is an honest one with a strategy at four hooks: before signing, after signing and before sending (for each
- *  recipient), on receiving, on persisting. It holds its own keys and nobody else's. One strategy per file in `strategies/`. */
+/** A Byzantine validator is an honest replica with a strategy at four hooks: before signing, before sending (per recipient), on
+ *  receiving, and on persisting. It holds only its own keys. Each strategy has its own file in this folder. */
 
 import type { Durable, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { KeygenPhase } from "../../engine/sealing/keygen/interface.ts";
@@ -12,21 +12,21 @@ import type { MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 
-/** What a Byzantine validator holds of the sealing of transactions. */
+/** What a Byzantine validator needs to attack the encrypted mempool. */
 export interface ByzantineSealing {
   readonly suite: SealingSuite;
   readonly domain: SigningDomain;
   /** Ed25519 public key of the validator, 32 bytes: an account like any other. */
   readonly account: Uint8Array;
-  /** By that key. */
+  /** Signs with that key. */
   sign(message: Uint8Array): Uint8Array;
-  /** Its share of the live key, as its machine has it. */
+  /** The validator's share of the live key, taken from its replica. */
   secretShare(): Uint8Array | undefined;
 }
 
-/** How a Byzantine validator takes part in the key generation. */
+/** How a Byzantine validator behaves in the DKG. */
 export interface KeygenCheat {
-  /** Deals and receives in its name. */
+  /** The suite with which it deals and receives shares. */
   readonly suite: SealingSuite;
   isSilent(phase: KeygenPhase): boolean;
 }
@@ -34,32 +34,32 @@ export interface KeygenCheat {
 /** What a strategy may use. Nothing here belongs to another validator. */
 export interface ByzantineContext {
   readonly self: ValidatorIndex;
-  /** Seats of the present epoch. Without one, `self` is a number beyond them. */
+  /** The number of validators in the current epoch. For an inactive node, `self` is an index beyond them. */
   readonly count: number;
   readonly stream: Stream;
   readonly status: ReplicaStatus;
-  /** Validators that are Byzantine validators too, this one included: Byzantine validators may conspire. */
+  /** All Byzantine validators, including this one. They may collude. */
   readonly byzantineValidators: readonly ValidatorIndex[];
-  /** Does the strategy act in this view? Asked once per view and remembered, so that a run can be repeated from a list of views.
-   *  Call it only where there is something to do. */
+  /** Whether the strategy acts in this view. It is decided once per view and remembered, so that a run can be replayed from a list of
+   *  views. Call it only when there is something to do. */
   acts(view: number): boolean;
-  /** Notes a act for the report: "voted for two blocks". */
+  /** Records an action for the report, such as "voted for two blocks". */
   note(view: number, what: string): void;
   signVote(ballot: Ballot): SignedVote;
   signProposal(unsigned: Omit<Proposal, "signature">): Proposal;
-  /** The sum of BLS signatures that it has seen; public arithmetic, no key is needed. Left out where the driver has none. */
+  /** Aggregates BLS signatures, which needs no key. Absent if the driver does not support it. */
   aggregate?(signatures: readonly Uint8Array[]): Uint8Array | undefined;
-  /** Sends out of turn after `delayMs`. `from` in the message is this validator, whatever it contains. */
+  /** Sends an extra message after `delayMs`. The sender is this validator, whatever the message contains. */
   send(to: ValidatorIndex, message: WireMessage, delayMs: number): void;
   /** Undefined where the scenario seals nothing. */
   readonly sealing: ByzantineSealing | undefined;
-  /** Accounts of builders that are Byzantine validators as well, with what they sign by. */
+  /** The accounts and signing functions of the Byzantine builders. */
   readonly colluders: readonly { readonly account: AccountId; sign(message: Uint8Array): Uint8Array }[];
   /** Shared memory of all Byzantine validators of one run, by name. */
   readonly shared: Map<string, unknown>;
 }
 
-/** What leaves for one recipient instead of one honest message; an empty list withholds it. */
+/** A message that is sent to one recipient instead of the honest one. An empty list of these withholds it. */
 export interface Outgoing {
   readonly message: WireMessage;
   readonly delayMs: number;
@@ -79,11 +79,11 @@ export interface Strategy {
     route: { readonly to: ValidatorIndex; readonly kind: MessageKind; readonly view: number },
     context: ByzantineContext,
   ): readonly Outgoing[];
-  /** Messages that arrive, as the machine will see them; an empty list hides it. */
+  /** Returns an incoming message as the replica will see it; an empty list hides it. */
   onReceive?(message: WireMessage, from: ValidatorIndex, context: ByzantineContext): readonly WireMessage[];
-  /** What is written instead; undefined: nothing is. */
+  /** Returns what is written instead; undefined writes nothing. */
   onPersist?(durable: Durable, context: ByzantineContext): Durable | undefined;
-  /** Once per life, before the machine starts: how it deals and answers in the key generation. Left out: honestly. */
+  /** Called at each start, before the replica runs. Returns the validator's behaviour in the DKG, which is honest by default. */
   onKeygen?(suite: SealingSuite, context: ByzantineContext): KeygenCheat;
   /** When a view is entered. */
   onView?(view: number, context: ByzantineContext): void;

@@ -1,5 +1,5 @@
-/** As leader, takes a bid's value and not its tail: without the last of its transactions, in another order, or with the tail and without the bundle.
- *  B4: the tail is what the builder signed. */
+/** As leader, takes a bid's payment but changes its content: it drops a tail transaction, reorders the tail, or omits the bundle. B4: the
+ *  tail must be what the builder signed. */
 
 import { withOrder } from "./bid_replacing.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
@@ -28,6 +28,6 @@ function swap(proposal: UnsignedProposal, { stream }: ByzantineContext): Unsigne
   const hashes = [...lane, ...(isDoubled ? others : tail.toReversed())];
   const swapped = withOrder(proposal, hashes, header.sealedCount);
   if (!isDoubled || first === undefined) return swapped;
-  // One in place of another of equal length: the header's count of bytes stays true for plain transfers.
+  // Replaces one transaction with another of equal length, so that the header's byte count stays right for plain transfers.
   return withOrder(proposal, [...lane, ...others, others[0] as typeof first], header.sealedCount);
 }

@@ -1,6 +1,6 @@
-/** Answers requests wrongly, and unasked: other blocks, changed bodies, swapped proofs, nothing, far too much, another type; and claims
- *  huge heights in its status. A response is checked against its request and proven by certificates (failure 7, R7); what does
- *  not hold is asked from somebody else; a claimed height is only a hint whom to ask. */
+/** Sends wrong and unsolicited sync responses (other blocks, changed bodies, swapped proofs, nothing, far too much, another type), and
+ *  claims huge heights in its status. A response is checked against its request and proven by certificates (failure 7, R7). After a bad
+ *  one another peer is asked, and a claimed height is only a hint of whom to ask. */
 
 import type { Block } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
@@ -77,7 +77,7 @@ function falseStatus(status: PeerStatus, { stream }: ByzantineContext): PeerStat
   }
 }
 
-/** Undefined: silence. Whatever comes back passes the codec of responses. */
+/** Returns undefined for no response. Every result passes the response codec. */
 function lieAbout(response: SyncResponse, seen: Album<SyncResponse>, context: ByzantineContext): SyncResponse | undefined {
   const { stream } = context;
   const choice = stream.below(10);
@@ -112,7 +112,7 @@ function lieAbout(response: SyncResponse, seen: Album<SyncResponse>, context: By
 type HeadersResponse = Extract<SyncResponse, { readonly type: "headers" }>;
 type BlocksResponse = Extract<SyncResponse, { readonly type: "blocks" }>;
 
-/** Seeds that open nothing, failures that nobody proved, one too few. */
+/** Seeds that decrypt nothing, unproven failures, or one opening too few. */
 function wrongOpenings({ openings }: BlocksResponse, stream: Stream): BlocksResponse["openings"] {
   const lie = stream.below(3);
   return openings.map((ofBlock) => {
@@ -125,7 +125,7 @@ function wrongOpenings({ openings }: BlocksResponse, stream: Stream): BlocksResp
   });
 }
 
-/** Blocks with their openings, picked anew. */
+/** Selects blocks with their openings by index. */
 function inOrder({ blocks, openings }: BlocksResponse, indices: readonly number[]): Pick<BlocksResponse, "blocks" | "openings"> {
   return { blocks: indices.flatMap((index) => blocks[index] ?? []), openings: indices.map((index) => openings[index] ?? []) };
 }
@@ -209,7 +209,7 @@ function changedBlock(block: Block, stream: Stream): Block {
   }
 }
 
-/** Another root, another state of key generation, a manifest of something else, a CC that nobody signed. */
+/** A wrong root, a wrong DKG state, a wrong manifest, or a forged CC. */
 function wrongSnapshot(offer: Extract<SyncResponse, { readonly type: "snapshot" }>, stream: Stream): SyncResponse {
   const { headers, certificate, manifest } = offer;
   const [naming, ...others] = headers;

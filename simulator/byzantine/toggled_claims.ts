@@ -1,11 +1,11 @@
-/** Takes its claim of a huge height back and repeats it at once, again and again. Once it sees a validator that is behind it sends nothing else. A node that waited for each new claim would never
- *  catch up, and the others would lack its vote. Blocks wait only for a snapshot that is proved (E30). */
+/** Keeps retracting and renewing its claim of a huge height. Once it sees a lagging validator it sends nothing else. A node that waited
+ *  on each new claim would never catch up, and the others would lack its vote. Block sync waits only for a proven snapshot (E30). */
 
 import { Height } from "../../types/ids.ts";
 import type { Strategy } from "./strategy.ts";
 
 const HUGE = 2 ** 40;
-/** Statuses are repeated every five seconds at least. These follow each one, so that no gap is long. */
+/** Statuses are repeated at least every five seconds. The claims follow each status at these delays, so that no gap is long. */
 const REPEATS_MS = [0, 2_000, 4_000];
 const BEHIND_MIN = 8;
 

@@ -1,5 +1,5 @@
-/** As leader, puts a bundle on a block that it built itself: the header counts one, with a bid that it does not name, names without carrying, or carries
- *  without naming. B6: SELF brings neither bid nor bundle. */
+/** As leader, adds a bundle without a matching bid: the header counts a bundle, while the bid is absent, named but not carried, or
+ *  carried but not named. B6: a self-built block (SELF) has neither bid nor bundle. */
 
 import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
 import { onBid } from "./bid_replacing.ts";

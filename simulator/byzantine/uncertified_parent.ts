@@ -1,5 +1,5 @@
-/** As leader after a lost view, builds on the block of that view, which has no QC, and shows a forged one. R1: a proposal is taken in only
- *  when each of its certificates holds. Before its own turn it keeps its vote back, so that the block more often stays without. */
+/** As leader after a failed view, builds on that view's uncertified block with a forged QC. R1: a proposal is accepted only if all its
+ *  certificates are valid. It withholds its vote in the view before its turn, so that the block more often stays uncertified. */
 
 import { View } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
@@ -41,7 +41,7 @@ export function createUncertifiedParent(): Strategy {
   };
 }
 
-/** Over the latest block above its parent; where there is none, no view was lost that had one. */
+/** Builds on the latest uncertified block above the honest parent; undefined if no failed view had a block. */
 function overUncertified(proposal: UnsignedProposal, chain: ChainMemory, context: ByzantineContext): UnsignedProposal | undefined {
   const { header } = proposal;
   for (let view = header.view - 1; view > header.parentView; view--) {
@@ -61,7 +61,7 @@ function forgedQuorum(ballot: Certificate["ballot"], context: ByzantineContext):
     case 0:
       return { ...own, signature: inventBlsSignature(context.stream) };
     case 1:
-      // A signature that holds, of too few.
+      // A valid signature with too few signers.
       return { ...own, signers: Signers.of([context.self]) };
     default:
       return own;

@@ -1,4 +1,4 @@
-/** Other blocks for the same place in the chain, each of them valid by itself: what an equivocating leader sends around. */
+/** Creates conflicting blocks for one view, each valid by itself, for an equivocating leader. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash } from "../../types/ids.ts";

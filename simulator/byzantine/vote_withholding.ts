@@ -1,5 +1,5 @@
-/** Keeps its votes, commit votes or timeouts back, from everybody or from some, as it likes in each view. Others must reach their
- *  quorum without it (R3) or leave the view (R5, R6), and whoever lacks a certificate gets it forwarded (R3). */
+/** Withholds its votes, commit votes or timeouts from all or some validators, chosen anew in each view. The others must reach a quorum
+ *  without it (R3) or leave the view (R5, R6), and certificates are forwarded to validators that lack them (R3). */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { MessageKind } from "../scenario/manifest.ts";

@@ -1,5 +1,6 @@
-/** Votes as it should and signs no commit vote, so that its own machine makes no CC either. While another validator is away blocks are certified and none
- *  becomes final; the chain above the last final one must not grow without end, and whoever returns must be able to connect it (R4, R5, R7). */
+/** Votes normally but signs no commit vote, so its own replica forms no CC either. While another validator is down, blocks are certified
+ *  and none is finalized. The unfinalized chain must not grow without bound, and a returning validator must be able to connect it (R4,
+ *  R5, R7). */
 
 import type { Strategy } from "./strategy.ts";
 

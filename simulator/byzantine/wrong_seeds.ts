@@ -1,5 +1,5 @@
-/** Tells seeds that open nothing: made up, of other positions, of positions that a block does not have, also for blocks that somebody else opens and
- *  before anybody could know them. A seed proves itself, so nobody believes one that does not. */
+/** Sends seeds that decrypt nothing: random ones, those of other positions, or for nonexistent positions, also for blocks with another
+ *  opener and before anybody could know them. Seeds are self-verifying, so wrong ones are rejected. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash } from "../../types/ids.ts";

@@ -1,6 +1,5 @@
-/** As leader, signs a header that is wrong in one place: root, executed height, time, counts, or a body that does not exist. R2 lets
- *  nobody vote for it, R14 bounds its time, R5 ends the view at once where the fault is signed, and a body that nobody has is
- *  asked for in vain until the view is over. */
+/** As leader, signs a header with one defect: in the root, executed height, time or counts, or a nonexistent body. R2: nobody votes for
+ *  it. R14 bounds its time. R5 ends the view at once if the defect is signed. A missing body is requested in vain until the view ends. */
 
 import { type BodyRoot, Height, type StateRoot, TimestampMs } from "../../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
@@ -69,7 +68,7 @@ function claimMore(proposal: UnsignedProposal, stream: Stream): UnsignedProposal
   return withHeader(proposal, verifyHeldSignatures ? { executedRoot: inventHash<StateRoot>(stream) } : { executedHeight });
 }
 
-/** What the nearest block below claims that claims less than the parent; where nothing is known, nothing is executed. */
+/** Copies the executed height and root of the nearest ancestor that claims less than the parent, or claims height 0 if none is known. */
 function claimLess(proposal: UnsignedProposal, chain: ChainMemory): UnsignedProposal {
   const parent = chain.header(proposal.header.parentHash);
   for (let older = parent; older !== undefined; older = chain.header(older.parentHash)) {

@@ -1,4 +1,5 @@
-/** Stories in which one rule alone gets the chain over its boundary: whatever else could help is lost, or somebody lies. */
+/** Scenarios in which a single rule gets the chain across an epoch boundary, because everything else that could help is lost or a node
+ *  lies. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
@@ -35,7 +36,8 @@ function fromClosing(
   };
 }
 
-/** E3: the height of the newcomer's answer; with sealing, 16 above the one that settles the new shares, for which all have to execute the answer. */
+/** E3: the ready height. It is the height of the newcomer's readiness proof. With sealing it is 16 above the height that settles the new
+ *  shares, for which all must execute the proof. */
 function readyHeightsIn({ cluster }: Stage, node: number, { blocks, finality }: Durable): readonly number[] {
   const custody = cluster.nodes[node]?.keygen?.custody;
   if (custody !== undefined) return finality.flatMap(({ height }) => (custody.isPausedAt(height) ? [height + 16] : []));
@@ -43,7 +45,8 @@ function readyHeightsIn({ cluster }: Stage, node: number, { blocks, finality }: 
   return answering.map(({ block }) => block.header.height);
 }
 
-/** Two nodes do not see the ready height become final; whoever could close the epoch first names its parent's executed height, for good. */
+/** Two nodes do not see the ready height finalized, and the first leader that could close the epoch keeps naming its parent's executed
+ *  height. */
 function nameLess(stage: Stage): void {
   const headers = new Map<string, BlockHeader>();
   const lagging = new Set<string>();
@@ -75,7 +78,7 @@ function nameLess(stage: Stage): void {
   stage.expect("A block that names less than R and no next set becomes final, however far its voters have executed.", () => isFinal);
 }
 
-/** The same epoch ends in another block, and a quorum of its keys has signed that too. */
+/** Forges a second closing block for the same epoch, signed by a quorum of its keys. */
 function otherEnd(world: World, proof: BoundaryProof): BoundaryProof {
   const closing = { ...proof.closing, timeMs: TimestampMs.of(proof.closing.timeMs + 1) };
   const { epoch, view, height } = closing;
@@ -86,7 +89,8 @@ function otherEnd(world: World, proof: BoundaryProof): BoundaryProof {
   return { closing, nextSet: proof.nextSet, certificate: { ballot, signers, signature }, tail: undefined };
 }
 
-/** The member that has left shows it to everybody, and to `joiner` as its answer, when that one has begun to load. */
+/** The departed member sends the conflicting proof to everybody, and to `syncingNode` as a response once that node has begun to load a
+ *  snapshot. */
 function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, stateSync: number): void {
   let show: (() => void) | undefined;
   let [isShown, hasLoaded] = [false, false];

@@ -55,7 +55,8 @@ const spoilEverySelection: Script = function* (stage, seen) {
   yield signsIn(seen, 5, 1);
 };
 
-/** Node 5 proves readiness and does not deal, and neither does node 3. So the two others cannot make the fresh key that the second replacement needs. */
+/** Node 5 proves readiness but does not deal, and neither does node 3. So the two others cannot generate the fresh key that the second
+ *  replacement needs. */
 const withholdDeal: Script = function* (stage, seen) {
   yield () => nodeOf(stage, 0).keygen?.live !== undefined;
   rotate(stage, { member: 1, node: 4 });

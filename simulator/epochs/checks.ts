@@ -1,5 +1,5 @@
-/** What must hold whatever becomes of the validator sets. Facts are held against the chain, never against one set: heights have one block, epochs one end, and a
- *  node signs no two things of one view and epoch. Written from the rules, without the product's code for them. */
+/** Invariants that hold across validator set changes. Facts are checked against the whole chain: each height has one block, each epoch
+ *  one end, and no node equivocates within a view and epoch. Written from the rules, without the product's code. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -11,7 +11,7 @@ import type { Fact } from "../trace/facts.ts";
 
 type Report = (violation: Pick<Violation, "invariant" | "kind" | "validators" | "detail">) => void;
 
-/** Of n seats so many may fail. */
+/** The number of failures that `count` validators tolerate. */
 const faults = (count: number): number => Math.floor((count - 1) / 3);
 
 type NamedValidator = Pick<Validator, "ed25519PublicKey" | "seat">;
@@ -23,13 +23,14 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
   /** By epoch: the closing block and the set that comes next. */
   const ends = new Map<number, { readonly end: string; readonly by: number }>();
   const seats = new Map([[0, genesis.map(validatorName)]]);
-  /** Epoch and hash of each block that ends one, and of what stands above it. */
+  /** The epoch and hash of each closing block and of the tail blocks above it. */
   const closings = new Set<string>();
   /** By node, epoch, view and kind. */
   const signed = new Map<string, string>();
-  /** The epoch that each node's store stands in. */
+  /** The epoch of each node's store. */
   const stored = new Map<number, number>();
-  /** The epoch that its machine has said it is in. What it decided before the proof came is signed after the one write that holds both. */
+  /** The epoch that each node's replica has reported. What it decided before the boundary proof arrived is signed after the write that
+   *  holds both. */
   const reported = new Map<number, number>();
 
   const unsafe = (invariant: Violation["invariant"], validators: readonly number[], detail: string): void =>
@@ -79,7 +80,7 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
       );
   }
 
-  /** Above a closing block nothing has content. */
+  /** Blocks above a closing block must be empty. */
   function onProposal(node: number, header: BlockHeader): void {
     const { height, end, parentHash, transactionCount } = header;
     const isAbove = closings.has(`${header.epoch} ${parentHash}`) || (end !== undefined && end.closingHash !== ZERO);
@@ -113,7 +114,7 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
         onProposal(fact.validator, header);
         return once(fact.validator, { epoch: header.epoch, view: header.view, kind: "proposal", hash: hashHeader(header) });
       }
-      // A power cut may take finality that no later write rests on.
+      // A power cut may lose finality that no later write depends on.
       case "started":
         return void stored.delete(fact.validator);
       case "epochBegan":
@@ -147,5 +148,5 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
 
 const ZERO = "0".repeat(64);
 
-/** Its key and the store that signs with it. */
+/** Identifies a validator by its key and the store that signs with it. */
 const validatorName = ({ ed25519PublicKey, seat }: NamedValidator): string => `${ed25519PublicKey} ${seat?.store ?? ANY_STORE}`;

@@ -1,11 +1,11 @@
-/** Stories in which the set changes while members are down. */
+/** Scenarios in which the validator set changes while members are down. */
 
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { demand, newDisk, nodeOf, restart, rotate, type Script, scripted, signsIn } from "./slashing.ts";
 
 const SLEEPER = 3;
 
-/** `last`: what the third boundary does to the sleeper's seat. */
+/** `last`: the change that the third boundary makes to the offline validator. */
 const sleepThrough = (last: (stage: Stage) => void): Script =>
   function* (stage, seen) {
     yield signsIn(seen, SLEEPER, 0);
@@ -33,7 +33,7 @@ const haltOnLeave: Script = function* (stage) {
   stage.start(5);
 };
 
-/** E42, E43: the leave waits for a quorum of the next set, and holds no other change up meanwhile. */
+/** E42, E43: the leave waits for a quorum of the next set, and blocks no other change meanwhile. */
 const leaveTwoDown: Script = function* (stage, seen) {
   yield () => stage.cluster.world.sealing === undefined || nodeOf(stage, 0).keygen?.live !== undefined;
   for (const node of [5, 6]) stage.crash(node);
@@ -45,7 +45,7 @@ const leaveTwoDown: Script = function* (stage, seen) {
   stage.start(5);
 };
 
-/** A validator whose store has stopped signing runs, is in step, and cannot vote. */
+/** A validator whose store has stopped signing runs and is in sync, but cannot vote. */
 const leaveOneStopped: Script = function* (stage) {
   stage.crash(6);
   restart(stage, 5, newDisk(stage, 5, { isRestored: true }));

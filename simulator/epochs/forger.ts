@@ -1,5 +1,5 @@
-/** A Byzantine validator that also holds keys which the chain has retired. It runs a chain of its own with them, claims a huge height towards one node, and
- *  answers that node's state sync with what it has forged. Everything else it does honestly. */
+/** A long-range attacker: a Byzantine validator that also holds retired keys. It runs its own chain with them, claims a huge height
+ *  towards one node, and serves that node's state sync with forgeries. It is otherwise honest. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { followStoredSets } from "../../engine/replica/state_sync/stored_sets.ts";
@@ -29,10 +29,10 @@ export const FORGER_KEYS = [8, 9, 10];
 type Offered = Extract<SyncResponse, { readonly type: "snapshot" }>;
 
 export interface FalseChain {
-  /** A node that has all of it. */
+  /** A node that has the whole false chain. */
   readonly node: SimulatedValidator;
   answer(request: SyncRequest): SyncResponse;
-  /** Lets it grow until it has a snapshot above this height. */
+  /** Grows the false chain until it has a snapshot above this height. */
   offerAbove(height: number): Offered;
 }
 
@@ -66,7 +66,7 @@ export function forgeChain(
   };
 }
 
-/** The false state of `offer` under a header that stands on the true chain, so that hashes lead from it down to any true checkpoint. */
+/** Puts the false state of `offer` under a header that extends the true chain, so that its parent hashes lead to any true checkpoint. */
 export function graft(stage: Stage, { offer, chain, onto }: { offer: Offered; chain: FalseChain; onto: SimulatedValidator }): Offered {
   const { world } = stage.cluster;
   const [naming] = offer.headers;
@@ -92,13 +92,13 @@ function certify(world: World, header: BlockHeader, validators: ValidatorSetCont
 export interface Attack {
   readonly liar: number;
   readonly victim: number;
-  /** What it claims to be in. */
+  /** The epoch that the attacker claims. */
   readonly epoch: number;
-  /** Undefined: the truth. */
+  /** Returns undefined to send the true response. */
   readonly answer: (request: SyncRequest) => SyncResponse | undefined;
-  /** So long the victim hears no status of anybody else. */
+  /** For this long the victim receives no status from anybody else. */
   readonly aloneMs: number;
-  /** The boundary proofs of the others take so much longer. */
+  /** The extra delay of the other nodes' boundary proofs. */
   readonly othersLateMs: number;
 }
 

@@ -1,5 +1,5 @@
-/** E44 as an attack. Former validators keep every share that they had, and meet the f Byzantine validators that the present set tolerates. Together they try
- *  to open a message that is sealed to the present key, with each earlier sharing. Written without the product's count of holders. */
+/** Tests E44 by an attack. Former validators keep all their key shares and collude with f Byzantine validators of the current set. With
+ *  each earlier sharing they try to decrypt a message sealed to the current key. Written without the product's count of holders. */
 
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { SealingKey, SealingSuite } from "../../types/sealing/sealing.ts";

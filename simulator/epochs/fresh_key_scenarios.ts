@@ -8,13 +8,13 @@ import { onFinal } from "./staging.ts";
 
 const keyIdAt = (stage: Stage): string | undefined => nodeOf(stage, 0).keygen?.live?.key.keyId;
 
-/** Each sealed transaction that node 0 took under the first key is executed or given back, and never both. */
+/** Each sealed transaction that node 0 accepted under the first key is either executed or returned, never both. */
 function expectOutcomes(stage: Stage): void {
   const firstKeyId = keyIdAt(stage);
   const [taken, executed, returned] = [new Set<string>(), new Set<string>(), new Set<string>()];
   let [orderedCount, openedCount] = [0, 0];
   stage.hooks.intercept = (node, effect) => {
-    // A node passes on what it has taken from a client.
+    // A node gossips what it has accepted from a client.
     const isTaken = node === 0 && effect.type === "gossipTransactions" && keyIdAt(stage) === firstKeyId;
     for (const bytes of isTaken ? effect.transactions : []) if (bytes[0] === TRANSACTION_KINDS.sealed) taken.add(hashTransaction(bytes));
     return false;
@@ -49,7 +49,7 @@ const replaceThree: Script = function* (stage, seen) {
   demand(stage, "the second replacement brings a fresh key, and the others do not.", generations.join() === "0,0,2,2");
 };
 
-/** Node 4 is dealt a share of the key and never confirms it. With that of node 2, two shares of that sharing are outside of the set. */
+/** Node 4 is dealt a key share and never confirms it. Together with node 2's, two shares of that sharing are outside the set. */
 const takeShareAndGo: Script = function* (stage, seen) {
   yield () => keyIdAt(stage) !== undefined;
   rotate(stage, { member: 1, node: 4 });

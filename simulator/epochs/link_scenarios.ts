@@ -41,7 +41,7 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
     name: "newcomer-without-one-link",
     about: "One validator of four that refuses every link does not keep a newcomer out.",
     ...{ seats: 4, nodes: 5, epochs: 1 },
-    // It has one try.
+    // The newcomer gets only one attempt.
     parameters: { absentMs: 600_000 },
     play(stage) {
       cutOff(stage, [3]);
@@ -80,7 +80,7 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
         return false;
       };
       after(300, () => stage.join(NEWCOMER));
-      // No message reaches it from shortly before its links come up, so no block can be the occasion.
+      // Drops all messages to the newcomer from shortly before its links come up, so that no block can trigger the proof.
       after(2_900, () => {
         hooks.filter = ({ to }) => to !== NEWCOMER;
       });

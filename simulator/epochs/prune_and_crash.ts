@@ -1,6 +1,6 @@
-/** E33 to E35: four validators with the store that ships prune in turn. One after the other ends before the first write of a step, before the second, and
- *  so on to after the last: by a kill, a power cut that takes unsynced content and keeps removals, and one that tears sectors. Each has to start again with a whole history, and to catch up from
- *  the others. The validator set changes before and after. */
+/** E33 to E35: four validators with the shipped file store prune in turn. They crash before the first write of a pruning step, before the
+ *  second, and so on until after the last: by a kill, by a power cut that loses unsynced content but keeps removals, and by one that
+ *  tears sectors. Each must restart with an intact history and catch up. The validator set changes before and after. */
 
 import { SCHEDULE_WINDOW_BLOCKS } from "../../consensus/leader_schedule.ts";
 import { messageOf } from "../../node/command/failure.ts";
@@ -29,27 +29,27 @@ const LIMITS: Partial<StoreLimits> = {
   operationSegmentBytesMax: 1_000,
   finalitySegmentEntries: 6,
   journalBytesMax: 32_000,
-  // Just what a start reads again, on a chain without sealed transactions.
+  // Exactly what a restart reads again, on a chain without sealed transactions.
   stateSyncBlocks: SCHEDULE_WINDOW_BLOCKS,
   commonSnapshotsKept: 1,
 };
 const LOGS = ["blocks", "finality", "operations"] as const;
 const APPEND = "append journal before the frame";
 const END = "the end of the step";
-/** Whatever else a step writes is met on the way to these. */
+/** All other writes of a step are reached on the way to these. */
 const NEEDED = [APPEND, ...LOGS.map((log) => `remove ${log} after the frame`), END];
-/** Of the oldest ones: several segments of each log. The start reads the newer ones. */
+/** How many of the oldest heights are read back, which covers several segments of each log. A restart reads the newer ones. */
 const READ_HEIGHTS = 32;
 const DOWN_MS = 100;
 const LOOK_MS = 20;
 
-/** The run has its result: there is nothing more to do. */
+/** Thrown when the run already has its result. */
 class Over extends Error {}
 
 interface Play {
   readonly story: EpochScenarioRun;
   readonly disks: readonly FileDisk[];
-  /** The node that ends next. */
+  /** The node that crashes next. */
   turn: number;
 }
 
@@ -75,7 +75,8 @@ async function run(modules: readonly SimulatedModule[]): Promise<EpochScenarioRe
   return story.result();
 }
 
-/** Steps differ in what they have to sync and to remove. So a node ends before the first write at which none has ended yet, or else after the last one. */
+/** Steps differ in what they sync and remove. So a node crashes before the first write at which none has crashed yet, or else after the
+ *  last one. */
 async function crashEverywhere(play: Play, mode: "kill" | "contentLost" | "torn"): Promise<void> {
   const met = new Set<string>();
   while (!NEEDED.every((place) => met.has(place))) {
@@ -86,7 +87,7 @@ async function crashEverywhere(play: Play, mode: "kill" | "contentLost" | "torn"
   }
 }
 
-/** Until the node whose turn it is has stopped in a step, or done one. `oldestHeight`: before that step. */
+/** Runs until the current node has stopped within a pruning step or completed one. `oldestHeight` is the value before that step. */
 async function untilStep(play: Play, met: ReadonlySet<string>): Promise<{ readonly oldestHeight: Height; readonly place: string }> {
   const disk = play.disks[play.turn] as FileDisk;
   for (;;) {
@@ -119,7 +120,7 @@ async function crash(play: Play, step: { readonly oldestHeight: Height; readonly
   await until(play, () => node.status.finalHeight >= goal);
 }
 
-/** `least`: where the history began when the process ended. A frame that was written and not synced may have made it later. */
+/** `least`: the oldest height when the process died. A frame that was written but not synced may have raised it. */
 function faultOf({ store }: FileDisk, { least, mayBeLater }: { readonly least: Height; readonly mayBeLater: boolean }) {
   const { oldestHeight } = store;
   if (oldestHeight < least || (oldestHeight > least && !mayBeLater))

@@ -29,7 +29,7 @@ const BASE: EpochScenario = {
 
 const heightOf = (stage: Stage, node: number): number => nodeOf(stage, node).disk.store.finalHeight;
 
-/** Nodes 4 to 6 take the place of the retired keys once the chain has this height. The newcomer stays down, so that the story does not end. */
+/** Nodes 4 to 6 replace the retired keys once the chain reaches this height. The newcomer stays down, so that the scenario does not end. */
 function* retireKeys(stage: Stage, fromHeight: number): ReturnType<Script> {
   for (const node of [NEWCOMER, ...FORGER_KEYS]) stage.crash(node);
   yield () => heightOf(stage, HONEST) >= fromHeight;
@@ -39,7 +39,7 @@ function* retireKeys(stage: Stage, fromHeight: number): ReturnType<Script> {
   }
 }
 
-/** Whatever a node starts from is a state that the true chain had. */
+/** Checks that a node starts only from a state that the true chain had. */
 function expectTrueStates(stage: Stage): void {
   const roots = new Map<number, string>();
   stage.onFact((fact) => {
@@ -59,7 +59,7 @@ function expectTrueStates(stage: Stage): void {
   });
 }
 
-/** The newcomer starts, and the liar is the first whom it hears. */
+/** Starts the newcomer so that the attacker is the first peer to reach it. */
 function* meetNewcomer(stage: Stage, checkpoint: Checkpoint | undefined, how: Omit<Attack, "liar" | "victim">): ReturnType<Script> {
   stage.hooks.configure = (config) => ({ ...config, checkpoint });
   const hasForged = attack(stage, { ...how, liar: LIAR, victim: NEWCOMER });
@@ -80,7 +80,8 @@ const servingGraft =
     return isForged ? chain.answer(request) : undefined;
   };
 
-/** A false state above a true checkpoint of the last epoch. `hidesEnds`: the liar shows the ends of its own chain in place of the true ones. */
+/** A false state above a true checkpoint of the last epoch. `hidesEnds`: the attacker serves its own chain's boundary proofs instead of
+ *  the true ones. */
 const graftAbove = (how: { hasSuccessors: boolean; hidesEnds: boolean; namesSet: boolean }): Script =>
   function* (stage) {
     const chain = forgeChain(BASE, stage.cluster.world.modules, how);
@@ -124,7 +125,7 @@ export const RETIRED_KEY_SCENARIOS: readonly EpochScenario[] = [
     function* (stage) {
       const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
       yield* retireKeys(stage, 1);
-      // The joiner learns of the last boundary with its next tick.
+      // State sync learns of the last boundary on its next tick.
       yield 600;
       chain.offerAbove(heightOf(stage, HONEST) + 6 * APART);
       const { life } = nodeOf(stage, HONEST);

@@ -1,5 +1,5 @@
-/** Plays a story of changing validator sets on the simulated cluster: the shipped machine, with links, disks and clocks of the simulator. The same story gives the
- *  same run. */
+/** Runs a scenario with changing validator sets: the shipped replica on the simulator's links, disks and clocks. The same scenario always
+ *  gives the same run. */
 
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
@@ -31,14 +31,14 @@ const TRANSFER_MS = 40;
 const HEIGHTS_AFTER = 5;
 const POLL_US = 20_000;
 
-/** A story for those who have to wait for something outside of simulated time in between. */
+/** A run in steps, for callers that must wait for something outside simulated time. */
 export interface EpochScenarioRun {
   readonly stage: Stage;
-  /** Starts the nodes and the play. */
+  /** Starts the nodes and the scenario's script. */
   start(): void;
-  /** Lets time pass until `pauses` holds. False: the story is over. */
+  /** Advances time until `pauses` holds. Returns false if the scenario is over. */
   runUntil(pauses: () => boolean): boolean;
-  /** As if this node had halted. */
+  /** Fails the run as if this node had halted. */
   fail(node: number, error: string): void;
   result(): EpochScenarioResult;
 }
@@ -65,7 +65,7 @@ export function beginEpochScenario(
     violation ??= { ...found, atUs: cluster.scheduler.nowUs };
   }, world.validators.set.validators);
   const heights = new Array<number>(story.nodes).fill(0);
-  /** Nodes that have begun with a state that they had not executed. */
+  /** Nodes that have started from a snapshot by state sync. */
   const joined = new Set<number>();
   const watch = createWatch();
   const cluster: SimulatedCluster = createSimulatedCluster({

@@ -1,4 +1,5 @@
-/** A story of changing validator sets: who is there, who asks for what and when, what goes wrong, and how far the chain has to come. */
+/** A scenario with changing validator sets: its nodes, the membership requests and their times, its faults, and how far the chain must
+ *  get. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -10,31 +11,31 @@ import type { Hooks } from "../cluster/hooks.ts";
 import type { World } from "../cluster/world.ts";
 import type { Fact } from "../trace/facts.ts";
 
-/** What stories may do beside letting time pass. Members are named by the number of the node whose keys they have. */
+/** The actions available to a scenario. A member is named by the number of the node whose keys it has. */
 export interface Stage {
   readonly cluster: SimulatedCluster;
   readonly hooks: Hooks;
-  /** `node` asks for a seat, and all who have one are for it. */
+  /** `node` registers as a candidate, and all others vote to admit it. */
   join(node: number): void;
   leave(node: number): void;
-  /** All who have a seat want this one to go. */
+  /** All others vote to expel `node`. */
   expel(node: number): void;
   /** A request of this member's owner, sent to every node that runs. */
   ask(node: number, operation: MemberOperation): void;
-  /** The same, signed and sent nowhere. */
+  /** Signs such a request without sending it. */
   requestOf(node: number, operation: MemberOperation): Uint8Array;
   onFact(listener: (fact: Fact) => void): void;
-  /** What has to be true at the end, in a sentence. */
+  /** Registers a condition that must hold at the end; `what` states it in a sentence. */
   expect(what: string, verifyHeldSignatures: () => boolean): void;
   accountOf(node: number): AccountId;
-  /** Of its account. */
+  /** The next nonce of the node's account. */
   nextNonce(node: number): number;
-  /** The epoch that the node stands in; undefined while it is down. */
+  /** The node's current epoch; undefined while it is down. */
   epochOf(node: number): number | undefined;
   crash(node: number, unsynced?: "kept" | "lost"): void;
   start(node: number): void;
   after(ms: number, act: () => void): void;
-  /** Called at the edges of each write. */
+  /** Called before and after each write. */
   onSave(listener: (node: number, durable: Durable, edge: "before" | "after") => void): void;
 }
 
@@ -44,39 +45,39 @@ export interface EpochScenario {
   readonly about: string;
   readonly seed?: number;
   readonly seats: number;
-  /** With those that may get a seat. */
+  /** All nodes, including those that may become validators later. */
   readonly nodes: number;
   readonly parameters?: Partial<MembersParameters>;
-  /** E38. Left out: the chain begins with members. */
+  /** E38: the height from which the chain has members. If omitted, from genesis. */
   readonly membersFromHeight?: number;
-  /** Others may blame these. */
+  /** Nodes that others may accuse or penalize. */
   readonly liars?: readonly number[];
-  /** Between two transfers. */
+  /** The interval between transfers. */
   readonly transferMs?: number;
   /** Snapshots are taken every so many heights. */
   readonly snapshotBlocks?: number;
-  /** Whoever is so many heights behind begins with a snapshot of others. Left out: nobody does. */
+  /** A node that is this many heights behind uses state sync. If omitted, none does. */
   readonly joiningLead?: number;
-  /** These have to. */
+  /** Nodes that must use state sync. */
   readonly joiners?: readonly number[];
   /** Left out: the chain takes no sealed transactions. */
   readonly sealing?: ScenarioSealing;
   readonly play: (stage: Stage) => void;
   /** So many nodes never come back. */
   readonly lost?: number;
-  /** All others have to get to this epoch, and the chain to go on in it. */
+  /** All other nodes must reach this epoch, and the chain must continue in it. */
   readonly epochs: number;
   readonly withinMs?: number;
 }
 
 export interface ScenarioSealing {
-  /** Between two sealed transactions. */
+  /** The interval between sealed transactions. */
   readonly everyMs?: number;
-  /** Pools are lost in this story, so the client sends the same bytes again. Otherwise it sends them once. */
+  /** The scenario loses mempools, so the client resends the same bytes. By default it sends them once. */
   readonly isResending?: boolean;
   readonly hasBuilder?: boolean;
-  /** E19, E44: the story ends with another key than it began with. */
+  /** E19, E44: the scenario ends with another sealing key than it began with. */
   readonly isKeyReplaced?: boolean;
-  /** How this node takes part in key generations; undefined: as it should. `isFirst`: there is no key yet. */
+  /** This node's behaviour in each DKG; undefined if it is honest. `isFirst`: there is no key yet. */
   readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
 }

@@ -1,4 +1,4 @@
-/** The stories that are known, by what they are about. Letters name the schedule that a story was made for (README.md). */
+/** The epoch scenarios, grouped by subject. A letter names the schedule that a scenario was written for (README.md). */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -47,7 +47,7 @@ const isCommit = ({ message }: Passing): boolean =>
   (message.type === "vote" && message.vote.ballot.kind === "commit") ||
   (message.type === "certificate" && message.certificate.ballot.kind === "commit");
 
-/** How an epoch ended, told or asked for. */
+/** Matches a boundary proof, whether announced or sent in a response. */
 const isOfBoundary = ({ message }: Passing): boolean =>
   message.type === "boundary" || (message.type === "response" && message.response.type === "boundaries");
 
@@ -70,7 +70,7 @@ function keepBehind(stage: Stage, late: number, act: (stage: Stage, late: number
   });
 }
 
-/** The answer of a liar who was asked before the proof came, and whom nobody interrupts. */
+/** A Byzantine peer's response to a request made before the proof arrived. No other peer gets to respond. */
 function showTailAsNext({ cluster, hooks, after }: Stage, late: number, proof: BoundaryProof): void {
   const { closing, tail, certificate } = proof;
   const peer = cluster.peerOf(1);
@@ -98,7 +98,7 @@ function showTailAsNext({ cluster, hooks, after }: Stage, late: number, proof: B
   });
 }
 
-/** Only what the newcomer asks for can tell it how the epoch ended. */
+/** The newcomer can learn how the epoch ended only from responses to its own requests. */
 function speakUpFirst({ cluster, hooks, after, epochOf }: Stage, newcomer: number, { closing }: BoundaryProof): void {
   const liar = 3;
   const isOpen = (passing: Passing): boolean =>

@@ -1,4 +1,4 @@
-/** What must hold of the sealing key whatever becomes of the validator sets. Written from the rules, without the product's code for them. */
+/** Invariants of the sealing key across validator set changes. Written from the rules, without the product's code. */
 
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";

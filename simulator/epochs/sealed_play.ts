@@ -1,5 +1,5 @@
-/** What a story on a chain with sealed transactions has beside the others: a client that seals all the time, a builder with a searcher if the story asks for
- *  them, and what they are owed. A story is not over before all that was sealed until the last epoch began is executed. */
+/** The extra actors of a scenario with sealed transactions: a client that keeps sealing, optionally a builder with a searcher, and the
+ *  outcomes that they expect. The scenario ends only when everything sealed before the last epoch is executed. */
 
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
@@ -32,7 +32,7 @@ export function sealedPlanOf({ sealing }: EpochScenario): Pick<Scenario, "sealin
   return { sealing: { ...DEFAULT_SEALING, keygenWindowMs: 300 }, ...(sealing.hasBuilder === true ? { builders: [DEFAULT_BUILDER] } : {}) };
 }
 
-/** These need money at genesis. */
+/** Accounts that must be funded at genesis. */
 export const sealedAccountsOf = ({ sealing }: EpochScenario): readonly AccountId[] =>
   sealing === undefined ? [] : ROLES.map((role) => actorOf(role, createFastEd25519()).account);
 
@@ -82,7 +82,7 @@ function submit({ cluster }: Stage, bytes: Uint8Array): void {
   for (const node of cluster.nodes) if (node.state === "up") node.submit(bytes, 0);
 }
 
-/** The machine that has executed most. */
+/** The replica with the highest executed height. */
 const foremostOf = ({ cluster }: Stage) =>
   cluster.nodes.flatMap(({ replica }) => replica ?? []).sort((left, right) => right.status.executedHeight - left.status.executedHeight)[0];
 
@@ -102,7 +102,7 @@ function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, i
     const expiryHeight = Height.plus(foremost.status.executedHeight, EXPIRES_AFTER);
     const fields = { chainId, keyId, sender: sealer.account, nonce: sealer.nonce++, gasLimit: 1, fee: 10, expiryHeight };
     const bytes = buildEnvelope({ fields, content, suite, publicKey, randomness: stream.bytes(64), sign: sealer.sign, sha256 });
-    // Whether the key may change at all is for the checks to say.
+    // The checkers decide whether the key may change at all.
     for (const [hash, sent] of waiting) if (sent.keyId !== keyId) waiting.delete(hash);
     submit(stage, bytes);
     if (foremost.status.epoch < story.epochs) waiting.set(hashTransaction(bytes), { bytes, keyId });
@@ -123,7 +123,7 @@ function sendSealed(stage: Stage, story: EpochScenario, { everyMs = SEALED_MS, i
   };
 }
 
-/** Every seat of the last epoch has to be paid for a block, and a bundle to be executed there. */
+/** Every validator of the last epoch must be paid for a block, and a bundle must be executed in that epoch. */
 function startBuilder(stage: Stage, story: EpochScenario): SealedPlay {
   const { cluster } = stage;
   const { world } = cluster;

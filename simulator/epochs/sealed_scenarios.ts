@@ -1,4 +1,4 @@
-/** Stories in which the sealing key follows the set (E3, E17 to E19). */
+/** Scenarios in which the sealing key is reshared to the next validator set (E3, E17 to E19). */
 
 import type { KeygenStatus } from "../../engine/sealing/keygen/interface.ts";
 import { bytesEqual } from "../../types/bytes.ts";
@@ -9,7 +9,7 @@ import { replaceFirst } from "./staging.ts";
 
 const handoverAt = ({ cluster }: Stage, node: number): KeygenStatus | undefined => cluster.nodes[node]?.keygen?.status.handover;
 
-/** Once, when node 1 first sees a handover in this phase. */
+/** Calls `act` once, when node 1 first sees a handover in this phase. */
 function atPhase(stage: Stage, phase: KeygenStatus["phase"], act: () => void): void {
   let isSeen = false;
   stage.expect(`A handover gets to the phase ${phase}.`, () => isSeen);
@@ -24,7 +24,8 @@ const isHelp = ({ message: { type } }: Passing): boolean => type === "shares" ||
 
 const VICTIM = 3;
 
-/** Node 0 deals rubbish to the victim, which has place 2 in the next set and does not answer. Node 2 deals last, so the bad deal is among the first. */
+/** Node 0 deals an invalid share to the victim, which has index 2 in the next set and does not respond. Node 2 deals last, so the bad
+ *  deal is among the first. */
 function cheatingTheSilent(reveal: "truth" | "lie"): NonNullable<ScenarioSealing["cheatOf"]> {
   return (node, { suite, isFirst }) => {
     if (node === VICTIM) return { suite, isSilent: (phase) => !isFirst() && phase === "answering" };
@@ -191,7 +192,7 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
     ...{ ...ONE_FOR_ONE, sealing: { hasBuilder: true } },
     play(stage) {
       replaceFirst(stage);
-      // The builder tries this one for some blocks before any leader has it.
+      // The builder tries this request for some blocks before any leader has it.
       const request = stage.requestOf(2, { type: "address", address: "/dns/elsewhere" });
       stage.hooks.filter = ({ from, message }) =>
         from !== 5 || message.type !== "transactions" || !message.transactions.some((bytes) => bytesEqual(bytes, request));

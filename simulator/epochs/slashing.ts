@@ -1,4 +1,4 @@
-/** What stories about Byzantine validators, stores and bonds do, and what holds in all of them (E21 to E24). */
+/** Shared actions and checks of the scenarios about slashing, stores and bonds (E21 to E24). */
 
 import type { Ledger } from "../../ledger/ledger.ts";
 import { assert } from "../../types/assert.ts";
@@ -16,7 +16,7 @@ import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
 import { changeOf } from "../workload/key_change.ts";
 import type { Stage } from "./scenario.ts";
 
-/** Yields what it waits for: so many ms, or a condition. The chain is read at node 0. */
+/** A script yields what it waits for: a duration in ms, or a condition. The chain is read at node 0. */
 export type Script = (stage: Stage, seen: Seen) => Generator<number | (() => boolean), void, void>;
 
 export interface Seen {
@@ -28,7 +28,7 @@ export interface Seen {
 
 const POLL_MS = 10;
 
-/** Plays the script to its end. Only the keys of `guilty` are convicted, each once, and only a store that its seat names signs. */
+/** Runs the script to its end. Only the keys of `guilty` may be slashed, each once, and only a validator's registered store may sign. */
 export const scripted =
   (script: Script, guilty: readonly number[] = []) =>
   (stage: Stage): void => {
@@ -63,7 +63,7 @@ function watchSigners(stage: Stage): Seen {
   return seen;
 }
 
-/** What has to be true now. */
+/** Asserts a condition now. */
 export function demand({ expect }: Stage, what: string, verifyHeldSignatures: boolean): void {
   if (!verifyHeldSignatures) expect(what, () => false);
 }
@@ -80,14 +80,14 @@ export const signsIn =
   (): boolean =>
     votes[node]?.at(-1)?.ballot.epoch === epoch;
 
-/** The node's latest vote, of the first epoch, and one for another block. */
+/** Double-vote evidence: the node's latest vote, which is of the first epoch, and a vote for another block. */
 export function treasonOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
   const first = votes[node]?.at(-1);
   assert(first?.ballot.epoch === 0, "the traitor has voted, in the first epoch");
   return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };
 }
 
-/** A report under the key of node `by`, given to node `to`. */
+/** Submits a report, signed by node `by`, to node `to`. */
 export function accuse(
   stage: Stage,
   shown: { readonly by: number; readonly to: number; readonly evidence: Evidence; readonly set: ValidatorSet },
@@ -99,7 +99,7 @@ export function accuse(
   nodeOf(stage, to).submit(reportCodec.encode({ ...unsigned, signature }), 0);
 }
 
-/** The owner of a member asks for the keys of `node`, and for the store that it runs with now. */
+/** The member's owner requests a rotation to the keys and current store of `node`. */
 export function rotate(stage: Stage, { member, node }: { readonly member: number; readonly node: number }): void {
   const { world } = stage.cluster;
   const [owner, store] = [stage.accountOf(member), nodeOf(stage, node).disk.storeId];
@@ -111,7 +111,7 @@ export function rotate(stage: Stage, { member, node }: { readonly member: number
   stage.ask(member, { ...changeOf(world, node, owner), store, proof });
 }
 
-/** An empty one with another id. `isRestored`: with signing stopped, as `store restore` leaves it. */
+/** An empty disk with a new store id. `isRestored`: with signing stopped, as `store restore` leaves it. */
 export function newDisk({ cluster }: Stage, node: number, { isRestored }: { readonly isRestored: boolean }): SimulatedDisk {
   const storeId = cluster.scheduler.nowUs.toString(16).padStart(32, "f") as StoreId;
   const disk = Object.assign(emptyDisk(cluster.world, node), { storeId });

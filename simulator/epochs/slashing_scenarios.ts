@@ -1,4 +1,4 @@
-/** Stories of Byzantine validators, lost and doubled stores, bonds and absence (E14, E21 to E24). */
+/** Scenarios about slashing, lost and duplicated stores, bonds and absence (E14, E21 to E24). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { keyProofBytes } from "../../types/members/member_request.ts";
@@ -86,7 +86,7 @@ const oneViewTwice: Script = function* (stage, seen) {
     [old, redated(fresh, old)],
     [redated(old, fresh), fresh],
   ] as const;
-  // Each node listens to a liar once.
+  // Each node checks a false accuser's report only once.
   for (const [to, [first, second]] of pairs.entries()) {
     for (const set of seen.sets) accuse(stage, { by: 2 + set.epoch, to, set, evidence: { type: "doubleVote", first, second } });
   }
@@ -103,7 +103,7 @@ const lostDisk: Script = function* (stage, seen) {
     rotate(stage, { member: 2, node: 2 });
     yield signsIn(seen, 2, epoch);
   }
-  // Nothing is final without it from here on.
+  // From here on nothing is finalized without node 2.
   stage.crash(1);
   restart(stage, 2);
 };
@@ -117,12 +117,12 @@ const twoHomes: Script = function* (stage, seen) {
   yield isInStep(stage, 2);
   rotate(stage, { member: 2, node: 2 });
   stage.hooks.intercept = (node, effect) => node === 2 && effect.type === "signVote" && effect.ballot.epoch === 2;
-  // The second home has signed nothing that others could tell the first one of.
+  // The second machine has signed nothing that peers could report to the first.
   yield () => stage.epochOf(2) === 2;
   stage.hooks.intercept = undefined;
   restart(stage, 2, first);
   yield () => stage.epochOf(2) === 2;
-  // Its answer is held back, so it starts again while the next set waits.
+  // The readiness proof is withheld, so the node restarts while the next set waits.
   let hasAnswered = false;
   stage.hooks.intercept = (node, effect) => {
     const isAnswer =
@@ -175,7 +175,7 @@ const absentReturns: Script = function* (stage, seen) {
 
 const ABSENCE_HEIGHTS = 40;
 
-/** With a seat under the strange key, two of four could not vote. */
+/** If the validator became active with a BLS key that its node lacks, two of four could not vote. */
 const strangeBlsKey: Script = function* (stage) {
   const { world } = stage.cluster;
   const own = changeOf(world, 2, stage.accountOf(2));

@@ -1,4 +1,4 @@
-/** What several stories do: the usual change of seats, leaders that propose other blocks than their machines built, and what must have happened. */
+/** Helpers shared by several scenarios: the usual set change, leaders that alter their proposals, and expectations. */
 
 import { createSigner, type Signer } from "../../node/driver/signer.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
@@ -7,7 +7,7 @@ import type { Stage } from "./scenario.ts";
 
 type Unsigned = Omit<Proposal, "signature">;
 
-/** The fifth member takes the place of the first. */
+/** The fifth member replaces the first. */
 export function replaceFirst({ after, join, leave }: Stage): void {
   after(300, () => join(4));
   after(400, () => leave(0));
@@ -26,14 +26,14 @@ export function proposeInstead({ cluster, hooks }: Stage, change: (node: number,
   };
 }
 
-/** Of each block, at each node. */
+/** Calls `listener` for each final block at each node. */
 export function onFinal({ onFact }: Stage, listener: (node: number, header: BlockHeader) => void): void {
   onFact((fact) => {
     if (fact.type === "finalized") for (const { header } of fact.blocks) listener(fact.validator, header);
   });
 }
 
-/** E12: every vote passes the signer that real nodes have, whose refusal ends the node. */
+/** E12: passes every vote through the signer of real nodes, whose refusal halts the node. */
 export function guardVotes({ cluster: { world }, onFact }: Stage): void {
   const signers = new Map<number, Signer>();
   onFact((fact) => {

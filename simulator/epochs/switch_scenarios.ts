@@ -1,4 +1,4 @@
-/** Stories of chains that get their members at an agreed height (E38). */
+/** Scenarios in which a running chain enables membership at an agreed height (E38). */
 
 import { bodyRootOf, hashTransaction } from "../../crypto/hashes.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";

@@ -1,4 +1,4 @@
-/** What a single story looks for, beside the checks of all stories. */
+/** One scenario's own listeners and expectations, in addition to the common checks. */
 
 import { offenceOf } from "../../types/votes/evidence.ts";
 import type { Violation } from "../checks/checker.ts";
@@ -28,7 +28,7 @@ export function createWatch(): Watch {
 
 export function isLiarBlamed({ liars = [] }: EpochScenario, fact: Fact): boolean {
   if (fact.type === "evidence") {
-    // In the first epoch, seats have the numbers of their nodes.
+    // In the first epoch, validator indices equal node numbers.
     const { epoch, validator } = offenceOf(fact.evidence);
     return epoch === 0 && liars.includes(validator);
   }
