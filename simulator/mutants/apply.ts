@@ -1,8 +1,8 @@
-/** Plants one bug while modules load: the text of its file is changed on the way from the disk to the compiler. The files themselves are
- *  never touched, and without a call here nothing differs (PB3). Modules that were loaded before keep their text, so this comes first.
+/** Plants one bug at module load time, by editing its file's text between the disk and the compiler. Files are never modified, and nothing
+ *  changes unless `applyMutant` is called (PB3). Modules that are already loaded keep their text, so it must be called first.
  *
- *  Node compiles TypeScript that a hook returns. Deno takes it for JavaScript, so there the types are stripped first, by positions:
- *  line numbers stay true on both. */
+ *  Node compiles the TypeScript that a hook returns. Deno treats it as JavaScript, so there the types are stripped first, in place. Line
+ *  numbers stay correct on both. */
 
 import { readFileSync } from "node:fs";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
@@ -11,14 +11,14 @@ import { pathToFileURL } from "node:url";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { filesOf, type Mutant, mutate } from "./mutant.ts";
 
-/** Names the bug that `preload.ts` plants. */
+/** The environment variable that names the bug for `preload.ts`. */
 export const MUTANT_VARIABLE = "SEALSTONE_MUTANT";
 
 /** As soon as a hook is registered, Deno 2.9 compiles native addons as JavaScript. This is JavaScript that loads the addon. */
 const LOAD_ADDON = { format: "commonjs", shortCircuit: true, source: "process.dlopen(module, __filename);" } as const;
 
 export interface AppliedMutant {
-  /** Files of the mutant that no module has asked for yet; empty once the bug is in force. */
+  /** The mutant's files that no module has imported yet; empty once the bug is in force. */
   readonly notLoaded: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** The planted bug that every CI run must catch. Alone in its file, so that the gate can name it without loading anything. */
+/** The planted bug that every CI run must catch. It has its own file, so that the gate can name it without loading anything. */
 
-/** R8, the rule that everything rests on: no commit vote after the timeout. */
+/** Breaks R8, the core safety rule: no commit vote after a timeout. */
 export const CANARY = "commits-after-timeout";

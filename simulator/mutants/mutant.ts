@@ -1,6 +1,6 @@
-/** What a planted bug is, and how it is put into a source text. Pure: reads no file and loads nothing.
- *  PB1 A mutant breaks one rule, the way a developer could have. PB4 Where the product guards a rule twice, `also` names the second guard, so
- *  that it is the rule that is missing and not one of its two halves. */
+/** Defines a planted bug (mutant) and applies it to source text, without reading files or loading code. PB1 A mutant breaks one rule, as
+ *  a developer could have. PB4 Where the product guards a rule twice, `also` removes the second guard, so that the rule is really
+ *  missing. */
 
 /** The parts of the engine and the ledger that a mutant can break. A test checks that each has planted bugs. */
 export const MUTANT_CLASSES = [
@@ -44,9 +44,9 @@ export interface Mutant extends Edit {
   readonly class: string;
   /** The bug in one sentence. */
   readonly what: string;
-  /** What a history needs to show it, where that is not obvious. */
+  /** What a run needs to expose the bug, where that is not obvious. */
   readonly needs?: string;
-  /** The scenario of the corpus that was made for it, or the story ("epochs/…"): run first. */
+  /** The corpus scenario or epoch scenario ("epochs/…") written for this bug. It runs first. */
   readonly scenario?: string;
   /** For code that no simulated cluster runs, such as the store on disk: the test file that has to fail. Nothing else is run. */
   readonly test?: string;
@@ -54,7 +54,7 @@ export interface Mutant extends Edit {
   readonly also?: readonly Edit[];
 }
 
-/** The table does not fit the sources any more: an edit has to be brought up to date. */
+/** Thrown when an edit no longer matches the sources and must be updated. */
 export class MutantDoesNotFit extends Error {
   override readonly name = "MutantDoesNotFit";
 }

@@ -26,7 +26,7 @@ function spentSeconds(): number {
 
 async function search(order: MutationOrder, loadModules: ModuleLoader): Promise<void> {
   const applied = order.mutant === undefined ? undefined : applyMutant(order.mutant);
-  // Only now, so that the bug is in force in all that is loaded.
+  // Imported only now, so that the bug is in force in everything that loads.
   const { caseAt, caseNamed } = await import("./cases.ts");
   const modules = await loadModules();
   const [missing] = applied?.notLoaded ?? [];
@@ -39,13 +39,13 @@ async function search(order: MutationOrder, loadModules: ModuleLoader): Promise<
     const finding = await findingOf(() => next.run());
     cases++;
     if (finding !== undefined) return say({ type: "found", case: next.name, finding, cases, seconds: spentSeconds() });
-    // Lets the end of standard input through.
+    // Yields to the event loop, so that the end of standard input is noticed.
     await setImmediate();
   }
   say({ type: "nothing", cases, seconds: spentSeconds() });
 }
 
-/** A run that throws has found something too: the same case without the bug tells whether it was the bug. */
+/** An exception counts as a finding too; the control run shows whether the bug caused it. */
 async function findingOf(run: () => Finding | undefined | Promise<Finding | undefined>): Promise<Finding | undefined> {
   try {
     return await run();

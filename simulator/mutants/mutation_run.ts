@@ -16,14 +16,14 @@ import { PRELOAD, runMutantByTest } from "./test_run.ts";
 export interface MutationResult {
   readonly mutant: Mutant;
   readonly outcome: "killed" | "survived";
-  /** Processor time until it was found, or until we gave up; what was spent on judging cases without the bug is not counted. */
+  /** CPU time until the bug was found or the search gave up, excluding control runs. */
   readonly seconds: number;
   /** Cases that were run with the bug. */
   readonly cases: number;
   readonly found: { readonly case: CaseName; readonly finding: Finding } | undefined;
   /** Cases that fail without the bug as well, and so prove nothing. */
   readonly unsound: readonly string[];
-  /** The case that did not end, when the process had to be ended. */
+  /** The case that hung, if the process had to be killed. */
   readonly stuckIn: string | undefined;
 }
 
@@ -34,9 +34,9 @@ export interface MutationRun {
   endAll(): void;
 }
 
-/** A case under way may take this much longer than the time that is given. */
+/** A running case may exceed the time limit by this much. */
 const GRACE_SECONDS = 60;
-/** On a busy machine a second of processor time takes up to so many by the clock. */
+/** On a busy machine, one CPU second may take this many wall-clock seconds. */
 const BUSY_FACTOR = 8;
 /** A run makes much short-lived garbage. */
 const V8_FLAGS = "--max-semi-space-size=16";
@@ -56,7 +56,7 @@ export function createMutationRun(modules: readonly SimulatedModule[]): Mutation
   const running = new Set<ChildProcess>();
   const controls = new Map<string, Promise<boolean>>();
 
-  /** Does the case pass without a bug? Asked once per case. */
+  /** The control run: does the case pass without a bug? Cached per case. */
   function isSound(source: MutationOrder["source"], index: number): Promise<boolean> {
     const name = `${source} ${index}`;
     const known = controls.get(name);
@@ -128,7 +128,7 @@ function runMutations(running: Set<ChildProcess>, order: MutationOrder): Promise
   const script = join(PROJECT_ROOT, "scripts", "mutant_process.ts");
   const flags = OWN_RUNTIME === "deno" ? ["run", "-A", "--no-prompt", `--v8-flags=${V8_FLAGS}`] : [V8_FLAGS];
   const args = [...flags, script, JSON.stringify(order)];
-  // Standard input stays open: its end tells the process that we are gone.
+  // Standard input stays open, so that its end tells the child that the parent is gone.
   const child = spawn(process.execPath, args, { cwd: PROJECT_ROOT, stdio: ["pipe", "pipe", "pipe"], windowsHide: true });
   running.add(child);
   child.stdin.on("error", () => undefined);

@@ -1,4 +1,4 @@
-/** Command line of the mutation run. Every mistake is named with what is allowed. */
+/** The command line of the mutation run. Every usage error says what is allowed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";

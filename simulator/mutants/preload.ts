@@ -1,6 +1,6 @@
-/** Plants the bug that SEALSTONE_MUTANT names into any command, to look at how it comes to light:
- *  `SEALSTONE_MUTANT=NAME node --import ./simulator/mutants/preload.ts scripts/simulate.ts --seed 7` (Deno: `deno run -A --preload …`).
- *  Says loudly that it did, and ends the process with 2 where it cannot. */
+/** Plants the bug that SEALSTONE_MUTANT names into any command, to study how it shows: `SEALSTONE_MUTANT=NAME node --import
+ *  ./simulator/mutants/preload.ts scripts/simulate.ts --seed 7` (Deno: `deno run -A --preload …`). It announces the bug on stderr, and
+ *  exits with code 2 if it cannot plant it. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";

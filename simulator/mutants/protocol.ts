@@ -23,7 +23,7 @@ export interface MutationOrder {
   readonly from: number | string;
   /** Cases to run at most. */
   readonly count: number;
-  /** No further case is begun after so much processor time of its own, so that a busy machine does not end a search early. */
+  /** No new case starts after this much CPU time. Counting CPU time keeps a busy machine from ending a search early. */
   readonly seconds: number;
 }
 
@@ -31,11 +31,11 @@ export interface CaseName {
   readonly index: number;
   /** "seed 7", or the name of a corpus scenario. */
   readonly name: string;
-  /** The script that runs the same, and its arguments. */
+  /** The script and arguments that replay the case. */
   readonly replay: readonly string[];
 }
 
-/** What gave the bug away. */
+/** The violation that exposed the bug. */
 export interface Finding {
   readonly invariant: string;
   readonly kind: string;
@@ -45,10 +45,10 @@ export interface Finding {
 export type MutationEvent =
   | { readonly type: "case"; readonly case: CaseName }
   | { readonly type: "found"; readonly case: CaseName; readonly finding: Finding; readonly cases: number; readonly seconds: number }
-  /** Time or cases are over and no invariant was violated. */
+  /** Time or cases ran out without a violation. */
   | { readonly type: "nothing"; readonly cases: number; readonly seconds: number };
 
-/** An event, or undefined for a line that is none. */
+/** Parses an event; returns undefined for any other line. */
 export function parseMutationEvent(line: string): MutationEvent | undefined {
   if (!line.startsWith("{")) return undefined;
   try {
@@ -56,7 +56,7 @@ export function parseMutationEvent(line: string): MutationEvent | undefined {
     const isEvent = typeof value === "object" && value !== null && "type" in value && TYPES.includes(String(value.type));
     return isEvent ? (value as MutationEvent) : undefined;
   } catch {
-    // Whatever else is printed is not for us.
+    // Other output is ignored.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** What the hunt for planted bugs says: one line for each, and the summary. */
+/** The output of a mutation run: one line per planted bug, and the summary. */
 
 import type { Mutant } from "./mutant.ts";
 import { type MutationResult, replayCommand } from "./mutation_run.ts";
@@ -39,7 +39,7 @@ export interface MutantSummary {
   readonly mutants: number;
   readonly killed: number;
   readonly survived: readonly string[];
-  /** Of those that were killed; null when none was. */
+  /** The median over the killed mutants; null if there are none. */
   readonly medianSecondsToKill: number | null;
 }
 

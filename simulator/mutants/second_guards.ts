@@ -1,12 +1,12 @@
-/** Conditions of the safety rules without a planted bug of their own: removing one alone changes no history, since another guard stands
- *  before or behind it. Listed so that a test can ask for every condition, and so that nobody takes them for holes of the table. */
+/** Safety conditions without a planted bug. Removing one of them alone changes no execution, because another guard covers it. They are
+ *  listed so that a test can account for every condition, and so that nobody takes them for gaps in the table. */
 
 export interface SecondGuard {
   readonly file: string;
   readonly function: string;
   /** The reason that the condition returns. */
   readonly reason: string;
-  /** Why no history shows its absence. */
+  /** Why no execution exposes its absence. */
   readonly why: string;
 }
 

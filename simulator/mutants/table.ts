@@ -1,5 +1,5 @@
-/** All planted bugs. The harness is measured by how many of them it finds, and how fast: one that survives is a hole in checkers,
- *  workload or faults, never a reason to weaken the bug. */
+/** All planted bugs. The simulator is measured by how many it finds, and how fast. A survivor shows a gap in checkers, workload or
+ *  faults, and is never a reason to weaken the bug. */
 
 import type { Mutant } from "./mutant.ts";
 import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";

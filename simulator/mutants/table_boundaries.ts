@@ -1,4 +1,4 @@
-/** Planted bugs in who learns of a boundary and believes it, in the switch to members, and in pruning. */
+/** Planted bugs in the propagation and verification of epoch boundaries, in the switch to members, and in pruning. */
 
 import type { Mutant } from "./mutant.ts";
 

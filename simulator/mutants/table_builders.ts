@@ -1,4 +1,4 @@
-/** Planted bugs in what builders may do: bids, what they promise and pay, and the bundles on top of their blocks. */
+/** Planted bugs in builders' bids, their promises and payments, and the bundles at the top of their blocks. */
 
 import type { Mutant } from "./mutant.ts";
 

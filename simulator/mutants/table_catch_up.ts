@@ -1,4 +1,4 @@
-/** Planted bugs in catching up and in how fast an unfinished chain grows (R4, R5, R7, failure 7). */
+/** Planted bugs in catch-up and in the growth rate of an unfinalized chain (R4, R5, R7, failure 7). */
 
 import type { Mutant } from "./mutant.ts";
 

@@ -1,4 +1,4 @@
-/** Planted bugs in what a validator hears before it signs, and in what it remembers of a stop (R16, R17). */
+/** Planted bugs in the startup double-sign check, and in persisting that a validator stopped signing (R16, R17). */
 
 import type { Mutant } from "./mutant.ts";
 

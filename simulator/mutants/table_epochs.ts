@@ -1,4 +1,4 @@
-/** Planted bugs in how validator sets change (E1 to E16). The stories in `simulator/epochs/` were made for them. */
+/** Planted bugs in validator set changes (E1 to E16). The scenarios in `simulator/epochs/` were written for them. */
 
 import type { Mutant } from "./mutant.ts";
 

@@ -1,4 +1,5 @@
-/** Planted bugs in the opening of sealed lanes: when shares leave, what is believed, whom a dispute blames, what a restart keeps. */
+/** Planted bugs in the decryption of sealed lanes: when shares are released, what is verified, whom a dispute blames, and what survives a
+ *  restart. */
 
 import type { Mutant } from "./mutant.ts";
 
@@ -14,7 +15,7 @@ const OPENING_IMPORT = {
   replace: "import { acceptOpeningMessage, onOpeningTimer, openFinalBlock, advanceOpenings }",
 };
 
-/** Opens the block as if it were final, with our ballot of this kind for it. */
+/** Code that opens the block as if it were final, as soon as we sign a ballot of this kind for it. */
 const releasedWith = (kind: "vote" | "commit"): string => `${OUR_LIST}
   const body = context.blocks.bodies.get(ballot.blockHash);
   if (body !== undefined && ballot.kind === "${kind}") openFinalBlock(context, body);`;

@@ -1,4 +1,4 @@
-/** Planted bugs in what is recorded before it is sent, kept, forgotten and read back (R9): each persistence step by itself. */
+/** Planted bugs in writing, keeping, pruning and reloading safety records (R9), one persistence step at a time. */
 
 import type { Mutant } from "./mutant.ts";
 

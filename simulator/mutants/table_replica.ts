@@ -1,4 +1,4 @@
-/** Planted bugs in bodies, finality and what clients are told (R2, R4, R7). */
+/** Planted bugs in block bodies, finality and responses to clients (R2, R4, R7). */
 
 import type { Mutant } from "./mutant.ts";
 

@@ -1,4 +1,4 @@
-/** Planted bugs in common heights and in beginning with a snapshot of others (E26 to E31). */
+/** Planted bugs in common heights and state sync (E26 to E31). */
 
 import type { Mutant } from "./mutant.ts";
 

@@ -1,4 +1,4 @@
-/** Hunts a planted bug with one test file. It is found if an assertion there fails with it, and none without (PB5). */
+/** Searches for a planted bug with one test file. The bug is found if an assertion fails with it, and none fails without it (PB5). */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,7 +11,7 @@ import type { Mutant } from "./mutant.ts";
 export const PRELOAD = "./simulator/mutants/preload.ts";
 const RUN_MS_MAX = 600_000;
 
-/** Its seconds are those of the clock. `running` holds the process while it lives. */
+/** Reports wall-clock seconds. `running` holds the child process while it lives. */
 export async function runMutantByTest(mutant: Mutant, test: string, running: Set<ChildProcess>) {
   const startMs = performance.now();
   const { failed } = await runTest(test, mutant, running);

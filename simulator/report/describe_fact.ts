@@ -1,4 +1,4 @@
-/** Every fact of a run in plain words: who did what, with heights, views and the first digits of hashes. No time: that is beside it. */
+/** Describes each fact in plain words: who did what, with heights, views and short hashes. The time is shown separately. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";

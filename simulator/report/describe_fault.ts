@@ -10,7 +10,7 @@ export function describeFault({ when, action, forMs }: Fault): string {
   return `${describeAction(action)}${length} (${describeTrigger(when)})`;
 }
 
-/** What happens, without when. */
+/** Describes the action without its timing. */
 export function describeAction(action: FaultAction): string {
   switch (action.type) {
     case "partition":
@@ -113,7 +113,7 @@ export function labelOfAction(action: FaultAction): string {
   }
 }
 
-/** Whose lanes a fault shades, of `count` validators. A partition touches everybody who misses somebody. */
+/** The lanes that a fault shades, out of `count` validators. A partition affects every validator that loses a peer. */
 export function validatorsTouched(action: FaultAction, count: number): readonly number[] {
   if ("validator" in action) return [action.validator];
   const all = Array.from({ length: count }, (_, index) => index);

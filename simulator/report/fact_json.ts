@@ -29,7 +29,7 @@ export function* factLines(facts: Iterable<Fact>): Generator<string> {
   for (const fact of facts) yield `${factToJson(fact)}\n`;
 }
 
-/** The fields that are too large as they are; an undefined one is left out. */
+/** Compact replacements for large fields; an undefined value omits the field. */
 function ownFieldsOf(fact: Fact): { readonly [key: string]: Json } {
   switch (fact.type) {
     case "sent":

@@ -1,5 +1,5 @@
-/** One run as a page for people: a single HTML file with its style and script inside, that loads nothing (RP1). Verdict and replay command,
- *  a picture of all validators over time, and tables of invariants, validators and coverage. All text from a run is escaped. */
+/** Renders one run as a single self-contained HTML file (RP1): the verdict and replay command, a timeline of all validators, and tables
+ *  of invariants, validators and coverage. All text from the run is escaped. */
 
 import { INVARIANTS, type Violation } from "../checks/checker.ts";
 import { describeScenario } from "../scenario/describe.ts";
@@ -16,7 +16,7 @@ import { describeMoment, nameOf, namesOf } from "./words.ts";
 
 export interface ReportedRun {
   readonly scenario: Scenario;
-  /** In order; gone through once. */
+  /** In order; iterated once. */
   readonly facts: Iterable<Fact>;
   readonly result: ReportedResult;
   /** TIMELINE_LIMITS unless given. */

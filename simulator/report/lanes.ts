@@ -1,4 +1,4 @@
-/** What one validator's lane of the picture shows: the views it was in and how it left them, when it was down and why, and its totals. */
+/** One validator's lane in the timeline: its views and how each ended, its downtimes and their causes, and its totals. */
 
 import type { FaultAction } from "../scenario/manifest.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
@@ -47,7 +47,7 @@ interface OpenView {
   readonly leader: number;
 }
 
-/** `onSegment` hears every view that is over, in order. */
+/** `onSegment` is called for every finished view, in order. */
 export function createLane(validator: number, onSegment: (segment: ViewSegment) => void): LaneBuilder {
   let open: OpenView | undefined;
   let down: { readonly fromUs: number; label: string } | undefined = { fromUs: 0, label: "not started" };
@@ -139,7 +139,7 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
 
 const DOWN_TYPES = ["crash", "upgrade", "lateStart", "wipe", "bitFlip", "truncate", "rollback"] as const;
 
-/** Shown as time that the validator is down, not as a fault of its own. */
+/** These faults are shown as the validator's downtime, not as separate fault bands. */
 export function isDownAction(action: FaultAction): action is Extract<FaultAction, { type: (typeof DOWN_TYPES)[number] }> {
   return DOWN_TYPES.some((type) => type === action.type);
 }

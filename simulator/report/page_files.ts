@@ -1,5 +1,5 @@
-/** The style and the script of the page, as one text each: a page is a single file that needs nothing else. The script's modules lie in
- *  page/ as ordinary files; here they are put one after the other, in the order of their imports. */
+/** Inlines the page's style and script, since a report is a single file. The script's modules are ordinary files in page/, concatenated
+ *  here in import order. */
 
 import { readFileSync } from "node:fs";
 import { assert } from "../../types/assert.ts";

@@ -1,5 +1,5 @@
-/** RP3 Keeps a bounded part of many items by a rule that people can be told: all items of every k-th key (a view, mostly), k being the smallest
- *  power of two with which they fit. What lies in the pinned time is kept apart, with a bound of its own. */
+/** RP3 Samples a bounded subset of many items by a rule that is easy to explain: all items of every k-th key (usually a view), where k is
+ *  the smallest power of two that fits. Items in the pinned time range are kept separately, with their own bound. */
 
 import { assert } from "../../types/assert.ts";
 
@@ -9,17 +9,17 @@ export interface Sampler<Item> {
   /** In the order of their times. */
   items(): readonly Item[];
   readonly offered: number;
-  /** Every how many-th key is kept; 1: all. */
+  /** Every `stride`-th key is kept; 1 keeps all. */
   readonly stride: number;
 }
 
 export interface SamplerLimits {
   readonly itemsMax: number;
-  /** Everything in here is kept, up to `itemsMax` again. */
+  /** All items in this time range are kept, up to another `itemsMax`. */
   readonly pinnedUs: readonly [number, number] | undefined;
 }
 
-/** One key may fill this share of the bound; more of it is left out. */
+/** One key may fill at most 1/KEY_SHARE of the bound; its further items are dropped. */
 const KEY_SHARE = 4;
 
 interface Held<Item> {

@@ -32,12 +32,12 @@ export type EntryKind = (typeof ENTRY_KINDS)[number];
 
 export interface Entry {
   readonly atUs: number;
-  /** Place among all facts. */
+  /** The position among all facts. */
   readonly order: number;
   /** Undefined: the whole cluster. */
   readonly validator: number | undefined;
   readonly kind: EntryKind;
-  /** Height of a `final`, view of the rest; 0 where neither is. */
+  /** The height for `final`, otherwise the view; 0 if there is neither. */
   readonly number: number;
   readonly text: string;
 }
@@ -135,7 +135,7 @@ function createBuilder(scenario: Scenario, violationUs: number | undefined, limi
 
   function addArrow({ from, to, kind, view, atUs, delaysUs }: FactOf<"sent">): void {
     const into = delaysUs.length === 0 ? lost : arrows;
-    // A message without a view is on its own.
+    // A message without a view gets its own sampling key.
     into.add({ from, to, kind, view, atUs, delaysUs }, { key: view > 0 ? view : into.offered, atUs });
   }
 
@@ -192,7 +192,7 @@ function noteOf(what: string, unit: string, { stride, offered, items }: Sampler<
 const RARE: ReadonlySet<EntryKind> = new Set(["byzantineAct", "evidence", "alarm", "life", "blame", "fault", "storage", "client"]);
 const isRare = (kind: EntryKind): boolean => RARE.has(kind);
 
-/** `saved` and `sizes` say nothing that a reader looks for, and messages are drawn as arrows. */
+/** `saved` and `sizes` are of no interest to readers, and messages are drawn as arrows. */
 function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: number): Entry | undefined {
   const entry = (kind: EntryKind, number: number): Entry => ({
     atUs: fact.atUs,

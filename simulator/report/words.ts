@@ -1,4 +1,4 @@
-/** Small words that all texts of the report share. */
+/** Text helpers shared by the whole report. */
 
 /** Characters of a hash that people are shown. */
 export const HASH_SHOWN = 12;
@@ -28,7 +28,7 @@ export function describeMoment(atUs: number): string {
 
 export const describeDelay = (delayUs: number): string => `${Math.round(delayUs / 10) / 100} ms`;
 
-/** "0–6 9": runs of three or more are drawn together. */
+/** Formats indices as "0–6 9", collapsing runs of three or more. */
 export function compactIndices(indices: readonly number[]): string {
   const sorted = [...new Set(indices)].sort((left, right) => left - right);
   const runs: number[][] = [];

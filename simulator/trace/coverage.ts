@@ -1,5 +1,5 @@
-/** Counts how often a run passes the points of interest of coverage_points.ts, from its facts alone. It judges nothing and keeps little:
- *  a few numbers for each validator and for each view. */
+/** Counts from a run's facts how often it reaches each point of coverage_points.ts. It checks nothing, and keeps only a few numbers per
+ *  validator and view. */
 
 import { unreachable } from "../../types/assert.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
@@ -30,7 +30,7 @@ interface ViewSeen {
   isMixedCounted: boolean;
 }
 
-/** `validators`: how many there are; nodes from there on are builders. */
+/** Nodes from `validatorCount` on are builders. */
 export function createCoverage(validatorCount: number): Coverage {
   const totals = new Map<CoveragePoint, number>(COVERAGE_POINTS.map(({ point }) => [point, 0]));
   const count: Count = (point) => totals.set(point, (totals.get(point) ?? 0) + 1);
@@ -96,7 +96,7 @@ interface ClusterSeen {
   readonly down: Set<number>;
   /** The latest view of which a proposal arrived, by link. */
   readonly lastOnLink: Map<number, number>;
-  /** Validators, as far as messages have named them: the first broadcast names all. */
+  /** The validator count as seen in messages; the first broadcast reveals all of them. */
   size: number;
 }
 
@@ -110,7 +110,7 @@ function onSent(cluster: ClusterSeen, fact: FactOf<"sent">): void {
 function onDelivered(cluster: ClusterSeen, { from, to, kind, view, nth, message }: FactOf<"delivered">): void {
   if (kind === "response" && message.type === "response") return onResponse(cluster.count, message.response);
   if (kind !== "proposal" || nth !== 0) return;
-  // For the first time, proposals of one leader go out in order of their views, so an older view that comes later was overtaken.
+  // A leader first sends its proposals in view order, so an older view that arrives later was overtaken.
   const link = from * 64 + to;
   const last = cluster.lastOnLink.get(link) ?? 0;
   if (view < last) cluster.count("messageOvertaken");

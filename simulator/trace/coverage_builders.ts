@@ -1,4 +1,4 @@
-/** The points of interest of builders, from facts alone. */
+/** Coverage points of builders, derived from facts. */
 
 import type { Count } from "./coverage_validator.ts";
 import type { Fact, FactOf } from "./facts.ts";
@@ -6,7 +6,7 @@ import type { Fact, FactOf } from "./facts.ts";
 const BOX_FAILURES = 3;
 const BOX_WINDOW = 256;
 
-/** Takes every fact; of final blocks the first word of a validator counts. */
+/** Observes every fact. A final block counts when the first validator reports it. */
 export function createBuilderCoverage(count: Count, validators: number): (fact: Fact) => void {
   /** Accounts that bid, by parent. */
   const bidders = new Map<string, Set<string>>();

@@ -1,5 +1,5 @@
-/** The points of interest that a sweep should reach: situations in which consensus implementations were wrong before, each in words.
- *  A point that a sweep never reaches says that the sweep is blind there, not that the product is right. */
+/** The coverage points that a sweep should reach: situations in which consensus implementations have failed before. An unreached point is
+ *  a blind spot of the sweep, and says nothing about the product. */
 
 export type CoveragePoint = keyof typeof DESCRIPTIONS;
 

@@ -1,4 +1,4 @@
-/** The points of interest of sealed transactions, from facts alone. */
+/** Coverage points of the encrypted mempool, derived from facts. */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { ZERO_HASH } from "../../types/ids.ts";

@@ -1,5 +1,5 @@
-/** The points of interest that one validator passes: what it signed in which view and life, what it had on record, what reached it.
- *  Bounded: of views it remembers the latest. */
+/** Coverage points of one validator: what it signed in each view and between restarts, what it had recorded, and what it received. It
+ *  remembers only the latest views. */
 
 import { unreachable } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -16,7 +16,7 @@ export interface ValidatorCoverage {
   /** Everything that this validator did. */
   observe(fact: Exclude<Fact, FactOf<"sent" | "delivered" | "phase" | "fault" | "submitted" | "answered">>): void;
   delivered(fact: FactOf<"delivered">): void;
-  /** Its pause is over. */
+  /** Called when the validator's pause ends. */
   resumed(): void;
 }
 
@@ -92,9 +92,9 @@ class ValidatorState {
   readonly count: Count;
   isFirstSinceResume = false;
   readonly #index: number;
-  /** Keys of what was signed; the value is the life in which it last was. */
+  /** For each signed key, the `life` (start count) in which it was last signed. */
   readonly #signed = new RecentMap<number, number>(REMEMBERED_MAX);
-  /** Keys of what is safe on disk and was not signed yet; the value is the life that saved it. */
+  /** For each key that is on disk but not signed yet, the `life` that saved it. */
   readonly #unsent = new RecentMap<number, number>(REMEMBERED_MAX);
   readonly #leftByTc = new RecentMap<number, boolean>(REMEMBERED_MAX);
   readonly #proposals = new RecentMap<number, BlockHeader>(REMEMBERED_MAX);
@@ -151,7 +151,7 @@ class ValidatorState {
     if (this.#sign(keyOf(view, "proposal"))) this.count("proposalRepeatedAfterRestart");
   }
 
-  /** Notes that it left. Was it signed or recorded in an earlier life? */
+  /** Records a signature. Returns whether it was signed or recorded before a restart. */
   #sign(key: number): boolean {
     const isRepeated = (this.#signed.get(key) ?? this.#unsent.get(key) ?? this.#life) < this.#life;
     if (isRepeated) this.count("repeatedAfterRestart");
@@ -198,7 +198,7 @@ class ValidatorState {
     this.#life = life;
     this.#isObserver = !isSigning;
     this.#view = 0;
-    // Finality may have moved while it was down; a height between is not seen, so no time is compared across a restart.
+    // Finality may have advanced unseen while the validator was down, so block times are not compared across a restart.
     this.#lastFinalTimeMs = 0;
     if (restoredHeight !== undefined && restoredHeight > 0) this.count("restoredFromSnapshot");
     if (this.#wasUpgraded) this.count("upgraded");

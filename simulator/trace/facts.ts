@@ -1,5 +1,5 @@
-/** What a run tells its observers: checkers, coverage, trace hash, report. Facts come in order and are never changed afterwards;
- *  an observer must not change what it is given. Times are whole microseconds of simulated time since the start of the run. */
+/** Facts are the events that a run emits to its observers: checkers, coverage, trace hash and report. They come in order, and no observer
+ *  may mutate them. Times are whole microseconds of simulated time since the start of the run. */
 
 import type { Durable, FinalizedBlock, OrderedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -29,8 +29,8 @@ export type Phase = "faults" | "core" | "heal" | "end";
 export type Fact =
   | { readonly type: "phase"; readonly atUs: number; readonly phase: Phase; readonly core: readonly number[] }
   | { readonly type: "fault"; readonly atUs: number; readonly index: number; readonly fault: Fault; readonly edge: "begin" | "end" }
-  /** A replica runs. `life` counts its starts from 1; `isSigning` is false for an observer. `restoredHeight`: of the snapshot that
-   *  its state came from; absent where all was executed from genesis. */
+  /** A replica has started. `life` counts its starts from 1, and `isSigning` is false for an observer. `restoredHeight` is the height of
+   *  the snapshot that it restored; absent if it executed from genesis. */
   | {
       readonly type: "started";
       readonly atUs: number;
@@ -49,7 +49,7 @@ export type Fact =
       readonly lostWrites?: number;
     }
   | { readonly type: "refusedStart"; readonly atUs: number; readonly validator: number; readonly reason: string }
-  /** The machine threw: always a bug. */
+  /** The replica threw, which is always a bug. */
   | { readonly type: "halted"; readonly atUs: number; readonly validator: number; readonly error: string }
   /** One message left `from`; its copies arrive after these delays (none: lost). `view` is 0 where the message has none. */
   | {
@@ -62,7 +62,7 @@ export type Fact =
       readonly nth: number;
       readonly message: WireMessage;
       readonly delaysUs: readonly number[];
-      /** A link fault decided about it. */
+      /** A link fault affected the message. */
       readonly isShaped?: boolean;
     }
   | {
@@ -75,7 +75,7 @@ export type Fact =
       readonly nth: number;
       readonly message: WireMessage;
     }
-  /** Signed by the validator's own key and about to leave it. `isHonest` is false for what a Byzantine validator's strategy made. */
+  /** The validator has signed this with its own key, and is about to send it. */
   | {
       readonly type: "signedVote";
       readonly atUs: number;
@@ -98,7 +98,8 @@ export type Fact =
       /** Δ of the last view that it has entered in this turn; absent: it is not known. */
       readonly deltaMs?: number;
     }
-  /** The node's machine stands in this epoch from here on: told at each start and boundary, on chains with members. `seats`: the node behind each seat. */
+  /** The node's replica is in this epoch from now on. Emitted at each start and boundary, on chains with members. `seats`: the node
+   *  number for each validator index. */
   | {
       readonly type: "epochBegan";
       readonly atUs: number;
@@ -109,7 +110,7 @@ export type Fact =
   | { readonly type: "certified"; readonly atUs: number; readonly validator: number; readonly view: View; readonly blockHash: BlockHash }
   | { readonly type: "certificate"; readonly atUs: number; readonly validator: number; readonly certificate: Certificate }
   | { readonly type: "finalized"; readonly atUs: number; readonly validator: number; readonly blocks: readonly FinalizedBlock[] }
-  /** The validator holds the network's sealing key for the first time in this life, or another one than before. */
+  /** The validator holds the network's sealing key for the first time since it started, or holds a new one. */
   | {
       readonly type: "keyLive";
       readonly atUs: number;
@@ -117,16 +118,17 @@ export type Fact =
       readonly activationHeight: number;
       readonly key: SealingKey;
       readonly isWhole: boolean;
-      /** Its own share of the key; undefined for an observer, and for whoever a dealer cheated under rules 1 while it was away. For checkers alone. */
+      /** The validator's key share, for checkers only. Undefined for an observer, and for a validator that a dealer cheated under rules 1
+       *  while it was offline. */
       readonly secretShare: Uint8Array | undefined;
-      /** It did not answer in time, so everybody knows its share (KG7). */
+      /** The validator did not respond in time, so its share was revealed (KG7). */
       readonly isSharePublic: boolean;
-      /** E17: the set of this epoch has taken the key over. Absent: it is the first set's. */
+      /** E17: the epoch whose set has taken over the key. Absent for the first set. */
       readonly handed?: { readonly epoch: number };
     }
   /** These blocks are irrevocable; their contents may still be sealed. */
   | { readonly type: "ordered"; readonly atUs: number; readonly validator: number; readonly blocks: readonly OrderedBlock[] }
-  /** All of the block's sealed lane is open to the validator. */
+  /** The validator has decrypted the block's whole sealed lane. */
   | { readonly type: "opened"; readonly atUs: number; readonly validator: number; readonly blockHash: BlockHash }
   | { readonly type: "evidence"; readonly atUs: number; readonly validator: number; readonly evidence: Evidence }
   | {
@@ -135,7 +137,7 @@ export type Fact =
       readonly validator: number;
       readonly sender: Sender;
       readonly reason: PenaltyReason;
-      /** The validator that a relay is. */
+      /** The node number of a relaying sender. */
       readonly relay?: number | undefined;
     }
   | {
@@ -155,7 +157,7 @@ export type Fact =
       readonly bytes: Uint8Array;
       readonly hash: TransactionHash | undefined;
     }
-  /** The validator's answer to the client; `refusal` undefined: accepted. */
+  /** The validator's response to the client; without `refusal` the transaction was accepted. */
   | {
       readonly type: "answered";
       readonly atUs: number;
@@ -171,7 +173,7 @@ export type Fact =
       readonly hash: TransactionHash;
       readonly refusal: Refusal;
     }
-  /** An input of `from` had to make room in a validator's input queue. */
+  /** An input from `from` was evicted from the validator's input queue. */
   | {
       readonly type: "inputDropped";
       readonly atUs: number;
@@ -179,8 +181,8 @@ export type Fact =
       readonly from: number;
       readonly input: ReplicaInput["type"];
     }
-  /** What a validator's machine holds at the moment, for the checker of bounds. `records` and `pendingBlocks`: on its disk, above
-   *  the last final view and height. */
+  /** The current sizes of a replica's collections, for the bounds checker. `records` and `pendingBlocks` are those on disk above the last
+   *  final view and height. */
   | {
       readonly type: "sizes";
       readonly atUs: number;
@@ -211,7 +213,7 @@ export type Fact =
       readonly searcher: number;
       readonly transactions: readonly Uint8Array[];
       readonly heights: readonly [number, number];
-      /** What the searcher says that it brings the builder. */
+      /** The tip that the searcher claims the builder will earn. */
       readonly tip: bigint;
     }
   /** A Byzantine validator's strategy did something that an honest validator would not have. */
@@ -224,7 +226,7 @@ export type Fact =
       readonly what: string;
     };
 
-/** What a bid's bundle really holds, for checkers alone. unreadable: whoever opens it finds no groups. broken: nobody may take it. */
+/** A bundle's true content, for checkers only. unreadable: it decrypts to no groups. broken: every validator must reject it. */
 export type BundleInside =
   | { readonly type: "none" }
   | { readonly type: "groups"; readonly groups: readonly (readonly Uint8Array[])[] }
@@ -234,7 +236,7 @@ export type BundleInside =
 export type FactType = Fact["type"];
 export type FactOf<Type extends FactType> = Extract<Fact, { readonly type: Type }>;
 
-/** A fact of a builder's node, or of a link with one: what concerns validators alone does not hear it. */
+/** Whether a fact concerns a builder's node or link. Observers that deal only with validators skip these. */
 export function isOfBuilders(fact: Fact, validators: number): boolean {
   const { type } = fact;
   if (type === "sent" || type === "delivered") return fact.from >= validators || fact.to >= validators;

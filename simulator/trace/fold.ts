@@ -1,6 +1,6 @@
-/** Folds values into 128 bits, for the trace hash: four 32-bit lanes, each word multiplied into one lane and carried on to the next.
- *  For one state the step is a bijection of the word, so two streams that differ in one word never meet at once.
- *  It is no cryptographic hash and keeps nothing that it was given. */
+/** Folds values into 128 bits for the trace hash, in four 32-bit lanes: each word is multiplied into one lane and carried to the next.
+ *  For a given state the step is a bijection of the word, so streams that differ in one word never collide at once. It is not a
+ *  cryptographic hash, and retains no input. */
 
 export interface Fold {
   /** Any safe integer. */
@@ -12,11 +12,11 @@ export interface Fold {
   tag(literal: string): void;
   /** A whole short text. */
   name(text: string): void;
-  /** The first 16 characters of a hash; undefined is another value than any hash. */
+  /** Folds the first 16 characters of a hash. Undefined folds differently from any hash. */
   hash(hex: string | undefined): void;
   /** All bytes, or the first and last BYTES_WHOLE_MAX / 2 of long ones, and the length. */
   bytes(bytes: Uint8Array): void;
-  /** The last 8 bytes: enough of a signature, which depends on all that was signed. */
+  /** Folds the last 8 bytes, which suffices for a signature, since it depends on everything signed. */
   tail(bytes: Uint8Array): void;
   /** Plain data of any shape, keys in canonical order. Slow. */
   value(value: unknown): void;
@@ -34,7 +34,7 @@ export function createFold(): Fold {
   return new Lanes();
 }
 
-/** A class, since one is made for each message. */
+/** A class for speed, since one instance is created per message. */
 class Lanes implements Fold {
   /** The lane whose turn it is comes first. */
   #next = 0x6a09_e667;
@@ -132,7 +132,7 @@ function foldValue(fold: Fold, value: unknown): void {
   if (typeof value === "boolean") return fold.flag(value);
   if (typeof value === "string") return fold.name(value);
   if (typeof value === "number") {
-    // Shares and chances of a scenario are fractions: their 64 bits as they are.
+    // A scenario's shares and chances are fractions, so their raw 64 bits are folded.
     const bits = new DataView(new ArrayBuffer(8));
     bits.setFloat64(0, value);
     fold.integer(bits.getInt32(0));

@@ -1,4 +1,4 @@
-/** What builders say, folded into a trace: bids, alone or with the hashes that their tail's root is over. */
+/** Folds bids into a trace, alone or with the transaction hashes of their tail. */
 
 import type { Bid, OfferedBid } from "../../types/blocks/bid.ts";
 import type { Fold } from "./fold.ts";

@@ -1,4 +1,4 @@
-/** What consensus signs and shows, folded into a trace: each field in order. */
+/** Folds consensus messages into a trace, field by field. */
 
 import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
@@ -74,7 +74,7 @@ export function foldProposal(fold: Fold, proposal: Proposal): void {
   fold.tail(proposal.signature);
 }
 
-/** Of a transaction its length and its end, which is its signature and depends on the rest. */
+/** Folds the number of hashes, then each hash. */
 export function foldHashes(fold: Fold, hashes: readonly string[]): void {
   fold.integer(hashes.length);
   for (const hash of hashes) fold.hash(hash);

@@ -1,4 +1,4 @@
-/** What the sealed mempool says and stores, folded into a trace: lists, shares, openings, disputes. */
+/** Folds the encrypted mempool's data into a trace: inclusion lists, shares, openings and disputes. */
 
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import type { PositionedShare, SealingMessage } from "../../types/sealing/opening_message.ts";

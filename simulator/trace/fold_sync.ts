@@ -1,4 +1,4 @@
-/** What peers tell and answer each other, folded into a trace: status, requests, answers, and the blocks in them. */
+/** Folds sync traffic into a trace: statuses, requests, responses, and the blocks in them. */
 
 import { unreachable } from "../../types/assert.ts";
 import type { Block } from "../../types/blocks/block.ts";

@@ -1,5 +1,5 @@
-/** One number for a whole run: folds every fact, in order, into 128 bits. Two runs with one trace hash did the same. It is no
- *  cryptographic hash, uses integers only, and is the same on every runtime. It never keeps a fact and builds no text. */
+/** The trace hash folds every fact of a run, in order, into 128 bits, so runs with equal hashes behaved the same. It is not a
+ *  cryptographic hash. It uses only integers, is the same on every runtime, retains no fact and builds no text. */
 
 import type { Durable, FinalizedBlock } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
@@ -142,7 +142,7 @@ function foldRare(fold: Fold, fact: Rare): void {
     case "refusedStart":
       return fold.name(fact.reason);
     case "halted":
-      // Error text may name a runtime's own words, and is not the same everywhere: that it halted is enough.
+      // The error text differs between runtimes, so only the halt itself is hashed.
       return;
     case "snapshot":
       return fold.integer(fact.height);
@@ -260,7 +260,7 @@ function foldMessage(fold: Fold, message: WireMessage): void {
   }
 }
 
-/** What a message contains, by the object that carries it: one that is broadcast is sent and delivered many times. */
+/** Caches the folded content of each message object, since a broadcast is sent and delivered many times. */
 const contents = new WeakMap<object, readonly number[]>();
 
 function foldOnce<Content extends object>(fold: Fold, content: Content, foldContent: (fold: Fold, content: Content) => void): void {

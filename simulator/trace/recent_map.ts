@@ -1,5 +1,6 @@
-/** What observers remember of a run: the last `countMax` entries that were set or read at least, and at most twice as many. In two generations, since every
- *  fact touches dozens of these: keeping each in order of use (types/collections/bounded_map.ts) would cost a twentieth of a run. */
+/** A bounded map for observers. It keeps at least the last `countMax` entries that were set or read, and at most twice as many. It uses
+ *  two generations, because every fact touches dozens of these maps, and exact LRU order (types/collections/bounded_map.ts) would cost a
+ *  twentieth of a run. */
 
 export class RecentMap<Key extends string | number, Value extends {}> {
   readonly #countMax: number;
@@ -32,7 +33,7 @@ export class RecentMap<Key extends string | number, Value extends {}> {
     this.#young.set(key, value);
   }
 
-  /** Was it there? */
+  /** Returns whether the key was present. */
   delete(key: Key): boolean {
     return this.#young.delete(key) || this.#old?.delete(key) === true;
   }

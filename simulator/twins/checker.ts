@@ -1,7 +1,7 @@
-/** What must hold in every scenario, told by consequences and with arithmetic of its own. Honest is who runs once: agreement at every
- *  height and ancestry among them, nothing signed twice, no accusation or blame of them; and of all: one certificate per kind and
- *  view, never a commit certificate next to a timeout certificate of one view. Views and seats are those of an epoch, and nothing of an epoch is
- *  final above its closing block (E6). Keeps the first violation of each invariant. */
+/** The invariants of every Twins scenario, computed independently of the product. An instance is honest if its validator runs only once.
+ *  Honest instances must agree at every height, extend their chain, never equivocate, and never be accused or penalized. Across all
+ *  instances there is one certificate per kind and view, and no view has both a commit and a timeout certificate. Views and validator
+ *  indices are per epoch, and no block of an epoch is final above its closing block (E6). Keeps the first violation of each invariant. */
 
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -14,7 +14,7 @@ import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, 
 export type TwinsViolation = Pick<Violation, "invariant" | "kind" | "detail">;
 
 export interface TwinsChecker {
-  /** Each effect of an instance's core of this epoch (left out: the first), before it is performed. */
+  /** Observes each effect of an instance's core before it is performed. `epoch` defaults to the first. */
   effect(instance: number, effect: ConsensusEffect, epoch?: number): void;
   /** An instance took blocks as final that a peer proved to it. */
   final(instance: number, blocks: readonly FinalBlock[]): void;
@@ -23,12 +23,12 @@ export interface TwinsChecker {
   readonly violations: readonly TwinsViolation[];
   /** Pieces of evidence that honest instances found. */
   readonly evidenceCount: number;
-  /** Of the closing block, once it is final for an honest instance. */
+  /** The height of the closing block, once an honest instance has finalized it. */
   readonly closingHeight: number | undefined;
   readonly isEndedByTail: boolean;
   /** Closing blocks that have a QC. */
   readonly certifiedClosings: number;
-  /** Final blocks of an instance. */
+  /** The number of an instance's final blocks. */
   heightOf(instance: number): number;
 }
 

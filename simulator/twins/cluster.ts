@@ -1,11 +1,11 @@
-/** Instances of the consensus core under one clock and a network that is instant within a group and silent between groups. First in,
- *  first out; no randomness. It plays the replica's part with the least that works: bodies are always there and valid.
+/** Runs instances of the consensus core under one clock, on a FIFO network without randomness that is instant within a group and drops
+ *  everything between groups. It stands in for the replica in the simplest way: bodies are always available and valid.
  *
- *  Time goes in slots. A slot opens with what was due to be repeated and ends with the deadlines of who is stuck; messages flow
- *  until nobody has anything to say. A block for view v is built only in a slot whose gate is v or higher, so that the chain
- *  does not run away within one slot. Messages exist only within their slot: who was not reachable hears repetitions later.
+ *  Time advances in slots. A slot begins with the due resends and ends with the view timeouts of stuck instances, and messages flow until
+ *  none is left. A block for view v is built only in a slot whose gate is at least v, so that the chain cannot run away within one slot.
+ *  Messages exist only within their slot; an unreachable instance gets the resends later.
  *
- *  How an epoch ended travels like a commit certificate: it is spread once, and told when a message passes between two epochs (E10). */
+ *  A boundary proof travels like a commit certificate: it is broadcast once, and sent again when a message crosses epochs (E10). */
 
 import type { ConsensusEffect, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -26,9 +26,9 @@ export interface Slot {
   readonly groups: Groups;
   /** For commit votes, timeouts and their certificates. */
   readonly commitGroups: Groups;
-  /** Who hears no votes and no QCs. */
+  /** Instances that receive no votes and no QCs. */
   readonly deaf: readonly number[];
-  /** The highest view that may be proposed for, and given up at the slot's end. */
+  /** The highest view that may get a proposal, and that may time out at the slot's end. */
   readonly gate: number;
 }
 
@@ -42,8 +42,8 @@ export interface TwinsCluster {
 }
 
 const SELF = { type: "self" } as const;
-/** Inputs of one slot by the square of the number of instances: some ten times what any needs. Reaching it means that instances
- *  answer each other, or themselves, without end. */
+/** Limit on a slot's inputs, divided by the square of the instance count; about ten times what any slot needs. Reaching it means a
+ *  livelock. */
 const SLOT_STEPS_PER_PAIR_MAX = 64;
 
 export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenario): TwinsCluster {
@@ -51,7 +51,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   const checker = createTwinsChecker(scenario);
   const stage = { fixture, scenario };
   const instances = createInstances(stage);
-  /** Each is for the core that its receiver had when it was posted. */
+  /** Each input is for the core that its receiver had when it was posted. */
   let posted: { readonly to: Instance; readonly epoch: number; readonly input: ConsensusInput }[] = [];
   let nowMs: TimestampMs = GENESIS_TIME;
   let gate = 0;
@@ -71,7 +71,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     if (from.proof !== undefined && to.proof === undefined) post(to, from.proof);
   }
 
-  /** E8. */
+  /** E8: moves the instance to the next epoch if it has finalized the closing block. */
   function crossIfEnded(by: Instance, { certificate, tail }: Pick<Synced, "certificate" | "tail">): void {
     const closing = by.finalHeaders.at(-1);
     if (by.proof !== undefined || closing === undefined || !isClosing(closing)) return;
@@ -86,7 +86,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     feed(instance, { type: "work", isAvailable: true });
   }
 
-  /** Handles what is posted until nothing is. */
+  /** Processes posted inputs until none is left. */
   function settle(): void {
     const stepsMax = SLOT_STEPS_PER_PAIR_MAX * instances.length ** 2;
     for (const [count, { to, epoch, input }] of posted.entries()) {
@@ -114,7 +114,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         const vote = fixture.vote(by.validator, effect.ballot);
         post(by, { type: "vote", from: SELF, vote });
         const input: ConsensusInput = { type: "vote", from: senderOf(by), vote };
-        // The other copy takes a vote of its own key for an echo.
+        // Skips the other copy, which would treat a vote of its own key as an echo.
         for (const peer of hearersOf(by, effect.ballot)) if (peer.validator !== by.validator) send(by, peer, input);
         return;
       }
@@ -203,7 +203,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
     }
   }
 
-  /** Range sync from the peer that has the most. */
+  /** Range sync from the peer with the most final blocks. */
   function catchUp(by: Instance): void {
     let best = by;
     for (const peer of by.peers) if (peer.finalHeaders.length > best.finalHeaders.length) best = peer;

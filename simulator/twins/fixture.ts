@@ -1,5 +1,5 @@
-/** What all scenarios of one number of validators share: keys, the two validator sets and genesis. Made once, so that a scenario costs none of
- *  them. Forgery is still detected: the checks of the machine run, over signatures that are remembered. */
+/** Keys, the two validator sets and genesis, created once and shared by all scenarios with the same validator count. Forgeries are still
+ *  detected, because the core verifies the remembered signatures (signatures.ts). */
 
 import type { ConsensusConfig, ConsensusHarness, ConsensusOptions, FinalHead, RecoveredConsensus } from "../../consensus/interface.ts";
 import { bodyRootOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
@@ -40,15 +40,15 @@ const EMPTY_BODY = bodyRootOf([]);
 
 export interface TwinsFixture {
   readonly validators: number;
-  /** What the closing block names. */
+  /** The validator set hash that the closing block names. */
   readonly nextSetHash: ValidatorSetHash;
-  /** As the cores of this epoch know it. */
+  /** A validator as the cores of this epoch identify it. */
   senderOf(validator: number, epoch: number): Sender;
   /** `closing`: the root of the second epoch; undefined in the first. */
   options(validator: number, harness: ConsensusHarness, closing?: FinalHead): ConsensusOptions;
   vote(validator: number, ballot: Ballot): SignedVote;
   sign(header: BlockHeader, blockHash: BlockHash): Uint8Array;
-  /** Begins a scenario: signatures of the one before mean nothing any more. */
+  /** Starts a new scenario, which invalidates all earlier signatures. */
   forget(): void;
   /** An empty block by an instance: the claimed state root differs by instance, so the blocks of two copies differ too. */
   header(build: BlockParts): BlockHeader;
@@ -56,7 +56,7 @@ export interface TwinsFixture {
 
 export interface BlockParts
   extends Pick<BlockHeader, "epoch" | "height" | "view" | "parentHash" | "parentView" | "timeMs" | "executedHeight" | "end"> {
-  /** A validator, not its seat. */
+  /** The validator's number, not its index in the epoch's set. */
   readonly proposer: number;
   readonly instance: number;
 }
@@ -120,7 +120,7 @@ interface FixedEpoch {
   readonly seats: readonly number[];
   readonly set: ValidatorSetContext;
   readonly domain: SigningDomain;
-  /** By validator, the newcomer among them; undefined: it has none. */
+  /** The index of each validator, including the newcomer; undefined if it is not active. */
   readonly validatorIndexOf: readonly (ValidatorIndex | undefined)[];
   readonly senders: readonly Sender[];
 }

@@ -16,13 +16,13 @@ export interface Instance {
   readonly validator: number;
   consensus: Consensus;
   epoch: Epoch;
-  /** How the first epoch ended, with all of its final headers. */
+  /** The proof of the first epoch's end, with all its final headers. */
   proof: Synced | undefined;
   readonly timers: Map<ConsensusTimer, number>;
   readonly blocks: Map<BlockHash, Proposal>;
   readonly finalHeaders: BlockHeader[];
   finalCertificate: Certificate | undefined;
-  /** Certificates it was given or gave, by kind and view: a known one changes nothing, so it is not delivered again. */
+  /** Certificates that the instance received or sent, by kind and view. A known one changes nothing, so it is not delivered again. */
   readonly known: Map<string, BlockHash>;
   view: number;
   heldBuild: Build | undefined;
@@ -57,7 +57,7 @@ export function createInstances(stage: Stage): readonly Instance[] {
   });
 }
 
-/** The new core has not started. */
+/** Replaces the instance's core, without starting the new one. */
 export function enterNextEpoch(stage: Stage, instance: Instance, closing: FinalHead): void {
   instance.consensus = coreOf(stage, instance.validator, closing);
   instance.epoch = Epoch.next(instance.epoch);
@@ -75,7 +75,8 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
   return createConsensus(fixture.options(validator, harness, closing));
 }
 
-/** It names what the instance has as final, so leaders that know less close the epoch later (E4); above a closing block it is a tail block (E5). */
+/** The header names the instance's final height as executed, so leaders that lag close the epoch later (E4). Above a closing block it is
+ *  a tail block (E5). */
 export function headerOf({ fixture, scenario }: Stage, by: Instance, build: Build): BlockHeader {
   const { view, height, parentHash, parentView, timeMs } = build;
   const parent = by.blocks.get(parentHash)?.header ?? by.finalHeaders.at(-1);

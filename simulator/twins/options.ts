@@ -1,4 +1,4 @@
-/** Command line of Twins. Every mistake is named with what is allowed; nothing is guessed. */
+/** The command line of Twins. Every usage error says what is allowed; nothing is guessed. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";

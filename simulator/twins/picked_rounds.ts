@@ -1,11 +1,12 @@
-/** All scenarios whose rounds come from a short list that is made for a boundary of four validators with one twin. Few of all partitions of six instances hold
- *  a quorum, so a uniform sample seldom builds a tail block, and never certifies two closing blocks. Letters name the schedules of `../epochs/README.md`. */
+/** All scenarios whose rounds come from a short list, designed for an epoch boundary of four validators with one twin. Few partitions of
+ *  six instances contain a quorum, so a uniform sample seldom builds a tail block and never certifies two closing blocks. Letters name
+ *  the schedules of `../epochs/README.md`. */
 
 import { assert } from "../../types/assert.ts";
 import type { TwinsRound } from "./scenario.ts";
 import type { NumberedScenarios } from "./space.ts";
 
-/** 0 and 4 are the twins, 1 and 2 stay, 3 goes, 5 comes. */
+/** 0 and 4 are the twins, 1 and 2 stay, 3 leaves, 5 joins. */
 const WHOLE = [[0, 1, 2, 3, 4, 5]];
 const APART = [[0], [1], [2], [3], [4], [5]];
 /** A quorum of the old set and not of the new one, and the other way round. */
@@ -18,10 +19,10 @@ const NETWORKS: readonly Omit<TwinsRound, "leader">[] = [
   { groups: WHOLE },
   // A QC and no CC: a tail block follows.
   { groups: WHOLE, commitGroups: APART },
-  // (a), (c): some of the old set have the proof, among them the one that goes.
+  // (a), (c): some of the old set have the proof, including the leaving member.
   { groups: WHOLE, commitGroups: OLD_SIDE },
   { groups: OLD_SIDE },
-  // (d): the next set has it, and one copy with the member that goes builds on.
+  // (d): the next set has the proof, while one twin and the leaving member keep building.
   {
     groups: WHOLE,
     commitGroups: [
@@ -29,10 +30,10 @@ const NETWORKS: readonly Omit<TwinsRound, "leader">[] = [
       [3, 4],
     ],
   },
-  // (b): a QC for one and a TC for the others; the one is a twin, or the member that goes.
+  // (b): one instance gets a QC and the others a TC; that one is a twin or the leaving member.
   { groups: WHOLE, deaf: [1, 2, 3, 4, 5] },
   { groups: [[0, 1, 3], [2], [4, 5]], commitGroups: WHOLE, deaf: [0, 1] },
-  // Who has that QC is cut off, and the others close the epoch without it.
+  // The holders of that QC are cut off, and the others close the epoch without it.
   {
     groups: [
       [0, 3],

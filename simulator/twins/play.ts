@@ -1,5 +1,5 @@
-/** Plays one scenario: its rounds, a slot each, then a network that is whole again until every honest instance has made something new
- *  final, in the last epoch. Safety is checked all along; the end must come within a bound of views. */
+/** Runs one Twins scenario: one slot per round, then a healed network until every honest instance has finalized a new block in the last
+ *  epoch. Safety is checked throughout, and recovery must come within a bound of views. */
 
 import type { TwinsViolation } from "./checker.ts";
 import { createTwinsCluster, type TwinsCluster } from "./cluster.ts";
@@ -21,16 +21,16 @@ export interface Outcome {
 
 /** How the first epoch ended. */
 export interface Ending {
-  /** For an honest instance, while the rounds lasted. */
+  /** The epoch ended for an honest instance before the network healed. */
   readonly beforeHeal: boolean;
-  /** For somebody, by the certificate of a tail block. */
+  /** The epoch ended for some instance by the certificate of a tail block. */
   readonly byTail: boolean;
   /** More than one closing block had a QC. */
   readonly withConflicts: boolean;
 }
 
-/** Views within which all must recover. One may be needed to bring all to one view; then a view is lost when its leader is twinned,
- *  and by pauses that lost views cause a twinned validator may lead in place of another. Two rotations leave room for that. */
+/** The views within which all must recover. One may be needed to synchronize views. After that a view fails if its leader is twinned, and
+ *  suspensions after failed views may let a twinned validator lead in place of another. Two rotations allow for that. */
 export const recoveryViewsMax = (validators: number): number => 2 * validators + 1;
 
 export function playScenario(fixture: TwinsFixture, scenario: TwinsScenario): Outcome {
@@ -57,7 +57,7 @@ export function playScenario(fixture: TwinsFixture, scenario: TwinsScenario): Ou
 function recover(cluster: TwinsCluster, scenario: TwinsScenario, heightBefore: number): number {
   const everybody = [Array.from({ length: instanceCountOf(scenario) }, (_, instance) => instance)];
   const { boundary } = scenario;
-  // The heights up to the boundary, and a first one of the next set, which starts its pauses afresh.
+  // Adds the heights up to the boundary, and a first block of the next set, whose suspensions start afresh.
   const viewsMax = recoveryViewsMax(scenario.validators) + (boundary === undefined ? 0 : boundary + scenario.validators);
   const goal = (): number =>
     Math.max(heightBefore, boundary === undefined ? 0 : (cluster.checker.closingHeight ?? Number.POSITIVE_INFINITY));

@@ -1,5 +1,4 @@
-/** What a Twins run says at its end: the verdict in plain words with the scenario's file and the command that replays it, the one
- *  line for scripts, and the exit code. Knows nothing of how it was run. */
+/** The output of a Twins run: the verdict with the scenario's file and replay command, a JSON summary for scripts, and the exit code. */
 
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { formatScenario } from "./scenario.ts";

@@ -1,17 +1,17 @@
-/** A Twins scenario as data: who has a second copy, and for each round the leader of its view and who hears whom.
- *  Instances are numbered: i below `validators` is validator i, and `validators + k` is the second copy of `twins[k]`. With a boundary there is one
- *  more after these: the newcomer, validator number `validators`.
- *  The schema names every mistake by its path together with what is allowed there; nothing is guessed or filled in. */
+/** A Twins scenario as data: which validators have a second copy, and each round's leader and network partition. Instance i below
+ *  `validators` is validator i, and instance `validators + k` is the second copy of `twins[k]`. With a boundary, one more instance
+ *  follows: the newcomer, validator number `validators`. Each schema error names its path and what is allowed there; nothing is guessed
+ *  or filled in. */
 
 export interface TwinsRound {
   /** The validator that leads the view of this round's number (from 1). When it is twinned, both copies lead. */
   readonly leader: number;
-  /** Who hears whom: each instance is in exactly one group. */
+  /** The network partition. Each instance is in exactly one group. */
   readonly groups: readonly (readonly number[])[];
-  /** Groups for commit votes, timeouts and their certificates; left out: as `groups`, which always holds for proposals, votes,
-   *  QCs, requests and answers. */
+  /** The partition for commit votes, timeouts and their certificates; by default `groups`, which always applies to proposals, votes, QCs,
+   *  requests and responses. */
   readonly commitGroups?: readonly (readonly number[])[];
-  /** These instances hear no votes and no QCs, though theirs are heard: so one view can have a QC and a TC. */
+  /** These instances receive no votes and no QCs, but their own are delivered, so that one view can have both a QC and a TC. */
   readonly deaf?: readonly number[];
 }
 
@@ -20,19 +20,19 @@ export interface TwinsScenario {
   readonly validators: number;
   /** Validators that run twice. */
   readonly twins: readonly number[];
-  /** The epoch ends: a block closes it that names the height below this one as executed, or a later one (E4). In the next epoch a newcomer has taken the
-   *  place of the last validator, and leads the rounds that name that one. Left out: one epoch. */
+  /** The epoch ends with a block that names height `boundary` − 1 or later as executed (E4). In the next epoch a newcomer replaces the
+   *  last validator, and leads the rounds that name it. If omitted, there is one epoch. */
   readonly boundary?: number;
   readonly rounds: readonly TwinsRound[];
 }
 
-/** Who takes part. */
+/** The participants of a scenario. */
 export type TwinsCast = Pick<TwinsScenario, "validators" | "twins" | "boundary">;
 
 export const instanceCountOf = ({ validators, twins, boundary }: TwinsCast): number =>
   validators + twins.length + (boundary === undefined ? 0 : 1);
 
-/** The validator behind each seat. The newcomer has the first one, so that no seat keeps its number. */
+/** The validator for each index of an epoch's set. The newcomer gets index 0, so that every index changes. */
 export function activeValidatorsOf(validators: number, epoch: number): readonly number[] {
   const first = Array.from({ length: validators }, (_, validator) => validator);
   return epoch === 0 ? first : [validators, ...first.slice(0, -1)];
@@ -40,7 +40,7 @@ export function activeValidatorsOf(validators: number, epoch: number): readonly 
 
 export const VALIDATORS_MAX = 32;
 export const ROUNDS_MAX = 64;
-/** The newcomer has to be among those whose signatures can be told apart. */
+/** The newcomer needs a bit of its own in the signer mask of signatures.ts. */
 const BOUNDARY_VALIDATORS_MAX = VALIDATORS_MAX - 1;
 
 export type ParsedScenario =

@@ -1,7 +1,6 @@
-/** Signatures that are remembered, not computed: four bytes name an entry of who signed what. A check compares the entry with
- *  the claim, so nothing passes that was not signed; nobody without the suite makes a new entry. Cheaper than any arithmetic,
- *  and only of use where all instances share one memory and signatures never travel as bytes of a fixed length.
- *  Entries live until `forget`, which begins a scenario. */
+/** Signatures that are looked up instead of computed: four bytes index a table of who signed what. Verification compares the entry with
+ *  the claim, so nothing unsigned passes, and only the suite can add entries. This is cheaper than any arithmetic, but works only if all
+ *  instances share memory and signatures are never encoded at a fixed length. Entries live until `forget` starts the next scenario. */
 
 import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
@@ -20,7 +19,7 @@ export interface RememberedSignatures {
 export const blsPublicKeyOf = (validator: number): Uint8Array => new Uint8Array(48).fill(validator, 0, 1);
 export const ed25519PublicKeyOf = (validator: number): Uint8Array => new Uint8Array(32).fill(validator, 0, 1);
 
-/** Who signed, as the bits of validators, and what. Only signatures of one message are aggregated. */
+/** The signers, as a bit mask of validators, and the message. Only signatures of one message are aggregated. */
 interface Entry {
   readonly signers: number;
   readonly message: Uint8Array;

@@ -18,7 +18,7 @@ export interface SpaceShape {
   readonly rounds: number;
   /** 1: one partition a round. 2: another for commit votes and timeouts. */
   readonly phases: 1 | 2;
-  /** As a scenario has it; the validator that goes is none of the twinned. */
+  /** As in a scenario. The leaving validator is not twinned. */
   readonly boundary?: number;
   /** Rounds are those of `picked_rounds.ts` instead of all. */
   readonly isPicked?: true;

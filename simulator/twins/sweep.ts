@@ -1,5 +1,5 @@
-/** Runs many scenarios and keeps what went wrong, with the scenario and its number. Synchronous and without a clock: the caller
- *  measures time and hears of progress. */
+/** Runs many scenarios and collects the failures, each with its scenario and number. It is synchronous and has no clock: the caller
+ *  measures time and is notified of progress. */
 
 import { assert } from "../../types/assert.ts";
 import type { TwinsViolation } from "./checker.ts";
@@ -10,14 +10,14 @@ import { createSampler } from "./sampler.ts";
 import type { TwinsScenario } from "./scenario.ts";
 import type { NumberedScenarios } from "./space.ts";
 
-/** A failed scenario, with the gravest of its violations. */
+/** A failed scenario, with its most severe violation. */
 export interface Failure extends TwinsViolation {
   /** Its number in the space; undefined when it came from a file. */
   readonly index: bigint | undefined;
   readonly scenario: TwinsScenario;
 }
 
-/** What the scenarios did, so that a sweep that tested nothing shows. */
+/** Counts what the scenarios exercised, so that a sweep that tested nothing is noticed. */
 export interface Tallies {
   scenarios: number;
   /** Something was final before the heal. */
@@ -30,7 +30,7 @@ export interface Tallies {
   boundaries?: BoundaryTallies;
 }
 
-/** Scenarios by what `Ending` says of them. */
+/** The number of scenarios with each property of `Ending`. */
 export type BoundaryTallies = Record<keyof Ending, number>;
 
 export interface SweepResult extends Readonly<Tallies> {
@@ -77,7 +77,7 @@ function playInto(tallies: Tallies, fixture: TwinsFixture, scenario: TwinsScenar
   return gravestOf(outcome.violations);
 }
 
-/** Two final blocks at one height are what all else leads to; then safety before crashes before lost progress. */
+/** Orders by severity: conflicting final blocks, then other safety violations, then crashes, then liveness. */
 function gravestOf(violations: readonly TwinsViolation[]): TwinsViolation | undefined {
   const agreement = violations.find(({ invariant }) => invariant === "agreement");
   const ofKind = (kind: TwinsViolation["kind"]) => violations.find((violation) => violation.kind === kind);

@@ -15,7 +15,7 @@ export interface Renaming {
 /** What one component of a round ranges over: leaders (validators) or partitions of the instances, each by its position. */
 export type Component = "leader" | "groups";
 
-/** Values whose symmetry that remains is the same subgroup. */
+/** Values that have the same stabilizer subgroup. */
 export interface OrbitClass {
   readonly stabilizer: Subgroup;
   /** The least value of each orbit, ascending. */
@@ -38,7 +38,7 @@ export interface Symmetry {
   move(renaming: Renaming, component: Component, value: number): number;
 }
 
-/** Of `validators` the first `twins` run twice. With a `boundary`, the validator that goes and the newcomer are like nobody else. */
+/** The first `twins` validators run twice. With a `boundary`, the leaving validator and the newcomer are not interchangeable with others. */
 interface Shape {
   readonly validators: number;
   readonly twins: number;
