@@ -1,5 +1,5 @@
-/** BLS12-381 by `@chainsafe/blst` (native): the suite that validators run. Byte-identical with bls_noble.ts.
- *  The library throws on bytes that are no point; a peer chooses those, so here they become false or undefined. */
+/** BLS12-381 by `@chainsafe/blst` (native): the suite that validators run. Byte-identical with bls_noble.ts. The library throws on
+ *  invalid points. Peers control those bytes, so this wrapper returns false or undefined instead. */
 
 import {
   aggregatePublicKeys,

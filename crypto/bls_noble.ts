@@ -1,6 +1,6 @@
-/** BLS12-381 by `@noble/curves` (pure JavaScript, every runtime): the fallback, the light client's and the tests' second opinion.
- *  Byte-identical with bls_blst.ts; fifteen times slower, so no cluster runs on it. The library's default tag is the NUL
- *  ciphersuite's: every hash here names the POP one. */
+/** BLS12-381 by `@noble/curves` (pure JavaScript, every runtime): the fallback, used by the light client and as a cross-check in tests.
+ *  Byte-identical with bls_blst.ts but fifteen times slower, so no cluster runs on it. The library defaults to the NUL ciphersuite's tag,
+ *  so every hash here passes the POP tag. */
 
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { expand, extract } from "@noble/hashes/hkdf.js";

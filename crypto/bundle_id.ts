@@ -1,4 +1,4 @@
-/** Names a searcher's bundle by what it holds and asks for, so that searcher and builder come to the same name. */
+/** A bundle's id is a hash of its content and terms, so searcher and builder compute the same id. */
 
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import type { BundleId, Height, TransactionHash } from "../types/ids.ts";

@@ -1,6 +1,6 @@
-/** Ed25519 by `@noble/curves` (pure JavaScript, every runtime): for browsers and the edge, and the second opinion in tests.
- *  Same answers as ed25519_sodium.ts. The library's own `verify` multiplies by the cofactor and would accept mixed-order
- *  signatures that libsodium refuses, so the cofactorless equation is computed here. */
+/** Ed25519 by `@noble/curves` (pure JavaScript, every runtime): for browsers and the edge, and a cross-check in tests. It gives the same
+ *  results as ed25519_sodium.ts. The library's own `verify` multiplies by the cofactor and would accept mixed-order signatures that
+ *  libsodium refuses, so the cofactorless equation is computed here. */
 
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha512 } from "@noble/hashes/sha2.js";

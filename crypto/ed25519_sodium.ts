@@ -1,11 +1,11 @@
-/** Ed25519 by libsodium (native, Node and Deno): the verifier that validators run. The rule of ed25519_point.ts comes first. */
+/** Ed25519 by libsodium (native, Node and Deno): the verifier that validators run. The checks of ed25519_point.ts run first. */
 
 import sodium from "sodium-native";
 import { assert } from "../types/assert.ts";
 import type { VerifyEd25519 } from "../types/suites.ts";
 import { ED25519_PUBLIC_KEY_BYTES, ED25519_SEED_BYTES, ED25519_SIGNATURE_BYTES, isEd25519InputStrict } from "./ed25519_point.ts";
 
-/** Views of a SharedArrayBuffer are accepted and copied first, so another thread cannot change them between rule and check. */
+/** Views of a SharedArrayBuffer are copied first, so another thread cannot change them between the encoding checks and verification. */
 export const verifyEd25519: VerifyEd25519 = (publicKey, message, signature) => {
   const key = unshared(publicKey);
   const proof = unshared(signature);
@@ -42,7 +42,7 @@ function keyPairOf(seed: Uint8Array): { readonly publicKey: Uint8Array; readonly
   return { publicKey, secretKey };
 }
 
-/** N-API on Deno answers nothing for views of shared memory; a private copy is also immune to a concurrent writer. */
+/** N-API on Deno returns nothing for views of shared memory. A private copy is also safe from concurrent writers. */
 function unshared(bytes: Uint8Array): Uint8Array {
   return bytes.buffer instanceof ArrayBuffer ? bytes : bytes.slice();
 }

@@ -1,5 +1,5 @@
-/** R12: what two signatures prove. Every accusation stands on two signatures that were each verified by themselves; an honest
- *  validator, whatever crashes, never signs such a pair (R1, R2, R4, R5 with R9). */
+/** Equivocation evidence (R12). Every accusation rests on two individually verified signatures. An honest validator never signs such a
+ *  pair, even across crashes (R1, R2, R4, R5 with R9). */
 
 import { fromHex } from "../types/bytes.ts";
 import type { ValidatorIndex } from "../types/ids.ts";
@@ -17,7 +17,7 @@ export interface EvidenceContext {
   readonly verifyEd25519: VerifyEd25519;
 }
 
-/** Would these two, if both are signed by the validator they name, prove a fault? */
+/** Would these two votes prove a fault, assuming that their signatures are valid? */
 export function areVotesConflicting(first: SignedVote, second: SignedVote): boolean {
   const [left, right] = [first.ballot, second.ballot];
   if (first.validator !== second.validator || left.epoch !== right.epoch || left.view !== right.view) return false;
@@ -25,7 +25,7 @@ export function areVotesConflicting(first: SignedVote, second: SignedVote): bool
   return (left.kind === "commit" && right.kind === "timeout") || (left.kind === "timeout" && right.kind === "commit");
 }
 
-/** Does the evidence prove a fault by itself, with nothing but the validator set? Returns the offender. */
+/** Validates evidence using only the validator set. Returns the offender. */
 export function validateEvidence(evidence: Evidence, context: EvidenceContext): ValidatorIndex | undefined {
   return evidence.type === "doubleVote"
     ? validateVotes(evidence.first, evidence.second, context)

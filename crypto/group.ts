@@ -14,7 +14,7 @@ export function groupHashOf(payloads: readonly Uint8Array[]): GroupHash {
   return toHex<GroupHash>(sha256(concatBytes([TAGS.group, ...payloads.map(sha256)])));
 }
 
-/** Of transactions that stand together, given what is checked of each that stands for itself: what is checked if they are signed for their group. */
+/** Given the signature checks of each transaction on its own, returns the checks that apply if they were signed as a group. */
 export function groupChecksOf(checks: readonly SignatureCheck[]): readonly SignatureCheck[] {
   const payloads = checks.map(({ message }) => payloadOfSigningBytes(message));
   const group = groupHashOf(payloads);

@@ -1,5 +1,6 @@
-/** Every hash of the protocol: SHA-256 by WebAssembly (`@chainsafe/as-sha256`), so that nodes, light clients and browsers
- *  share one import graph without native code. Y1: a node hands in its runtime's own for what is long. Hashes of headers, genesis and validator sets are tagged (types/votes/signing.ts). */
+/** All protocol hashes: SHA-256 in WebAssembly (`@chainsafe/as-sha256`), so that nodes, light clients and browsers share one import graph
+ *  without native code. A node plugs in its runtime's SHA-256 for long inputs (Y1). Hashes of headers, genesis and validator sets are
+ *  tagged (types/votes/signing.ts). */
 
 import { digest, hashInto } from "@chainsafe/as-sha256";
 import { assert } from "../types/assert.ts";
@@ -37,17 +38,18 @@ export type HashPairs = (pairs: Uint8Array, parents: Uint8Array) => void;
 
 let hashPairs: HashPairs = hashInto;
 
-/** SHA-256 of each 64 bytes of `pairs` into each 32 bytes of `parents`. Undefined: WebAssembly, which takes twenty times as long. */
+/** Sets the routine that hashes each 64 bytes of `pairs` into 32 bytes of `parents`. Undefined selects WebAssembly, which is twenty times
+ *  slower. */
 export function useHashPairs(routine: HashPairs | undefined): void {
   hashPairs = routine ?? hashInto;
 }
 
-/** Undefined: WebAssembly for all. */
+/** Sets the runtime's hash routines. Undefined selects WebAssembly for everything. */
 export function useHashRoutines(routines: HashRoutines | undefined): void {
   native = routines;
 }
 
-/** Below it a call of a runtime's routine costs more than WebAssembly. */
+/** Below this size, calling the runtime's routine costs more than WebAssembly. */
 const NATIVE_BYTES_MIN = 192;
 
 /** SHA-256 of `bytes`; 32 bytes in a fresh array. */
@@ -60,10 +62,10 @@ function sha256Hex<T extends string>(bytes: Uint8Array): T {
   return toHex<T>(digest(bytes));
 }
 
-/** Headers are never changed, and each is asked for its hash many times on its way through the machine. */
+/** Headers are immutable and each is hashed many times, so their hashes are cached. */
 const headerHashes = new WeakMap<BlockHeader, BlockHash>();
 
-/** A block is named by its header alone: SHA-256(tag ‖ encoding). Justification and body are not in it; `bodyRoot` is. */
+/** A block's hash covers only its header: SHA-256(tag ‖ encoding). It excludes justification and body, but includes `bodyRoot`. */
 export function hashHeader(header: BlockHeader): BlockHash {
   let hash = headerHashes.get(header);
   if (hash === undefined) {
@@ -73,7 +75,7 @@ export function hashHeader(header: BlockHeader): BlockHash {
   return hash;
 }
 
-/** A transaction is named by the plain SHA-256 of its whole encoding, signature included. The bytes are opaque here. */
+/** A transaction's hash is the plain SHA-256 of its whole encoding, signature included. The bytes are opaque here. */
 export function hashTransaction(bytes: Uint8Array): TransactionHash {
   return sha256Hex(bytes);
 }
@@ -93,7 +95,7 @@ export function bodyRootOf(hashes: readonly TransactionHash[]): BodyRoot {
 
 const EMPTY_BODY_ROOT = toHex<BodyRoot>(digest(new Uint8Array(PAIR_BYTES)));
 
-/** The list of a proposal is never changed, and consensus and bodies both ask for its root. */
+/** A proposal's hash list is immutable, and both consensus and the body store need its root, so roots are cached. */
 const bodyRoots = new WeakMap<readonly TransactionHash[], BodyRoot>();
 
 function computeBodyRoot(hashes: readonly TransactionHash[]): BodyRoot {
@@ -104,15 +106,15 @@ function computeBodyRoot(hashes: readonly TransactionHash[]): BodyRoot {
   return toHex<BodyRoot>(digest(rootAndCount));
 }
 
-/** Names the inclusion lists of a block, signatures included: SHA-256(tag ‖ compact form), or ZERO_HASH when there are none.
- *  The lists ascend by validator and are of one view, as decoding gives them. */
+/** The root of a block's inclusion lists, signatures included: SHA-256(tag ‖ compact form), or ZERO_HASH if there are none. The lists
+ *  must be of one view and ascend by validator, as decoding guarantees. */
 export function listsRootOf(lists: readonly InclusionList[]): ListsRoot {
   return lists.length === 0 ? ZERO_LISTS_ROOT : hashTagged<ListsRoot>(TAGS.lists, inclusionListsCodec.encode(lists));
 }
 
 const bidHashes = new WeakMap<Bid, BidHash>();
 
-/** Names a bid, bundle and signature included: SHA-256(tag ‖ encoding); NO_BID for a block that its proposer built. */
+/** The hash of a bid, bundle and signature included: SHA-256(tag ‖ encoding). NO_BID for a block that its proposer built. */
 export function bidHashOf(bid: Bid | undefined): BidHash {
   if (bid === undefined) return NO_BID;
   let hash = bidHashes.get(bid);
@@ -123,7 +125,7 @@ export function bidHashOf(bid: Bid | undefined): BidHash {
   return hash;
 }
 
-/** Names a validator set (R13) and sums its weights, once per epoch. */
+/** Hashes a validator set (R13) and sums its weights, once per epoch. */
 export function validatorSetContext(set: ValidatorSet): ValidatorSetContext {
   return { set, hash: hashTagged(TAGS.validatorSet, validatorSetCodec.encode(set)), totalWeight: totalWeightOf(set) };
 }
@@ -133,7 +135,7 @@ export function chainIdOf(genesis: Genesis): ChainId {
   return hashTagged(TAGS.genesis, genesisCodec.encode(genesis));
 }
 
-/** Genesis has no header; its name is SHA-256(header tag ‖ chain id), which no header encoding can produce (lengths differ). */
+/** Genesis has no header. Its block hash is SHA-256(header tag ‖ chain id), which no header can collide with, since the lengths differ. */
 export function genesisBlockHash(chainId: ChainId): BlockHash {
   return hashTagged(TAGS.header, fromHex(chainId));
 }

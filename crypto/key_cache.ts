@@ -3,7 +3,7 @@
 import { toHex } from "../types/bytes.ts";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
 
-/** Answers with the parsed key, or undefined when `parse` refuses the bytes. Refusals are not kept: a peer chooses those bytes. */
+/** Returns the parsed key, or undefined if `parse` rejects the bytes. Rejections are not cached, since peers control those bytes. */
 export type KeyCache<Key> = (bytes: Uint8Array) => Key | undefined;
 
 /** Keeps the `countMax` most recently used keys. */

@@ -84,7 +84,7 @@ export function openKeyFile(text: string, passphrase: string): OpenedKeyFile {
   return isBlsSecretKey(keys.blsSecretKey) ? { ok: true, keys } : { ok: false, reason: "malformed" };
 }
 
-/** What the file shows in clear, for people. It is authenticated only by `openKeyFile`. Undefined for a text that is no key file. */
+/** Reads a key file's plaintext public keys, for display. Only `openKeyFile` authenticates them. Undefined if the text is not a key file. */
 export function publicKeysInKeyFile(text: string): KeyFilePublicKeys | undefined {
   const parsed = parseKeyFile(text);
   return parsed.ok ? parsed.header.publicKeys : undefined;

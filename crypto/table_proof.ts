@@ -17,12 +17,12 @@ import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { sha256 } from "./hashes.ts";
 
 export type TableVerdict<V = Values> =
-  /** `value` undefined: the table has no entry with this key. */
+  /** `value` is undefined if the table has no entry with this key. */
   | { readonly ok: true; readonly value: V | undefined }
   /** `wrongDeclaration`: the proof is sound, but the chain runs another declaration of the module than `api`. */
   | { readonly ok: false; readonly reason: "malformed" | "wrongRoot" | "wrongDeclaration" | "wrongKey" | "notAdjacent" };
 
-/** What a plan and the state name a declaration by. */
+/** The hash that identifies a declaration in upgrade plans and in the state. */
 export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
 
 /** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. */
@@ -55,7 +55,7 @@ export function verifyTableProof(options: {
   return readEntry(table, options.key, proof.records);
 }
 
-/** What records that are known to be in the table say about a key. */
+/** Looks up a key in records that are already proven to be in the table. */
 function readEntry(table: TableApi, key: Values, records: readonly TableRecord[]): TableVerdict {
   const layout = tableLayoutOf(table);
   const wanted = new Uint32Array(layout.keyWords);

@@ -1,14 +1,15 @@
-/** What the network tells its caller when something did not work: one error class, a literal code each. */
+/** Network errors: one error class with literal codes. */
 
-/** deadline: no answer in time. gone: the peer is not connected, or the connection broke. refused: the peer closed the stream
- *  without an answer. invalid: it answered something else than asked. busy: too many requests are under way already.
- *  unsupported: a node of an older release, which does not know the request. aborted: the caller gave up. stopped: the network is shutting down. start: it could not start (`cause` says why). */
+/** deadline: no response in time. gone: the peer is not connected, or the connection broke. refused: the peer closed the stream without
+ *  responding. invalid: the response does not match the request. busy: too many requests are in flight. unsupported: the peer runs an
+ *  older release that lacks the request. aborted: the caller gave up. stopped: the network is shutting down. start: it could not start
+ *  (see `cause`). */
 export type NetworkErrorCode = "deadline" | "gone" | "refused" | "unsupported" | "invalid" | "busy" | "aborted" | "stopped" | "start";
 
 export class NetworkError extends Error {
   override readonly name = "NetworkError";
   readonly code: NetworkErrorCode;
-  /** Of an answer that began and did not end. */
+  /** Bytes received of an incomplete response. */
   readonly receivedBytes: number;
 
   constructor(options: {

@@ -1,4 +1,4 @@
-/** The network as `node/` sees it: frames to validators and builders, gossip to all, requests with deadlines. Moves bytes, decides nothing. */
+/** The network interface for `node/`: frames to validators and builders, gossip to all, and requests with deadlines. It only moves bytes. */
 
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
@@ -14,7 +14,7 @@ export interface Inquiry {
   readonly responseBytes: number;
   /** What this node responds. */
   readonly response: Uint8Array;
-  /** Returns undefined for a response that makes no sense. */
+  /** Returns undefined for a malformed response. */
   readonly read: (response: Uint8Array) => unknown;
 }
 
@@ -24,13 +24,13 @@ export interface PeerInfo {
   readonly validator: ValidatorIndex | undefined;
   /** Present when the handshake proved the key of this account, which need not be a registered builder. */
   readonly builder: AccountId | undefined;
-  /** Has it a direct link with us that works? */
+  /** Whether the peer has a working direct link with us. */
   readonly isLinked: boolean;
   readonly addresses: readonly string[];
-  /** 0 is neutral; below a stated bound the peer is disconnected and banned for a stated time. */
+  /** 0 is neutral. Below `scoreMin` the peer is disconnected and temporarily banned. */
   readonly score: number;
   readonly roundTripMs: number | undefined;
-  /** How far a validator's wall clock is ahead of ours; undefined while it has not said. */
+  /** How far a validator's wall clock is ahead of ours; undefined until it has responded. */
   readonly clockAheadMs: number | undefined;
   readonly queuedBytes: number;
   readonly status: PeerStatus | undefined;
@@ -39,14 +39,14 @@ export interface PeerInfo {
 /** A configured validator that we have no link with. */
 export interface UnreachablePeer {
   readonly validator: ValidatorIndex;
-  /** Since the first dial that failed. */
+  /** Time since the first failed dial. */
   readonly forMs: number;
-  /** What the last attempt met, address by address. */
+  /** The errors of the last attempt, per address. */
   readonly reason: string;
 }
 
-/** Two processes prove our key. rival: another one tried to be linked with validator `by`, which refused it. refused: `by` refused us, since
- *  another one is linked with it. `address`: where that one comes from; undefined where `by` cannot tell. */
+/** Another process is using our key. `rival`: it tried to link with validator `by`, which refused it. `refused`: `by` refused us because
+ *  it is linked with the other process. `address` is the other process's address, or undefined if `by` cannot report it. */
 export interface DuplicateNode {
   readonly type: "rival" | "refused";
   readonly by: ValidatorIndex;
@@ -57,22 +57,23 @@ export interface DuplicateNode {
 export interface NetworkHandlers {
   /** A decoded frame from a direct stream or the consensus topic. Malformed ones never get here. */
   onMessage(from: Sender, message: Message): void;
-  /** Transactions from a gossip topic or, at a validator, from a builder's link. Resolves to whether they may be passed on; the network does so only then. Never rejects. */
+  /** Transactions from a gossip topic or, at a validator, from a builder's link. Resolves to whether the network may forward them. Never
+   *  rejects. */
   onGossipedTransactions(from: Sender, transactions: readonly Uint8Array[]): Promise<boolean>;
   onRequest(from: Sender, request: SyncRequest): Promise<SyncResponse>;
   onPeerStatus(peer: PeerKey, status: PeerStatus): void;
   onPeerGone(peer: PeerKey): void;
   onValidatorLink(validator: ValidatorIndex, isUp: boolean): void;
-  /** A validator's link came up whose release cannot tell what it holds of our signatures (R16). */
+  /** A link came up to a validator whose release cannot report which of our signatures it holds (R16). */
   onOldRelease(from: Sender): void;
   onDuplicateNode(rival: DuplicateNode): void;
   /** Is this account registered as a builder now? Cheap: asked when a link is opened and on every tick while it is there. */
   isBuilder(account: AccountId): boolean;
   /** Our own status, for peers that ask or that just connected. */
   currentStatus(): PeerStatus;
-  /** E30: false while a full node could do nothing with proposals or transactions. Cheap: asked on every tick. */
+  /** False while a full node has no use for proposals or transactions (E30). Called on every tick, so it must be cheap. */
   wantsGossip(): boolean;
-  /** E29: for what share of the time consensus and execution have lately kept the main thread busy. */
+  /** The recent fraction of time that consensus and execution kept the main thread busy (E29). */
   busyShare(): number;
   /** For the log: one event with a literal code and details. */
   onEvent(event: NetworkEvent): void;
@@ -117,7 +118,7 @@ export interface Network {
     options: { readonly deadlineMs: number; readonly signal: AbortSignal },
   ): Promise<SyncResponse>;
   penalize(sender: Sender, reason: PenaltyReason): void;
-  /** Validators have other numbers now (E12): these are dialed, and whoever is known by another one shakes hands anew. */
+  /** Validator numbers have changed (E12). Dials these peers, and repeats the handshake with any peer whose number changed. */
   renumber(peers: readonly PeerAddresses[]): void;
   stop(): Promise<void>;
 }

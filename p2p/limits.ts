@@ -6,13 +6,13 @@ import { FRAME_BYTES_MAX, RESPONSE_BYTES_MAX, VALIDATORS_MAX } from "../types/li
 import { BATCH_BODY_BYTES_MAX, batchCodec } from "../types/transactions/batch.ts";
 
 export interface NetworkLimits {
-  /** Connections in all, and those of them that have not proven themselves yet or belong to no validator. */
+  /** Limits on all connections, and on those that have not finished the handshake or do not belong to a validator. */
   readonly connectionsMax: number;
   readonly pendingHandshakesMax: number;
   readonly strangersMax: number;
   /** Accepted sockets at each address that we listen on, in whatever state they are. */
   readonly inboundSocketsMax: number;
-  /** Builders with a link. Registered ones find a place beside the strangers. */
+  /** Builders with a direct link. Registered builders do not count against the limit on strangers. */
   readonly builderLinksMax: number;
   /** New connections accepted per second and address. */
   readonly inboundConnectionsPerSecond: number;
@@ -23,12 +23,12 @@ export interface NetworkLimits {
   readonly unreadWritesMax: number;
   readonly handshakeDeadlineMs: number;
   readonly dialDeadlineMs: number;
-  /** Back-off between dials of one peer: doubles from the first to the second, with jitter. */
+  /** Back-off between dials of one peer: doubles from the minimum to the maximum, with jitter. */
   readonly dialRetryMsMin: number;
   readonly dialRetryMsMax: number;
-  /** Of two validators the lower index dials at once; the higher one gives it this long. */
+  /** Of two validators, the one with the lower index dials at once, and the other waits this long. */
   readonly dialYieldMs: number;
-  /** A peer that could not be reached for so long is reported, and again so long after. */
+  /** An unreachable peer is reported after the first interval, and again after each repeat interval. */
   readonly unreachableMs: number;
   readonly unreachableRepeatMs: number;
   /** `noPeers` is reported when it has lasted longer than dialing takes at an ordinary start, and repeated while it lasts. */
@@ -37,57 +37,60 @@ export interface NetworkLimits {
   /** A connection is renewed after this many noise frames in one direction (the cipher's nonce ends at 2^32). */
   readonly connectionFramesMax: number;
 
-  /** Direct streams: queue of each peer. */
+  /** Limit on each peer's outbound queue for direct streams. */
   readonly queueBytesMax: number;
   readonly queueFramesMax: number;
-  /** Batches of transactions that wait for one peer, beside that queue. */
+  /** Limit on each peer's separate queue of transaction batches. */
   readonly batchQueueBytesMax: number;
   /** Largest single write to a stream, unless one frame is larger. */
   readonly writeBytesMax: number;
   /** libp2p's own write and read buffer of a stream. */
   readonly streamBufferBytesMax: number;
-  /** What may be under way on one stream: enough for 8 MiB a second over 250 ms. On a slow line everything else waits behind it, even when nobody
-   *  wants it any more. */
+  /** Bytes in flight per stream: enough for 8 MiB a second over 250 ms. On a slow connection everything else queues behind them, even if
+   *  they are no longer wanted. */
   readonly streamWindowBytesMax: number;
-  /** A peer that takes nothing for this long loses its connection. */
+  /** A peer that reads nothing for this long is disconnected. */
   readonly stuckMs: number;
-  /** A peer that sends nothing for this long is taken for dead. */
+  /** A peer that sends nothing for this long is considered dead. */
   readonly linkSilenceMs: number;
-  /** Two processes prove one validator's key: who is linked has so long to answer a ping, or the other takes its place. */
+  /** If two processes prove one validator's key, the linked one has this long to answer a ping before the other replaces it. */
   readonly takeoverMs: number;
   /** Frames per second accepted from a validator whose score is below `scoreMin`; a frame counts once for each begun `throttledFrameBytes`. */
   readonly throttledFramesPerSecond: number;
   readonly throttledFrameBytes: number;
-  /** What is read of one validator of each kind of message that opens lanes: about what a core can verify. Decoded they take six times as much. */
+  /** Bytes read per validator and per kind of opening message: about what one core can verify. Decoded, they take six times the memory. */
   readonly openingBytesPerSecond: number;
   readonly openingBytesAtOnce: number;
 
-  /** A builder tries to open its link again this long after it was refused; a validator takes so many attempts a second from one. */
+  /** A refused builder retries its link after this delay. The next limit is the attempts per second that a validator accepts from one
+   *  builder. */
   readonly builderRetryMs: number;
   readonly builderAttemptsPerSecond: number;
-  /** Registered accounts whose new connections and links are counted, each at the rate of attempts. */
+  /** Registered accounts whose new connections and links are rate-limited, each at the rate of attempts. */
   readonly pacedAccountsMax: number;
-  /** Frames and bytes a second accepted from one builder's link, control frames included; a second's worth (of bytes two) at once. */
+  /** Frames and bytes per second accepted from one builder's link, control frames included. The burst is one second's worth of frames and
+   *  two of bytes. */
   readonly builderFramesPerSecond: number;
   readonly builderBytesPerSecond: number;
-  /** Transactions a second that one builder brought and a validator passes on to others; a second's worth at once. */
+  /** Transaction bytes per second that a validator forwards for one builder. The burst is one second's worth. */
   readonly builderPassedBytesPerSecond: number;
-  /** Transactions that were passed on lately are not passed on again for so long; so many are remembered at least. */
+  /** A forwarded transaction is not forwarded again for this long. The next limit is the minimum number remembered. */
   readonly passedForMs: number;
   readonly passedTransactionsMax: number;
-  /** Where full nodes listen, one validator after the other publishes them, so long apart. */
+  /** If full nodes are subscribed, validators publish a builder's transactions one after another, this far apart. */
   readonly passStaggerMs: number;
   /** Requests a second of a builder with a link. */
   readonly builderRequestsPerSecond: number;
 
-  /** Status frames: looked at this often and sent when changed; sent anyway after `statusRepeatMs`. */
+  /** Our status is checked this often and sent if it changed. It is resent after `statusRepeatMs` in any case. */
   readonly statusIntervalMs: number;
   readonly statusRepeatMs: number;
-  /** A missing link must last this long before messages go around it by gossip, and be healed this long before that ends. */
+  /** A link must be missing this long before messages are gossiped around it, and be back for the linger time before that stops. */
   readonly gapDelayMs: number;
   readonly gapLingerMs: number;
 
-  /** Transactions that a full node sends a second: less than is taken from a stranger by gossip, or over a builder's link beside its bids. */
+  /** Transaction bytes per second that a full node sends: less than peers accept from a stranger by gossip, or over a builder's link
+   *  beside its bids. */
   readonly fullNodeTransactionBytesPerSecond: number;
   /** Gossip of transactions: the pause between two messages adapts between these bounds. */
   readonly transactionFlushMsMin: number;
@@ -97,39 +100,39 @@ export interface NetworkLimits {
   readonly transactionQueueBytesMax: number;
   readonly transactionQueueCountMax: number;
   readonly gossipBufferBytesMax: number;
-  /** A gossip stream that cannot be opened for this long costs the connection. */
+  /** A peer is disconnected if its gossip stream cannot be opened for this long. */
   readonly gossipStreamMissingMs: number;
   readonly gossipBytesPerSecondValidator: number;
   readonly gossipBytesPerSecondStranger: number;
   readonly gossipSeenMs: number;
-  /** Hashes of direct frames that are remembered while gossip, or to a builder another validator, may bring them a second time. */
+  /** Hashes of direct frames remembered to detect duplicates, which arrive by gossip or, at a builder, from another validator. */
   readonly recentFramesMax: number;
 
-  /** Requests under way: ours and those of peers. */
+  /** Limits on requests in flight: ours, and those of peers. */
   readonly requestsOutMax: number;
   readonly requestsOutPerPeerMax: number;
   readonly requestsInMax: number;
   readonly requestsInPerPeerMax: number;
-  /** To read a request, have it answered, and begin to write the answer. */
+  /** Time allowed to read a request, compute the response, and start writing it. */
   readonly serveDeadlineMs: number;
-  /** The slowest answer: what was transferred at this rate moves the deadlines of both sides on. */
+  /** The minimum transfer rate. Both sides extend their deadlines by the time that the transferred bytes take at this rate. */
   readonly responseBytesPerSecondMin: number;
   readonly responseBytesMax: number;
   readonly strangerResponseBytesMax: number;
   readonly strangerRequestsPerSecond: number;
-  /** What full nodes and builders ask beyond their rate is refused, and they come again later. Refusals beyond so many a second, twice that at once, are a
-   *  flood: no honest node goes on like that. */
+  /** Requests of full nodes and builders above their rate are refused, and retried later. More refusals per second than this (burst:
+   *  twice as many) count as a flood, which no honest node causes. */
   readonly refusedRequestsPerSecond: number;
   readonly strangerBytesPerSecond: number;
-  /** E29: parts of snapshots that we serve, to all peers together. */
+  /** Rate at which we serve snapshot parts, to all peers together (E29). */
   readonly validatorPartBytesPerSecond: number;
   readonly fullNodePartBytesPerSecond: number;
 
-  /** Scores: 0 is neutral, penalties subtract, time heals by half each half-life. */
+  /** Scores: 0 is neutral, penalties subtract, and a score decays by half each half-life. */
   readonly scoreMin: number;
   readonly scoreHalfLifeMs: number;
   readonly banMs: number;
-  /** Remembered scores and bans of peers that are gone. */
+  /** Scores and bans remembered for disconnected peers. */
   readonly scoresMax: number;
   readonly bansMax: number;
 }

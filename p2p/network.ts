@@ -71,7 +71,7 @@ class LibP2pNetwork implements Network {
   readonly #statuses: StatusExchange;
   readonly #inquiries: Inquiries;
   readonly #builderRelay: BuilderRelay;
-  /** The last peer id that proved each validator's key: penalties reach validators even while they are away. */
+  /** The last peer id that proved each validator's key, so that penalties apply while the validator is disconnected. */
   readonly #keyOfValidator = new Map<ValidatorIndex, PeerKey>();
   readonly #throttled = new Set<PeerKey>();
   #ticker: ReturnType<typeof setInterval> | undefined;
@@ -176,7 +176,7 @@ class LibP2pNetwork implements Network {
   async start(): Promise<void> {
     const host = this.#host;
     const { limits } = this.#options;
-    // Own limits say no with a reason; those of libp2p stand just above them.
+    // libp2p's limits are set just above ours, so that our refusals, which give a reason, come first.
     await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...this.#inquiries.protocols], this.#inquiries.serve, { maxInboundStreams: 1 });
     await host.handle([...LINK_PROTOCOLS], (stream, connection) => this.#links.accept(stream, connection), {
@@ -267,7 +267,7 @@ class LibP2pNetwork implements Network {
     if (!this.#isStopping) this.#options.handlers.onEvent({ code, detail, peer });
   }
 
-  /** Somebody proved the key of a validator that is linked: that one hears of it. Returns where it comes from. */
+  /** Notifies a linked validator that another process proved its key. Returns the linked validator's address. */
   #onTwoNodes(validator: ValidatorIndex, address: string): string | undefined {
     if (validator === this.#options.self) this.#options.handlers.onDuplicateNode({ type: "rival", by: validator, address });
     const holder = this.#peers.ofValidator(validator);
@@ -295,7 +295,7 @@ class LibP2pNetwork implements Network {
     return peer;
   }
 
-  /** Of a validator with a low score only some frames are. */
+  /** Whether to read a frame. A validator with a low score is throttled. */
   #isRead(peer: Peer, bytes = 1): boolean {
     if (!this.#throttled.has(peer.key)) return true;
     const { limits, nowMs } = this.#options;
@@ -322,7 +322,7 @@ class LibP2pNetwork implements Network {
       if (role === "peerBuilder") return this.#builderRelay.takeTransactions(peer, message.transactions);
       if (role === "toValidator" && this.#builderRelay.isRepeated(body)) return;
     }
-    // What a validator gives a builder may be another validator's; what opens blocks is always its own.
+    // A validator may relay another validator's messages to a builder, but opening messages are always its own.
     const isOwn = role !== "toValidator" || isOwnWord(message.type);
     this.#options.handlers.onMessage(isOwn ? peer.sender : { type: "relay", peer: peer.key }, message);
   }
@@ -339,7 +339,7 @@ class LibP2pNetwork implements Network {
     if (peer?.connection === connection) this.#removePeer(peer, "connection closed");
   }
 
-  /** Takes a peer out of the table and tells everybody, once. */
+  /** Removes a peer from the table and notifies all components, once. */
   #removePeer(peer: Peer, detail: string): void {
     const wasCurrent = this.#peers.remove(peer);
     const isReplaced = detail.startsWith("replaced");
@@ -379,7 +379,7 @@ class LibP2pNetwork implements Network {
     this.#reportNoPeers(nowMs);
   }
 
-  /** The cipher's nonces run out: end the connection in good order; the dial loop makes a new one at once. */
+  /** Closes the connection gracefully before the cipher's nonces run out. The dial loop reconnects at once. */
   #renew(peer: Peer): void {
     peer.link?.flush();
     this.#removePeer(peer, "connection is renewed after many frames");

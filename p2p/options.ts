@@ -8,12 +8,12 @@ import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
 
-/** By which number each validator is known, where they change while the network runs (E12). Those of the set keep theirs; who came later proves its key as a
- *  builder's account does. */
+/** Connection numbers of validators, for chains whose set changes at run time (E12). Validators of the initial set keep their indices;
+ *  later ones prove their key the way a builder's account does. */
 export interface ValidatorNumbers {
-  /** Of an Ed25519 public key, hex; undefined: no validator's. */
+  /** The number for an Ed25519 public key (hex); undefined if the key is no validator's. */
   numberOf(key: string): ValidatorIndex | undefined;
-  /** All numbers are below. */
+  /** Exclusive upper bound of all numbers. */
   readonly end: number;
 }
 
@@ -22,11 +22,11 @@ export const nameByNumber = (validator: ValidatorIndex): string => `validator ${
 export interface NetworkOptions {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;
-  /** Left out: the validators are those of the set for good. */
+  /** If omitted, the validator set never changes. */
   readonly numbers?: ValidatorNumbers | undefined;
-  /** What the log calls the validator of a number; left out: "validator 2". */
+  /** A validator's name in the log. The default is of the form "validator 2". */
   readonly nameOf?: ((validator: ValidatorIndex) => string) | undefined;
-  /** Our place in the set; undefined for a full node. */
+  /** Our validator index; undefined for a full node. */
   readonly self: ValidatorIndex | undefined;
   /** The builder's account that a full node proves; undefined for validators and for full nodes that build nothing. */
   readonly builder: AccountId | undefined;
@@ -36,22 +36,22 @@ export interface NetworkOptions {
   readonly signHandshake: ((message: Uint8Array) => Uint8Array) | undefined;
   readonly verifyEd25519: VerifyEd25519;
   readonly listen: readonly string[];
-  /** Addresses to tell others instead of those we listen on; empty: the latter. */
+  /** Addresses to announce to peers. If empty, the listen addresses are announced. */
   readonly announce: readonly string[];
   readonly peers: readonly PeerAddresses[];
-  /** Addresses at which anybody of the chain may answer, for a node that reaches no validator; left out: none. */
+  /** Bootstrap addresses of any nodes of the chain, dialed when no validator is reachable. Default: none. */
   readonly contacts?: readonly string[] | undefined;
-  /** Asked and answered beside the time. Left out: none. */
+  /** Inquiries to send and serve besides the clock inquiry. Default: none. */
   readonly inquiries?: readonly Inquiry[] | undefined;
   readonly handlers: NetworkHandlers;
   readonly limits: NetworkLimits;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
-  /** Frames of messages, for a testnet that sends what no codec makes; left out: as every node encodes them. */
+  /** Overrides frame encoding, so that a testnet can send frames that no codec produces. */
   readonly encodeFrame?: (message: Message) => Uint8Array;
-  /** For a testnet whose faults cut this peer off: what it sends is not passed on by gossip. Left out: no peer is cut off. */
+  /** For testnet partitions: messages from such a peer are not forwarded by gossip. By default no peer is cut off. */
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
-  /** The clock that blocks are dated by; the system's where it is left out. */
+  /** The clock used for block timestamps. Default: the system clock. */
   readonly wallMs?: () => number;
   /** Many nodes share one address: bounds per address are lifted. */
   readonly isLocalCluster: boolean;

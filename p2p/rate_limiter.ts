@@ -1,8 +1,8 @@
-/** Rates, from both sides: what a peer may send us, and what we send so that no peer has to refuse it. Pure. */
+/** Rate limits in both directions: what a peer may send us, and what we may send without being refused. Pure. */
 
 /** A token bucket: `perSecond` units a second, up to `burst` at once. */
 export interface RateLimiter {
-  /** Takes `units` if they are there. */
+  /** Takes `units` if they are available. */
   take(units: number, nowMs: number): boolean;
 }
 
@@ -20,9 +20,10 @@ export function createRateLimiter(rate: { readonly perSecond: number; readonly b
   };
 }
 
-/** What we may send: `perSecond` units a second, a second's worth at once. What begins while something is left is sent whole, and paid for afterwards. */
+/** Our sending budget: `perSecond` units a second, with a burst of one second's worth. A send may start while any budget is left, and is
+ *  charged in full afterwards. */
 export interface Budget {
-  /** Until something is left; 0: now. */
+  /** Time until some budget is available; 0 if it is now. */
   waitMs(nowMs: number): number;
   spend(units: number, nowMs: number): void;
 }

@@ -28,12 +28,14 @@ import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
 
 export const HANDSHAKE_PROTOCOL = "/sealstone/handshake/1";
 export const CONSENSUS_PROTOCOL = "/sealstone/consensus/1";
-/** Between validators: the same with signatures told to their owner (R16) and notices. Releases that lack it take the first. */
-export const TELLING_PROTOCOL = "/sealstone/consensus/2";
-/** Between validators that speak TELLING_PROTOCOL: transactions of the sender's clients (types/transactions/batch.ts), each batch behind its length. */
+/** The consensus protocol between validators, extended by reports of held signatures (R16) and notices. Older releases negotiate version
+ *  1. */
+export const CONSENSUS_V2_PROTOCOL = "/sealstone/consensus/2";
+/** Between validators that speak CONSENSUS_V2_PROTOCOL: length-prefixed batches of transactions from the sender's clients
+ *  (types/transactions/batch.ts). */
 export const BATCH_PROTOCOL = "/sealstone/batches/1";
-/** Of all streams that make a direct link. */
-export const LINK_PROTOCOLS: readonly string[] = [TELLING_PROTOCOL, CONSENSUS_PROTOCOL, BATCH_PROTOCOL];
+/** The protocols of all streams that make up a direct link. */
+export const LINK_PROTOCOLS: readonly string[] = [CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL, BATCH_PROTOCOL];
 export const SYNC_PROTOCOL = "/sealstone/sync/1";
 /** Requests that nodes of release 35ac78c do not know (`CHAIN_REQUESTS`): they refuse the protocol, and nobody is blamed. */
 export const CHAIN_PROTOCOL = "/sealstone/chain/1";
@@ -43,8 +45,8 @@ export const REQUEST_PROTOCOLS: readonly string[] = [SYNC_PROTOCOL, CHAIN_PROTOC
 export const transactionsTopic = (chainId: ChainId): string => `/sealstone/${chainId.slice(0, 16)}/transactions/1`;
 export const consensusTopic = (chainId: ChainId): string => `/sealstone/${chainId.slice(0, 16)}/consensus/1`;
 
-/** The topic that a message may be published on. What the sealed lane needs (lists, shares, seeds, disputes) goes over direct links
- *  only: on a topic nobody could tell whose share it is. So do bids: they are for one proposer. */
+/** The topic that a message may be published on. Messages of the sealed lane (lists, shares, seeds, disputes) use direct links only,
+ *  since gossip does not authenticate the sender of a share. So do bids, which are for one proposer. */
 export function topicOf(message: Message): "transactions" | "consensus" | undefined {
   switch (message.type) {
     case "transactions":
@@ -73,12 +75,12 @@ export const FRAME_HEADER_BYTES = 4;
 export const CONTROL_STATUS = 128;
 export const CONTROL_PING = 129;
 export const CONTROL_PONG = 130;
-/** Somebody else proved the receiver's key: the address that he came from. */
+/** Another process proved the receiver's key. The frame carries that process's address. */
 export const CONTROL_DUPLICATE = 131;
 const TOKEN_BYTES = 4;
 export const ADDRESS_BYTES_MAX = 128;
 
-/** What a validator tells its linked peers about itself: where it stands and whom it is linked with. */
+/** What a validator reports to its linked peers: its chain status and its links. */
 export interface LinkStatus {
   readonly status: PeerStatus;
   /** Bitfield of the validators that this one has a working direct link with. */
@@ -140,7 +142,7 @@ export function frameBytesMax(type: number): number | undefined {
 /** The same for a stream of batches, whose frames begin with the version of the encoding. */
 export const batchBytesMax = (version: number): number | undefined => (version === batchCodec.version ? batchCodec.bytesMax : undefined);
 
-/** D4: a batch with its length before it, written once for all peers. */
+/** Encodes a length-prefixed batch, once for all peers (D4). */
 export function batchFrame(transactions: readonly Uint8Array[]): Uint8Array {
   const frame = encodeBatch(transactions, FRAME_HEADER_BYTES);
   new DataView(frame.buffer).setUint32(0, frame.length - FRAME_HEADER_BYTES, true);
@@ -174,10 +176,10 @@ export function tokenOf(body: Uint8Array): number | undefined {
   return new DataView(body.buffer, body.byteOffset, body.byteLength).getUint32(1, true);
 }
 
-/** An address as it is told to others; never longer than allowed. */
+/** Encodes an address for peers, within the length limit. */
 export const addressBytes = (address: string): Uint8Array => new TextEncoder().encode(address).subarray(0, ADDRESS_BYTES_MAX);
 
-/** Undefined for anything that does not belong into a line of a log. */
+/** Returns undefined for anything that is not safe to print in a log line. */
 export function addressOf(bytes: Uint8Array): string | undefined {
   const text = new TextDecoder().decode(bytes);
   return bytes.length <= ADDRESS_BYTES_MAX && /^\/[\x21-\x7e]+$/.test(text) ? text : undefined;

@@ -50,7 +50,7 @@ export interface ParsedTransaction {
  *  opened (SL3), so it is never encoded or logged with the transaction. */
 export interface OwnShare {
   readonly keyId: KeyId;
-  /** E17: the id stays when the shares change. Left out: those of the first set. */
+  /** The epoch of the sharing, since a key keeps its id when it is reshared (E17). Omitted for the first validator set. */
   readonly epoch?: Epoch | undefined;
   readonly share: Uint8Array;
 }
@@ -164,7 +164,7 @@ export interface TransactionReceipt {
 /** What became of one group of a bundle. A group that is not included leaves no trace in the state: no fee, no nonce, no receipt. */
 export type GroupResult =
   | { readonly isIncluded: true; readonly receipts: readonly TransactionReceipt[] }
-  /** `failed` is the receipt that the first transaction to fail would have had, `position` its place in the group. */
+  /** `failed` is the receipt that the first failing transaction would have had, and `position` is its index in the group. */
   | { readonly isIncluded: false; readonly failed: TransactionReceipt; readonly position: number };
 
 export interface ExecutionResult {
@@ -195,7 +195,7 @@ export interface BlockEvents {
 
 export interface BuilderChange {
   readonly account: AccountId;
-  /** Undefined: it was no builder. */
+  /** Undefined if the account was not a builder. */
   readonly before: Builder | undefined;
 }
 

@@ -1,5 +1,5 @@
-/** Small helpers over Uint8Array that every folder needs: hex, comparison, joining.
- *  Y1: these loops run anywhere. A node hands in the runtime's own routines at its start, which are faster and, Y2, give the same results. */
+/** Uint8Array helpers: hex, comparison, concatenation. These loops run on any runtime. At startup a node plugs in the runtime's own
+ *  routines (Y1), which are faster and give the same results (Y2). */
 
 import { assert } from "./assert.ts";
 
@@ -15,12 +15,12 @@ export interface ByteRoutines {
 
 let native: ByteRoutines | undefined;
 
-/** Undefined: the loops of this file. */
+/** Plugs in the runtime's routines. Undefined restores the loops of this file. */
 export function useByteRoutines(routines: ByteRoutines | undefined): void {
   native = routines;
 }
 
-/** Below it a call of a runtime's routine costs more than the loop. */
+/** Below this length, calling the runtime's routine costs more than the loop. */
 const COMPARE_NATIVE_BYTES_MIN = 128;
 
 export function toHex<T extends string = string>(bytes: Uint8Array): T {
@@ -30,11 +30,11 @@ export function toHex<T extends string = string>(bytes: Uint8Array): T {
   return text as T;
 }
 
-/** By character code; 128 is out of range for whatever is no ASCII. */
+/** Indexed by character code. Entry 128 stands for all non-ASCII characters. */
 const HEX_VALUES = new Int8Array(129).fill(-1);
 for (let digit = 0; digit < 16; digit++) HEX_VALUES[digit.toString(16).charCodeAt(0)] = digit;
 
-/** Runtimes take upper case, too, and throw at whatever is no digit. Text without upper case is its own lower case, which costs nothing to see. */
+/** Runtimes also accept upper case, and throw on non-digits. Text without upper case equals its own lower case, which is cheap to check. */
 function tryNative(text: string, decode: ByteRoutines["fromHex"]): Uint8Array | undefined {
   if (text.toLowerCase() !== text) return undefined;
   try {
@@ -65,7 +65,7 @@ export function tryFromHex(text: string): Uint8Array | undefined {
   return bytes;
 }
 
-/** Writes lower-case hex of our own to `target` from `at` on: no array is made on the way. */
+/** Decodes trusted lower-case hex into `target` at `at`, without allocating. */
 export function writeHex(text: string, target: Uint8Array, at: number): void {
   assert(text.length % 2 === 0, "hex text has an even length");
   for (let index = 0, to = at; index < text.length; index += 2, to++) {
@@ -76,7 +76,7 @@ export function writeHex(text: string, target: Uint8Array, at: number): void {
   }
 }
 
-/** Eight digits of our own lower-case hex from `at` on, as the 32 bits of a signed number. */
+/** Reads eight digits of trusted lower-case hex at `at` as a signed 32-bit integer. */
 export function hexWordAt(text: string, at: number): number {
   let word = 0;
   for (let index = at; index < at + 8; index++) {

@@ -26,7 +26,7 @@ export type Decoded<T> = { readonly ok: true; readonly value: T } | { readonly o
 export interface Codec<T> {
   readonly name: string;
   readonly version: number;
-  /** Of a second form that is read and written as well. */
+  /** The version of a second format that is also read and written. */
   readonly laterVersion?: number;
   /** Upper bound of an encoding in bytes, version byte included. */
   readonly bytesMax: number;
@@ -92,7 +92,7 @@ export function defineCodec<T, S>(definition: {
     if (bytes[0] !== version) return { ok: false, reason: "unknownVersion" };
     let inner: S;
     try {
-      // SSZ throws on bytes that are no value of the type; a peer chooses the bytes, so this is an expected outcome.
+      // SSZ throws on invalid bytes. Peers control the bytes, so this is an expected outcome.
       const dataView = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
       inner = type.value_deserializeFromBytes({ uint8Array: bytes, dataView }, 1, bytes.length);
     } catch {
@@ -114,8 +114,8 @@ export function defineCodec<T, S>(definition: {
   return { name, version, bytesMax, encode, decode };
 }
 
-/** Two formats of one type, told apart by their first byte: `later` is written only for what `earlier` has no room for, so that everything else
- *  keeps the form that every release reads. */
+/** Two formats of one type, distinguished by their first byte. `later` is written only for values that `earlier` cannot represent, so all
+ *  others keep the form that every release reads. */
 export function eitherCodec<T>(options: {
   readonly earlier: Codec<T>;
   readonly later: Codec<T>;
@@ -138,10 +138,10 @@ export const hashFromBytes = <T extends string>(bytes: Uint8Array): T => toHex<T
 
 export const HASH_BYTES = 32;
 
-/** Many of them, one after the other: the encoding of an SSZ list of 32-byte vectors. */
+/** Concatenates hashes, which gives the encoding of an SSZ list of 32-byte vectors. */
 export const hashesToBytes = (hashes: readonly string[]): Uint8Array => fromHex(hashes.join(""));
 
-/** Undefined when the last one is cut. */
+/** Returns undefined if the last hash is truncated. */
 export function hashesFromBytes<T extends string>(bytes: Uint8Array): T[] | undefined {
   if (bytes.length % HASH_BYTES !== 0) return undefined;
   const hashes: T[] = [];

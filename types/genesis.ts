@@ -44,20 +44,20 @@ export interface ChainParameters {
   readonly feePerOperation: number;
   /** Suite of sealed transactions, a number of SEALING_SUITES; 0: this chain takes none. */
   readonly sealingSuite: number;
-  /** Key generation waits this long for validators that are silent, in ms of block time. */
+  /** How long the distributed key generation waits for unresponsive validators, in ms of block time. */
   readonly keygenWindowMs: number;
-  /** The least bond of a builder, in the smallest unit of `feeAsset`; 0: this chain takes no builders. */
+  /** The minimum bond of a builder, in the smallest unit of `feeAsset`; 0 disables builders. */
   readonly builderBondMin: bigint;
-  /** What the first block follows (R15). */
+  /** The protocol rules of the first block (R15). */
   readonly rules: ProtocolRules;
   /** Held back while an account or an asset is open, in the smallest unit of `feeAsset`. */
   readonly accountDeposit: bigint;
   readonly assetDeposit: bigint;
-  /** Of each fee, so many per cent belong to nobody any more. */
+  /** The percentage of each fee that is burned. */
   readonly feeBurnPercent: number;
 }
 
-/** What a genesis of format 3 means by saying nothing of it. */
+/** The values implied by a genesis of format 3, which lacks these fields. */
 export const FIRST_RULES_PARAMETERS = {
   rules: FIRST_RULES,
   accountDeposit: 0n,
@@ -65,7 +65,7 @@ export const FIRST_RULES_PARAMETERS = {
   feeBurnPercent: 0,
 } as const satisfies Partial<ChainParameters>;
 
-/** E16: the state that a chain begins with, as another one had it after its last block. */
+/** The state that a successor chain starts with: another chain's state after its last block (E16). */
 export interface GenesisOrigin {
   readonly chainId: ChainId;
   readonly height: Height;
@@ -83,11 +83,11 @@ export interface Genesis {
   readonly validators: readonly Validator[];
   readonly assets: readonly GenesisAsset[];
   readonly balances: readonly GenesisBalance[];
-  /** With it there are no `balances`, and `assets` only tell those that the first chain began with. */
+  /** If set, there are no `balances`, and `assets` only lists those that the first chain began with. */
   readonly origin?: GenesisOrigin | undefined;
   /** Undefined: the chain begins without markets. */
   readonly markets?: MarketParameters | undefined;
-  /** E13. Undefined: these validators are the chain's for good. */
+  /** Parameters of a changing validator set (E13). Undefined if the set is fixed. */
   readonly members?: MembersParameters | undefined;
   /** UP8: the declared modules that the chain begins with. Its sequence and height are 0. */
   readonly plan?: UpgradePlan | undefined;
@@ -182,7 +182,7 @@ export const laterGenesisCodec: Codec<Genesis> = defineCodec({
   },
 });
 
-/** Can these parameters be written? Format 3 has no room for what the first rules do not know. */
+/** Can these parameters be encoded? Format 3 has no fields for what came after rules 1. */
 export function areParametersOfOneFormat(parameters: ChainParameters): boolean {
   const { rules, accountDeposit, assetDeposit, feeBurnPercent } = parameters;
   return rules !== FIRST_RULES || (accountDeposit === 0n && assetDeposit === 0n && feeBurnPercent === 0);
@@ -224,7 +224,8 @@ const marketsFromSsz = (value: MarketsSsz): MarketParameters => ({
   feeLevels: value.feeLevels.map((level): FeeLevel => ({ ...level, takerPpm: level.takerPpm - PPM, makerPpm: level.makerPpm - PPM })),
 });
 
-/** What all validators of a running chain must configure alike before it gets markets; its hash stands in the state. */
+/** The parameters that all validators of a running chain must configure identically before markets are activated. Their hash is in the
+ *  state. */
 export const marketParametersCodec: Codec<MarketParameters> = defineCodec({
   name: "MarketParameters",
   version: 1,

@@ -9,7 +9,7 @@ export type Height = Brand<number, "Height">;
 export type ValidatorIndex = Brand<number, "ValidatorIndex">;
 /** Milliseconds since the Unix epoch, as agreed on in blocks or read from a clock by a driver. */
 export type TimestampMs = Brand<number, "TimestampMs">;
-/** Milliseconds of a clock that only runs forward, from any start: measures durations, is never dated, sent or stored. */
+/** Milliseconds on a monotonic clock with an arbitrary origin. It measures durations, and is never sent, stored or used as a date. */
 export type MonotonicMs = Brand<number, "MonotonicMs">;
 
 /** 32 bytes each, as lower-case hex (64 characters): usable as map keys, compared with ===. */
@@ -22,13 +22,13 @@ export type ValidatorSetHash = Brand<string, "ValidatorSetHash">;
 export type AccountId = Brand<string, "AccountId">;
 /** Names a builder's bid. */
 export type BidHash = Brand<string, "BidHash">;
-/** Names a group of transactions by what all of them say. */
+/** The hash of a group of transactions, over all their payloads. */
 export type GroupHash = Brand<string, "GroupHash">;
 /** Names a searcher's bundle. */
 export type BundleId = Brand<string, "BundleId">;
-/** Over the inclusion lists of a block. */
+/** The root over a block's inclusion lists. */
 export type ListsRoot = Brand<string, "ListsRoot">;
-/** Names the store of a validator; all zero: any (E24). */
+/** Identifies a validator's store. All zero means any store (E24). */
 export type StoreId = Brand<string, "StoreId">;
 /** Root over the transaction hashes of a block. */
 export type BodyRoot = Brand<string, "BodyRoot">;
@@ -78,7 +78,8 @@ export const TimestampMs: Pick<Steps<TimestampMs>, "of" | "plus"> = {
 
 export const MonotonicMs: { readonly of: Make<MonotonicMs> } = { of: integer<MonotonicMs>("monotonic time") };
 
-/** When a step happens, by the two clocks of its machine. The wall clock may jump, ahead and back: it dates blocks (R14) and nothing else. */
+/** The time of a step on both of the node's clocks. The wall clock may jump in either direction, so it is used only for block timestamps
+ *  (R14). */
 export interface Moment {
   readonly nowMs: MonotonicMs;
   readonly wallMs: TimestampMs;

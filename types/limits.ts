@@ -1,5 +1,5 @@
-/** Protocol limits: every bound that is part of what validators must agree on.
- *  Queue bounds of one process are not here; they stand in the tables of `p2p/` and `node/`. */
+/** Protocol limits: every bound that validators must agree on. The queue limits of a single process are in the tables of `p2p/` and
+ *  `node/`. */
 
 import { assert } from "./assert.ts";
 
@@ -25,9 +25,10 @@ export const SEALED_EXPIRY_HEIGHTS_MAX = 1_024;
 export const LISTED_BLOCKS_MAX = 64;
 /** Ordering goes on over this many blocks that are not executed; beyond it blocks carry no sealed lane until opening has caught up (K). */
 export const UNOPENED_BLOCKS_MAX = 16;
-/** Common heights are so far apart (E26). */
+/** The distance between common heights, at which every node takes a snapshot (E26). */
 export const COMMON_HEIGHTS_APART = 4_096;
-/** So many blocks up to a state are needed to go on from it: what their sealed lanes ordered, what they listed, and who led. */
+/** Blocks up to a snapshot that a node needs in order to continue from it: for what their sealed lanes ordered, what they listed, and who
+ *  led. */
 export const STATE_SYNC_BLOCKS = SEALED_EXPIRY_HEIGHTS_MAX + LISTED_BLOCKS_MAX;
 /** Operations in one transaction. */
 export const TRANSACTION_OPERATIONS_MAX = 1_024;
@@ -40,11 +41,11 @@ export const FUTURE_VIEWS_MAX = 16;
 export const EXECUTION_LAG_MAX = 64;
 /** A builder's bond goes back this many heights after it unbonded: by then every block that it could build is executed. */
 export const BUILDER_UNBONDING_HEIGHTS = 1_024;
-/** So many failures of a builder within so many heights keep it from building for BUILDER_BOX_HEIGHTS. */
+/** This many failures within the window of heights suspend a builder for BUILDER_BOX_HEIGHTS. */
 export const BUILDER_FAILURES_MAX = 3;
 export const BUILDER_FAILURES_HEIGHTS = 256;
 export const BUILDER_BOX_HEIGHTS = 256;
-/** What a builder may put behind the sealed lane of one block: with these bounds every lane still fits beside every tail. */
+/** Limits on a builder's tail. They are chosen so that any sealed lane fits into a block with any tail. */
 export const TAIL_TRANSACTIONS_MAX = 8_192;
 /** Sum of the tail's encoded transactions, in bytes. */
 export const TAIL_BYTES_MAX = 4 * 1024 * 1024;
@@ -53,7 +54,7 @@ export const TAIL_OPERATIONS_MAX = 65_536;
 /** Groups of a bundle, each all or none, and transactions in all of them. */
 export const BUNDLE_GROUPS_MAX = 64;
 export const BUNDLE_TRANSACTIONS_MAX = 128;
-/** What a block has opened before it is executed: its sealed lane and its bundle. */
+/** Ciphertexts to open before a block is executed: its sealed lane and its bundle. */
 export const BLOCK_OPENINGS_MAX = BLOCK_SEALED_MAX + 1;
 /** A block's time may be at most this far ahead of a voter's clock (R14), in ms. */
 export const BLOCK_TIME_DRIFT_MS_MAX = 2_000;
@@ -61,7 +62,7 @@ export const BLOCK_TIME_DRIFT_MS_MAX = 2_000;
 /** Blocks in one range response, and their summed encoded size in bytes. */
 export const RANGE_BLOCKS_MAX = 256;
 export const RANGE_BYTES_MAX = 12 * 1024 * 1024;
-/** Bare headers that a range response adds when no block among its full ones has a CC of its own: as many as may wait for one. */
+/** Bare headers that a range response appends if none of its full blocks has its own CC: as many blocks as may be waiting for one. */
 export const RANGE_HEADERS_MAX = 4_096;
 /** Headers in one page of a chain, however long that is. */
 export const PAGE_HEADERS_MAX = 1_024;

@@ -18,7 +18,7 @@ export type Message =
   | { readonly type: "transactions"; readonly transactions: readonly Uint8Array[] }
   /** From a builder to a validator. */
   | ({ readonly type: "bid" } & OfferedBid)
-  /** Between validators only (R16): what do you hold of my signatures? And the answer. */
+  /** Between validators only (R16): a request for the sender's own signatures that the receiver holds, and its response. */
   | { readonly type: "signaturesRequest" }
   | { readonly type: "signatures"; readonly held: HeldSignatures }
   /** E10: an epoch has ended. */
@@ -86,7 +86,7 @@ export function openingKindOf([type, kind = 0]: Uint8Array): number | undefined 
   return type === FRAME_TYPES.sealing && isOpeningKind(kind) ? kind : undefined;
 }
 
-/** Never throws; a peer chooses the bytes. */
+/** Never throws, since peers control the bytes. */
 export function decodeMessage(frame: Uint8Array): DecodedMessage {
   if (frame.length === 0) return { ok: false, reason: "empty" };
   if (frame.length > FRAME_BYTES_MAX) return { ok: false, reason: "oversize" };

@@ -6,7 +6,7 @@ const LETTERS_FOR_TWO = 6;
 /** A prefix of this length suggests the names that start with it. */
 const BEGINNING_MIN = 3;
 
-/** Ready to follow a message: ` (did you mean "status"?)`; empty where nothing comes near. */
+/** A suffix for an error message, such as ` (did you mean "status"?)`. Empty if no name is close. */
 export function meantHint(typed: string, names: Iterable<string>): string {
   const near = nearTo(typed, [...names]).slice(0, NEAR_MAX);
   return near.length === 0 ? "" : ` (did you mean ${near.map((name) => JSON.stringify(name)).join(" or ")}?)`;
@@ -18,7 +18,7 @@ function nearTo(typed: string, names: readonly string[]): readonly string[] {
   return mistyped.length > 0 || typed.length < BEGINNING_MIN ? mistyped : names.filter((name) => name.startsWith(typed));
 }
 
-/** Letters that are missing, too many or wrong, and neighbours that have changed places (the optimal string alignment distance). */
+/** Counts insertions, deletions, substitutions and transpositions (the optimal string alignment distance). */
 function editsBetween(left: string, right: string): number {
   let before: readonly number[] = [];
   let row: readonly number[] = Array.from({ length: right.length + 1 }, (_, column) => column);

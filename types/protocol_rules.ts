@@ -7,12 +7,13 @@ import { assert } from "./assert.ts";
 export type ProtocolRules = 1 | 2;
 
 export const FIRST_RULES = 1 as const satisfies ProtocolRules;
-/** What new chains begin with. */
+/** The rules that new chains start with. */
 export const LATEST_RULES = 2 as const satisfies ProtocolRules;
-/** What `newRulesFromHeight` switches to, for good: a line that was left in a configuration must not start later rules during a rolling upgrade. */
+/** The rules that `newRulesFromHeight` switches to. This never changes, so that a setting left in a configuration cannot activate later
+ *  rules during a rolling upgrade. */
 export const SWITCHED_RULES = 2 as const satisfies ProtocolRules;
 
-/** The version of this number; undefined: no release up to this one knows it. */
+/** Returns undefined for a version that this release does not know. */
 export function protocolRulesOf(version: number): ProtocolRules | undefined {
   return version === 1 || version === 2 ? version : undefined;
 }

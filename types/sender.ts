@@ -1,4 +1,4 @@
-/** Who handed us a message, as the transport authenticated it. Blame and per-sender bounds key on it. */
+/** The sender of a message, as authenticated by the transport. Penalties and per-sender limits are keyed on it. */
 
 import type { Brand } from "./brand.ts";
 import type { ValidatorIndex } from "./ids.ts";

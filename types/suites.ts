@@ -25,8 +25,9 @@ export interface BlsSuite {
   aggregate(signatures: readonly Uint8Array[]): Uint8Array | undefined;
   /** Did all of `publicKeys` (each proven by possession) sign the one `message`? False for an empty list. */
   verifyAggregate(publicKeys: readonly Uint8Array[], message: Uint8Array, signature: Uint8Array): boolean;
-  /** V2: the sum of `signatures`, if all of `publicKeys` signed the one `message` by it; otherwise undefined. Cheaper than `aggregate` with
-   *  `verifyAggregate`: suites may ask of the sum alone whether it is in the subgroup, so a signature in it may still be wrong by itself. */
+  /** Returns the aggregate of `signatures` if it verifies for `publicKeys` and `message`; otherwise undefined (V2). Cheaper than
+   *  `aggregate` plus `verifyAggregate`: a suite may run the subgroup check on the sum alone, so an individual signature may still be
+   *  invalid. */
   certify(publicKeys: readonly Uint8Array[], message: Uint8Array, signatures: readonly Uint8Array[]): Uint8Array | undefined;
   /** Are all sets valid? `randomBytes` holds 16 fresh bytes per set, drawn by the caller. False for an empty list. */
   verifyBatch(sets: readonly BlsSignatureSet[], randomBytes: Uint8Array): boolean;

@@ -1,3 +1,3 @@
-/** An object as its maker sees it, who keeps its fields up to date for others to read. Where every step reads it, this takes the place of getters:
- *  V8 keeps an object literal with a getter as a hash table, and looks up each of its members, methods too, at each use. */
+/** A mutable view of an object, for the code that keeps its fields up to date. On hot paths this replaces getters: V8 stores an object
+ *  literal with a getter as a hash table, and looks up every member, methods too, on each use. */
 export type Writable<T> = { -readonly [Key in keyof T]: T[Key] };

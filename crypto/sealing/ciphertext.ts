@@ -1,7 +1,8 @@
-/** Sealed parts: sealing, the check before ordering, and what opens one. The formulas are those of docs/sealing.md, in its letters.
- *  C1 nothing is shared of a sealed part whose proof was not checked under its label.
- *  C2 a seed is accepted only if sealing with it again gives the same U and the same c, so at most one seed fits a sealed part, and
- *  it is the one that shares combine to. */
+/** Ciphertexts (sealed parts): encryption, the validity check before ordering, and decryption. Formulas and symbols follow
+ *  docs/sealing.md.
+ *  C1 No decryption share is made for a ciphertext whose proof was not checked under its label.
+ *  C2 A seed is accepted only if re-encrypting with it gives the same U and c. So at most one seed fits a ciphertext, and it is the one
+ *  that the shares combine to. */
 
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
@@ -29,7 +30,7 @@ interface SealedPart {
   readonly body: Uint8Array;
 }
 
-/** Undefined when the bytes are too few. */
+/** Returns undefined if the input is too short. */
 export function splitSealed(sealed: Uint8Array): SealedPart | undefined {
   if (sealed.length < SEALING_SIZES.overhead) return undefined;
   return {
@@ -59,7 +60,7 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
     hashToScalar(group, SEALING_TAGS.exponent, [given.seed, given.body, given.label, given.publicKey]);
   const bodyKeyOf = (given: Binding & { readonly seed: Uint8Array }): Uint8Array =>
     hashInputs(group, SEALING_TAGS.body, [given.seed, given.publicKey, given.label]).subarray(0, 32);
-  /** Hides a seed and gives it back: c ↔ σ. */
+  /** Masks or unmasks a seed: c ↔ σ. */
   const hideSeed = (given: { readonly seed: Uint8Array; readonly shared: Point; readonly point: Uint8Array; readonly label: Uint8Array }) =>
     xor(given.seed, hashInputs(group, SEALING_TAGS.seed, [group.encodePoint(given.shared), given.point, given.label]));
 
@@ -84,7 +85,7 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
       const point = group.encodePoint(group.multiplyBase(exponent));
       const secondPoint = group.encodePoint(group.multiply(secondBase, exponent));
       const hiddenSeed = hideSeed({ seed, shared: group.multiply(key, exponent), point, label });
-      // The exponent stands for everything that was sealed, so a nonce serves one statement even if the random bytes come again.
+      // The exponent commits to everything that was sealed, so the nonce is unique per statement even if the random bytes repeat.
       const nonce = hashToScalar(group, SEALING_TAGS.sealNonce, [randomness.subarray(32), group.encodeScalar(exponent)]);
       const challenge = challengeOf({ publicKey, label }, { hiddenSeed, body, point, secondPoint }, [
         group.multiplyBase(nonce),
@@ -150,7 +151,7 @@ export function createCiphertexts<Point, Scalar>(group: Group<Point, Scalar>, la
   };
 }
 
-/** 32 bytes; of the hash the first 32. */
+/** XORs 32 bytes with the first 32 bytes of the hash. */
 function xor(bytes: Uint8Array, hash: Uint8Array): Uint8Array {
   const result = new Uint8Array(SEALING_SIZES.seed);
   for (let index = 0; index < result.length; index++) result[index] = (bytes[index] as number) ^ (hash[index] as number);

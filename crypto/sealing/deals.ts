@@ -1,8 +1,8 @@
-/** Verifiable secret sharing without a trusted dealer (Feldman commitments, shares hidden by hashed ElGamal), the pieces that the on-chain
- *  key generation puts together. Says nothing of phases, blocks or who is qualified.
- *  D1 a deal proves, under its context, that its dealer knows the ephemeral secret e and the constant a_0. A disclosure gives away x_j·E, so
- *  whoever could publish an E of somebody else could have any share addressed to j opened by j's own complaint.
- *  D2 the context names chain, round, epoch and dealer; it goes into mask, proof and coefficients. */
+/** Verifiable secret sharing without a trusted dealer: Feldman commitments, with shares encrypted by hashed ElGamal. The on-chain DKG
+ *  builds on it; phases, blocks and qualification are not handled here.
+ *  D1 A deal proves, under its context, that its dealer knows the ephemeral secret e and the constant a_0. A complaint discloses x_j·E,
+ *  so a dealer that could copy another's E could make j's own complaint decrypt any share addressed to j.
+ *  D2 The context names chain, round, epoch and dealer, and goes into the mask, the proof and the coefficients. */
 
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
@@ -40,7 +40,8 @@ export function createDeals<Point, Scalar>(group: Group<Point, Scalar>, lagrange
   };
   const publicKeyOf = (secretKey: Uint8Array): Uint8Array => group.encodePoint(group.multiplyBase(secretScalar(secretKey)));
 
-  /** The share and the point that hides it, by the recipient's own key; undefined when the deal has nothing readable for it. */
+  /** Decrypts the recipient's share with its secret key, and also returns the shared point. Undefined if the deal has no readable share
+   *  for it. */
   function unmask(
     given: MaskInput<Point> & { readonly deal: KeyDeal },
   ): { readonly share: Scalar; readonly commitments: readonly EncodedPoint<Point>[] } | undefined {
@@ -160,11 +161,12 @@ function maskOf<Point, Scalar>(group: Group<Point, Scalar>, given: MaskInput<Poi
 
 interface DealSecrets<Scalar> {
   readonly coefficients: readonly Scalar[];
-  /** For the deal's other secrets. */
+  /** Derives the deal's other secrets. */
   readonly secretOf: (purpose: Uint8Array, index: number) => Scalar;
 }
 
-/** Everything secret comes from one root, which is bound to all that the deal says: another deal has other coefficients and nonces. */
+/** Derives all secrets from one root that is bound to the deal's whole content, so different deals have different coefficients and
+ *  nonces. */
 function dealSecretsOf<Point, Scalar>(
   group: Group<Point, Scalar>,
   { seed, constant, threshold, recipients, context }: Parameters<SealingSuite["deal"]>[0],

@@ -1,7 +1,7 @@
-/** What threshold sealing asks of a group of prime order ℓ and of the symmetric primitives beside it. The protocol (suite.ts) is written once
- *  over this interface; libsodium, noble and the simulator's double bring the arithmetic. Points and scalars are opaque and valid by
- *  construction: bytes from outside enter only through `parsePoint` and `parseScalar`, which never throw.
- *  Operations take secret scalars unless their name says "public": only those may take time that depends on values. */
+/** The interface that threshold encryption needs from a group of prime order ℓ and from symmetric primitives. The protocol (suite.ts) is
+ *  written once against it; libsodium, noble and the simulator's test double implement it. Points and scalars are opaque and valid by
+ *  construction: external bytes enter only through `parsePoint` and `parseScalar`, which never throw. Scalars are treated as secret, and
+ *  only operations with "public" in their name may run in variable time. */
 
 export interface Group<Point, Scalar> {
   readonly name: string;
@@ -18,7 +18,7 @@ export interface Group<Point, Scalar> {
   addScalars(left: Scalar, right: Scalar): Scalar;
   subtractScalars(left: Scalar, right: Scalar): Scalar;
   multiplyScalars(left: Scalar, right: Scalar): Scalar;
-  /** Of a scalar that is not zero. */
+  /** The scalar must not be zero. */
   invertScalar(scalar: Scalar): Scalar;
 
   /** 32 bytes in the canonical encoding, not the identity. */
@@ -41,7 +41,7 @@ export interface Group<Point, Scalar> {
   hash(bytes: Uint8Array): Uint8Array;
   /** ChaCha20-Poly1305 (RFC 8439) with the all-zero nonce: `key` encrypts one message, ever. Returns ciphertext ‖ 16-byte tag. */
   encrypt(given: AeadInput): Uint8Array;
-  /** Undefined when the tag does not fit. */
+  /** Returns undefined if the tag does not match. */
   decrypt(given: AeadInput): Uint8Array | undefined;
 }
 
@@ -67,7 +67,7 @@ export function parseEncoded<Point, Scalar>(group: Group<Point, Scalar>, bytes: 
   return point === undefined ? undefined : { point, bytes };
 }
 
-/** All or nothing. */
+/** Parses all points, or fails if any is invalid. */
 export function parseAllEncoded<Point, Scalar>(
   group: Group<Point, Scalar>,
   list: readonly Uint8Array[],

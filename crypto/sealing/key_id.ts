@@ -1,5 +1,5 @@
-/** Names a sealing key: SHA-256 over tag ‖ suite ‖ threshold ‖ number of shares ‖ Y ‖ all Y_i. A header carries it, so a commit certificate over
- *  the header certifies the key with all that belongs to it. */
+/** The id of a sealing key: SHA-256 over tag ‖ suite ‖ threshold ‖ number of shares ‖ Y ‖ all Y_i. Headers carry it, so a commit
+ *  certificate over a header certifies the key and all its share keys. */
 
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";

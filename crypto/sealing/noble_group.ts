@@ -1,6 +1,6 @@
-/** ristretto255 by `@noble/curves`, SHA-512 by `@noble/hashes`, ChaCha20-Poly1305 by `@noble/ciphers`: pure JavaScript, every runtime. For browsers
- *  and the edge, and the second opinion in tests. Its arithmetic is bigint, so secret-dependent time is only lessened, not excluded:
- *  validators run the other one (sodium_group.ts). */
+/** ristretto255 by `@noble/curves`, SHA-512 by `@noble/hashes`, ChaCha20-Poly1305 by `@noble/ciphers`: pure JavaScript, every runtime.
+ *  For browsers and the edge, and a cross-check in tests. Its bigint arithmetic reduces secret-dependent timing but does not eliminate
+ *  it, so validators run sodium_group.ts. */
 
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { pippenger } from "@noble/curves/abstract/curve.js";
@@ -40,7 +40,7 @@ export const nobleGroup: Group<NoblePoint, bigint> = {
       const point = Point.fromBytes(bytes);
       return point.is0() ? undefined : point;
     } catch {
-      // The library's way to say that the bytes are no canonical encoding.
+      // The library throws on a non-canonical encoding.
       return undefined;
     }
   },
@@ -61,7 +61,7 @@ export const nobleGroup: Group<NoblePoint, bigint> = {
     try {
       return chacha20poly1305(key, NONCE, associated).decrypt(text);
     } catch {
-      // The library's way to say that the tag does not fit.
+      // The library throws if the tag does not match.
       return undefined;
     }
   },

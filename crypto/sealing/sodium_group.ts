@@ -47,7 +47,7 @@ const IDENTITY = new Uint8Array(SEALING_SIZES.point);
 const ADDITIONS_MAX = 4;
 
 export function createSodiumGroup(sodium: SodiumModule): Group<Uint8Array, Uint8Array> {
-  /** The library refuses to give out the identity, which is what zero times a point is. */
+  /** The library refuses to return the identity, which is the result of multiplying by zero. */
   const multiply = (point: Uint8Array, scalar: Uint8Array): Uint8Array =>
     isZero(scalar) || isZero(point) ? IDENTITY : sodium.crypto_scalarmult_ristretto255(scalar, point);
   const multiplyBase = (scalar: Uint8Array): Uint8Array => (isZero(scalar) ? IDENTITY : sodium.crypto_scalarmult_ristretto255_base(scalar));
@@ -105,7 +105,7 @@ export function createSodiumGroup(sodium: SodiumModule): Group<Uint8Array, Uint8
       try {
         return sodium.crypto_aead_chacha20poly1305_ietf_decrypt(null, text, associated, NONCE, key);
       } catch {
-        // The library's way to say that the tag does not fit.
+        // The library throws if the tag does not match.
         return undefined;
       }
     },
@@ -118,7 +118,7 @@ function smallScalar(value: number): Uint8Array {
   return bytes;
 }
 
-/** Looks at all bytes whatever they are: scalars are often secret. */
+/** Reads every byte without an early exit, since scalars are often secret. */
 function isZero(bytes: Uint8Array): boolean {
   let seen = 0;
   for (let index = 0; index < bytes.length; index++) seen |= bytes[index] as number;

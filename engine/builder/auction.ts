@@ -1,12 +1,11 @@
-/** What a proposer keeps of the bids that builders push to it, and which of them it takes. It checks no signature, seal or state: whoever offers a
- *  bid has done so, and asks `refusalOf` before it spends anything on that.
- *
- *  B9 of several bids of a builder for one block the highest sequence counts; of two with equal sequence the first stays. The highest worth wins, then
- *  the smaller lot. What a bid is worth is the proposer's to say (credit.ts). A value of 0 never wins: with a higher sequence
- *  it takes an earlier bid back.
- *  Bounded: heights above the certified one, parents and tries of one builder at one height, bids and bytes of all. When room is short, bids on a
- *  parent that the proposer does not hold give way first, then those of a later height, then those worth less. So what cannot be used yet, or
- *  never, pushes out nothing that can be used next. Whoever is here stays against an equal. No bid is hashed before its signature was checked. */
+/** The proposer's store of builders' bids, and its choice among them. It checks no signature, seal or state. The caller does that, and
+ *  calls `refusalOf` first to avoid wasted work. No bid is hashed before its signature was verified.
+ *  B9 Of a builder's bids for one block the highest sequence counts; with equal sequences the first stays. The highest worth wins, then
+ *  the smaller tie-break value. The proposer decides a bid's worth (credit.ts). A value of 0 never wins: with a higher sequence it
+ *  cancels an earlier bid.
+ *  Bounded in heights above the certified one, in parents and attempts per builder and height, and in total bids and bytes. When full, it
+ *  first evicts bids on a parent that the proposer does not hold, then bids for later heights, then bids worth less. So a bid that is not
+ *  usable yet never evicts one that is usable next. On a tie the stored bid stays. */
 
 import { bidHashOf, sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -18,14 +17,14 @@ import type { AccountId, BlockHash, Height, View } from "../../types/ids.ts";
 export interface AuctionLimits {
   /** Bids are kept for this many heights above the highest certified one. */
   readonly heightsMax: number;
-  /** Builders that are remembered at one height. */
+  /** Builders tracked per height. */
   readonly buildersMax: number;
-  /** Parents for which one builder's bids are remembered at one height. */
+  /** Parents tracked per builder and height. */
   readonly parentsMax: number;
-  /** Bids of one builder at one height that are looked at, whatever their parent. */
+  /** Bids checked per builder and height, on any parent. */
   readonly triesMax: number;
   readonly bidsMax: number;
-  /** Of all bids that are kept, as `bytesInMemory` counts. */
+  /** Total size of the stored bids, as `bytesInMemory` counts it. */
   readonly bytesMax: number;
 }
 
@@ -40,9 +39,9 @@ export const AUCTION_LIMITS: AuctionLimits = {
   bytesMax: 32 * 1024 * 1024,
 };
 
-/** `stale`: not above the certified height. `tooFar`: beyond the window. `duplicate`: this very bid is known. `equalSequence`: another bid of this
- *  number came first. `superseded`: a higher number is known. `tooManyTries`: its builder had its share of checks at this height.
- *  `tooManyBuilders`: so did the height. `full`: too few of the kept bids have to give way to it. */
+/** `stale`: not above the certified height. `tooFar`: beyond the window. `duplicate`: this exact bid is known. `equalSequence`: another
+ *  bid with this sequence came first. `superseded`: a higher sequence is known. `tooManyTries`: the builder has used up its checks at
+ *  this height. `tooManyBuilders`: the height has reached its limit of builders. `full`: the bid cannot evict enough stored bids. */
 export type AuctionRefusal =
   | "stale"
   | "tooFar"
@@ -58,26 +57,27 @@ export type OfferResult = "kept" | AuctionRefusal;
 export interface BestRequest {
   readonly height: Height;
   readonly parentHash: BlockHash;
-  /** Of the proposal that is due. */
+  /** The view of the proposal that is due. */
   readonly view: View;
-  /** Is the whole tail held, the builder active, the value covered, the bundle's key live? Asked from the best bid on until one is. */
+  /** Is the whole tail held, the builder active, the value covered and the bundle's key live? Called from the best bid down until one
+   *  passes. */
   readonly isUsable: (offered: OfferedBid) => boolean;
 }
 
-/** Does the proposer hold the block that this bid is to be built on, at the height below? Left out: it does. */
+/** Does the proposer hold the bid's parent block, at the height below? Assumed true if omitted. */
 export type IsParentHeld = (bid: Pick<Bid, "height" | "parentHash">) => boolean;
 
 export interface Auction {
-  /** Is it worth checking? Changes nothing, and hashes nothing. */
+  /** Returns why the bid is not worth verifying, if so. Changes nothing and hashes nothing. */
   refusalOf(offered: OfferedBid, isParentHeld?: IsParentHeld): AuctionRefusal | undefined;
-  /** Counts a try of the builder, which must have signed the bid: otherwise strangers could use up its tries. Called before the costly rest of the
-   *  checks, once for each bid that `refusalOf` let pass. */
+  /** Counts an attempt against the builder. The signature must be verified first, or anyone could use up a builder's attempts. Called
+   *  before the remaining expensive checks, once for each bid that passed `refusalOf`. */
   noteTry(bid: Bid): void;
-  /** Takes a bid that passed its checks. Tries were counted before, and are not asked for again. */
+  /** Stores a bid that passed its checks. The limit on attempts is not checked again. */
   offer(offered: OfferedBid, isParentHeld?: IsParentHeld): OfferResult;
   /** B9: the first usable bid by worth. */
   best(request: BestRequest): OfferedBid | undefined;
-  /** A block of `height` is certified or final: what is not above it is forgotten. Never goes down. */
+  /** Drops bids at or below `height`, which is now certified or final. The height never decreases. */
   advance(final: { readonly height: Height }): void;
   readonly count: number;
   readonly bytes: number;
@@ -86,11 +86,11 @@ export interface Auction {
 const BID_BYTES_IN_MEMORY = 1_024;
 const HASH_BYTES_IN_MEMORY = 96;
 
-/** What a kept bid weighs: its bundle, its tail's hashes as text, and what holds them. */
+/** The memory that a stored bid takes: its bundle, its tail's hashes as strings, and overhead. */
 export const bytesInMemory = ({ bid, tailHashes }: OfferedBid): number =>
   BID_BYTES_IN_MEMORY + bid.bundle.length + tailHashes.length * HASH_BYTES_IN_MEMORY;
 
-/** What a proposer expects of a bid, in the smallest unit of the fee asset. It may change with what becomes final. */
+/** The payment that a proposer expects from a bid, in the smallest unit of the fee asset. It may change as blocks become final. */
 export type WorthOf = (bid: Bid) => bigint;
 
 export function createAuction(limits: AuctionLimits = AUCTION_LIMITS, worthOf: WorthOf = promiseOf): Auction {
@@ -98,8 +98,8 @@ export function createAuction(limits: AuctionLimits = AUCTION_LIMITS, worthOf: W
   return new BoundedAuction(limits, worthOf);
 }
 
-/** A builder's bids on one parent: the highest sequence seen, with the signature by which it is known again, and the bid itself unless another
- *  pushed it out. */
+/** A builder's bids on one parent: the highest sequence seen, its signature (to recognize duplicates), and the bid itself unless it was
+ *  evicted. */
 interface Slot {
   readonly sequence: number;
   readonly signature: Uint8Array;
@@ -108,7 +108,7 @@ interface Slot {
 
 interface Kept {
   readonly offered: OfferedBid;
-  /** B9: decides between equals, the smaller one first. */
+  /** The tie-break value; the smaller one wins (B9). */
   readonly lot: string;
 }
 
@@ -117,7 +117,7 @@ interface BuilderRecord {
   readonly slots: Map<BlockHash, Slot>;
 }
 
-/** Where a kept bid stands. */
+/** Where a stored bid is filed. */
 interface BidPosition {
   readonly record: BuilderRecord;
   readonly offered: OfferedBid;
@@ -167,7 +167,7 @@ class BoundedAuction implements Auction {
     const isRoomy = this.#refusalOfRoom(offered, { record, isParentHeld }) === undefined;
     this.#forget(record, bid.parentHash);
     this.#makeParentRoom(record);
-    // Also a bid that finds no room takes its predecessor back.
+    // A bid cancels its predecessor even if there is no space to store it.
     const { sequence, signature } = bid;
     record.slots.set(bid.parentHash, { sequence, signature, kept: isRoomy ? { offered, lot: lotOf(bid) } : undefined });
     if (!isRoomy) return "full";
@@ -227,7 +227,7 @@ class BoundedAuction implements Auction {
     return record;
   }
 
-  /** Is there room, once this builder's earlier bid and all that have to give way are gone? */
+  /** Would the bid fit after removing this builder's earlier bid and all weaker ones? */
   #refusalOfRoom(
     offered: OfferedBid,
     { record, isParentHeld }: { readonly record: BuilderRecord | undefined; readonly isParentHeld: IsParentHeld },
@@ -248,7 +248,7 @@ class BoundedAuction implements Auction {
     return count <= this.#limits.bidsMax && bytes <= this.#limits.bytesMax;
   }
 
-  /** The weakest first, until the bounds hold: at the latest when all with a weaker claim than the newcomer's are gone. */
+  /** Evicts the weakest bids until the limits hold. Only bids weaker than the new one ever need to go. */
   #evictBelow(newcomer: OfferedBid, isParentHeld: IsParentHeld): void {
     if (this.#isWithin(this.#count, this.#bytes)) return;
     const worstFirst = this.#places().sort((left, right) => this.#compareClaims(right.offered.bid, left.offered.bid, isParentHeld));
@@ -287,14 +287,14 @@ class BoundedAuction implements Auction {
     return places;
   }
 
-  /** B9, better first. */
+  /** Sorts the better bid first (B9). */
   #compareKept(left: Kept, right: Kept): number {
     const [one, other] = [left.offered.bid, right.offered.bid];
     const byWorth = compareAmounts(this.#worthOf(one), this.#worthOf(other));
     return byWorth || (left.lot < right.lot ? -1 : left.lot > right.lot ? 1 : 0);
   }
 
-  /** Who has a better claim to a place: with a parent that is held, then for a nearer height, then worth more. Equals have the same claim. */
+  /** Orders bids for eviction. Strongest is one whose parent is held, then one for a nearer height, then one worth more. Bids can tie. */
   #compareClaims(left: Bid, right: Bid, isParentHeld: IsParentHeld): number {
     const [isLeftHeld, isRightHeld] = [isParentHeld(left), isParentHeld(right)];
     if (isLeftHeld !== isRightHeld) return isLeftHeld ? -1 : 1;
@@ -302,8 +302,8 @@ class BoundedAuction implements Auction {
   }
 }
 
-/** Shares that are not believed in full are worth the same, whatever they promise: then a builder's account and the parent decide, which no bid can be
- *  varied to suit. A certain value is all that its bid says of itself, and the hash decides. */
+/** The tie-break value. Shares that are not fully credited are worth the same whatever they promise, so the builder's account and the
+ *  parent decide, which a builder cannot grind. For a bid with only a fixed value, the bid's hash decides. */
 function lotOf(bid: Bid): string {
   return bid.share === undefined ? bidHashOf(bid) : toHex(sha256(concatBytes([hashToBytes(bid.parentHash), hashToBytes(bid.builder)])));
 }

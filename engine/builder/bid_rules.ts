@@ -1,8 +1,9 @@
-/** What can be said of a bid from the bid, the header and the body alone. Whatever needs state, keys or other blocks is the machine's to judge:
- *  B2, B5, who is live and active. Nothing here verifies; it says what has to be verified.
- *
- *  B1 (place, expiry) the bid is for this block and not expired. B3 (shape) a bundle stands where the header counts one, sealed to the header's key.
- *  B4 the tail is the one that the bid names, open transactions only. B6 a block that its proposer built names no bid and has no bundle. */
+/** Stateless checks of a bid against a block's header and body. The replica checks whatever needs state, keys or other blocks: B2, B5,
+ *  and whether the key is live and the builder active. Nothing is verified here; the functions return the checks to run.
+ *  B1 The bid is for this block and has not expired.
+ *  B3 A bundle is present exactly if the header counts one, and is sealed to the header's key.
+ *  B4 The tail is the one that the bid names, and has only open transactions.
+ *  B6 A block that its proposer built names no bid and has no bundle. */
 
 import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
 import type { ParsedTransaction, SealCheck, SignatureCheck } from "../../types/application.ts";
@@ -22,17 +23,17 @@ export type HeaderOfBid = Pick<
 >;
 
 export type BidFault =
-  /** B1. */
+  /** Violations of B1. */
   | "wrongHeight"
   | "wrongParent"
   | "expired"
   | "wrongHash"
   | "wrongTerms"
-  /** B3. */
+  /** Violations of B3. */
   | "malformedBundle"
   | "wrongBundleCount"
   | "wrongKey"
-  /** B4, as far as counts go. */
+  /** Violations of B4 that the counts alone show. */
   | "wrongTailCount"
   | "tailBeyondLimits"
   /** B6: the header names a bid or counts a bundle, and there is no bid. */
@@ -40,7 +41,7 @@ export type BidFault =
 
 export type TailFault = "wrongCount" | "sealed" | "wrongBytes" | "wrongGas" | "wrongRoot";
 
-/** What is wrong with the bid of a block, or with having none; undefined: nothing that can be seen here. */
+/** Finds an error in a block's bid, or in its absence. Undefined if the stateless checks pass. */
 export function faultOfBid(bid: Bid | undefined, header: HeaderOfBid): BidFault | undefined {
   if (bid === undefined) return header.bidHash === NO_BID && header.bundleCount === 0 ? undefined : "bidMissing";
   if (bid.height !== header.height) return "wrongHeight";
@@ -55,12 +56,12 @@ export function faultOfBid(bid: Bid | undefined, header: HeaderOfBid): BidFault 
   return bidHashOf(bid) === header.bidHash ? undefined : "wrongHash";
 }
 
-/** B1: does the bid promise in the terms that blocks of these rules know? */
+/** Does the bid use only payment terms that these protocol rules allow (B1)? */
 export function isOfRules({ share }: Pick<Bid, "share">, rules: ProtocolRules): boolean {
   return (share === undefined) === (rules === 1);
 }
 
-/** B4: what is wrong with the transactions that stand behind lane and bundle. */
+/** Finds an error in the tail: the transactions after the sealed lane and the bundle (B4). */
 export function faultOfTail(
   bid: Pick<Bid, "tailRoot" | "tailCount" | "tailBytes" | "gas">,
   transactions: readonly ParsedTransaction[],
@@ -92,7 +93,7 @@ const BUNDLE_LENGTHS: ReadonlySet<number> = new Set(
   Array.from({ length: SEALED_SIZE_CLASS_MAX + 1 }, (_, sizeClass) => bundleBytesOf(sizeClass)),
 );
 
-/** Absent without a key, or as long as the message of a size class, with a key. */
+/** A bundle is either absent, with no key, or has the message length of a size class, with a key. */
 function isBundleWellFormed({ bundle, keyId }: Bid): boolean {
   const hasKey = keyId !== (ZERO_HASH as string);
   return bundle.length === 0 ? !hasKey : hasKey && BUNDLE_LENGTHS.has(bundle.length);

@@ -1,10 +1,11 @@
-/** A builder: packs what waits, asks its strategy for a value, makes bids, and follows what became of them and of the bundles in them. It knows no
- *  clock and draws nothing; time, randomness, state and final blocks come in.
- *
- *  T1 sequences ascend over all bids, also across restarts: never below 1,000 times the clock in ms. T2 no bid beyond what the bond covers, nor more
- *  than `bidsMax` for one height. T3 a bundle in an ancestor's bid of ours is in no other bid above it. T4 the bid that stands goes to a new leader as
- *  it is, while its expiry, key and cover allow. T5 bundles are measured before a block is packed, each by itself, new ones first, and `measuredMax` at
- *  most each time: also those for later heights, since only what was measured holds a place in a full pool. */
+/** A block builder: packs pending transactions, asks its strategy for a value, makes bids, and tracks the outcome of bids and bundles.
+ *  Time, randomness, state and final blocks are inputs.
+ *  T1 Sequences ascend over all bids, also across restarts: they are never below 1,000 times the clock in ms.
+ *  T2 No bid exceeds what the bond covers, and at most `bidsMax` are made per height.
+ *  T3 A bundle in our bid for an ancestor block appears in no bid on top of it.
+ *  T4 The current bid is resent unchanged to a new leader while its expiry, key and bond cover allow.
+ *  T5 Before packing, up to `measuredMax` bundles are simulated one by one, new ones first. That includes bundles for later heights,
+ *  since only a measured bundle keeps its slot in a full pool. */
 
 import { assert } from "../../types/assert.ts";
 import { hasBundle, type OfferedBid, promiseOf } from "../../types/blocks/bid.ts";
@@ -44,12 +45,12 @@ export function createBuilder(options: BuilderOptions): BlockBuilder {
   return new BiddingBuilder(options);
 }
 
-/** A bid with what only its maker knows. */
+/** A bid with the details that only its builder knows. */
 interface MadeBid {
   readonly offered: OfferedBid;
   readonly gain: bigint;
   readonly bundles: readonly Bundle[];
-  /** The latest view whose leader had it. */
+  /** The latest view whose leader was sent the bid. */
   sentView: View;
 }
 
@@ -58,7 +59,7 @@ class BiddingBuilder implements BlockBuilder {
   readonly #pool: BundlePool;
   /** Bids for blocks that are not final, in the order in which they were made. */
   readonly #made = new Map<BidHash, MadeBid>();
-  /** Of the last blocks that we bid for: did we build it? */
+  /** For each recent block that we bid for, whether we won it. */
   readonly #outcomes: boolean[] = [];
   #sequence = 0;
   #finalHeight = Height.ZERO;
@@ -139,7 +140,7 @@ class BiddingBuilder implements BlockBuilder {
     return [...this.#made.values()].filter(({ offered }) => offered.bid.height === height);
   }
 
-  /** T4: the last bid for this block, unless it can be used no more. `spendable` undefined: not known. */
+  /** Our last bid for this block, if it is still usable (T4). `spendable` is undefined if unknown. */
   #standing(given: {
     readonly opportunity: Pick<Opportunity, "height" | "parentHash" | "view">;
     readonly keyId: KeyId | undefined;
@@ -158,7 +159,7 @@ class BiddingBuilder implements BlockBuilder {
     return this.#bidsAt(height).findLast(({ offered }) => offered.bid.parentHash === parentHash);
   }
 
-  /** Once to each leader. */
+  /** Returns the bid at most once per leader. */
   #send(made: MadeBid | undefined, { view }: Opportunity): OfferedBid | undefined {
     if (made === undefined || made.sentView >= view) return undefined;
     made.sentView = view;
@@ -166,7 +167,7 @@ class BiddingBuilder implements BlockBuilder {
     return made.offered;
   }
 
-  /** T5 */
+  /** Simulates the bundles that are due for measuring (T5). */
   #measure(request: ConsiderRequest): void {
     if (this.#pool.count === 0) return;
     this.#pool.notePublic(request.material.transactions);
@@ -194,12 +195,12 @@ class BiddingBuilder implements BlockBuilder {
     return packed;
   }
 
-  /** Otherwise a searcher would only hear in the end that its bundle expired. */
+  /** Records why no bid was made. Otherwise a searcher would only learn that its bundle expired. */
   #noteNoBid({ groups, gain }: Packed): void {
     for (const { bundle } of groups) this.#pool.noteMeasured(bundle.id, { reason: { type: "noBid", gain } });
   }
 
-  /** T3: nonces that bundles of ours in unexecuted ancestors use. */
+  /** The nonces used by our bundles in unexecuted ancestors (T3). */
   #reservedBy({ ancestorBids }: BuildingMaterial): ReadonlySet<string> {
     const keys = new Set<string>();
     for (const bidHash of ancestorBids) {

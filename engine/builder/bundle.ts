@@ -1,5 +1,5 @@
-/** A searcher's bundle: transactions that run in this order, all or none, at one of some heights, for a tip. What it is, how it is named, what can be
- *  wrong with it, and what may become of it. Private until it is in a final block. */
+/** A searcher's bundle: transactions that run in order, all or none, within a range of heights, for a tip. Defines its form, id, errors
+ *  and statuses. A bundle is private until it is in a final block. */
 
 import { bundleIdOf } from "../../crypto/bundle_id.ts";
 import type { GroupResult, ParsedTransaction, Refusal } from "../../types/application.ts";
@@ -11,17 +11,18 @@ export type { BundleId } from "../../types/ids.ts";
 
 /** What a searcher submits. Its transactions have been parsed and their signatures checked. */
 export interface BundleContents {
-  /** Heights of the blocks that it may stand in, both included. */
+  /** The range of heights at which it may be included, inclusive. */
   readonly from: Height;
   readonly to: Height;
-  /** The least that it must bring the builder's fee recipient, fees and transfers together, in the smallest unit of the fee asset. Below 2^128. */
+  /** The minimum that it must pay the builder's fee recipient, fees and transfers together, in the smallest unit of the fee asset. Below
+   *  2^128. */
   readonly tip: bigint;
   readonly transactions: readonly ParsedTransaction[];
 }
 
 export interface Bundle extends BundleContents {
   readonly id: BundleId;
-  /** What the searcher is counted by: the sender of the first transaction, whose signature was checked. */
+  /** The identity for per-searcher limits: the sender of the first transaction, whose signature was verified. */
   readonly searcher: string;
   /** The last height at which all of it can still be ordered: `to`, or where the first of its transactions expires. */
   readonly lastHeight: Height;
@@ -29,45 +30,45 @@ export interface Bundle extends BundleContents {
   readonly bytes: number;
 }
 
-/** A bundle with what it is worth as far as is known. */
+/** A bundle with its currently known worth. */
 export interface CandidateBundle extends Bundle {
   readonly worth: bigint;
 }
 
 /** Why a bundle is not, or not yet, in a block. */
 export type NotIncludedReason =
-  /** Its last height has passed, and nothing else is known to have kept it out. */
+  /** Its last height has passed, and no other reason is known. */
   | { readonly type: "expired" }
-  /** On the last executed state a transaction of it fails. */
+  /** One of its transactions fails in simulation on the last executed state. */
   | ({ readonly type: "simulationFailed" } & TransactionFailure)
-  /** The same when the final block was executed: it stood in the block and left no trace. */
+  /** One of its transactions failed in the final block, so the bundle was included but had no effect. */
   | ({ readonly type: "executionFailed"; readonly height: Height } & TransactionFailure)
-  /** It brings the builder less than it says. */
+  /** It pays the builder less than its declared tip. */
   | { readonly type: "tipNotPaid"; readonly declared: bigint; readonly measured: bigint }
-  /** Others paid better for the room there is. */
+  /** Other bundles paid more for the available space. */
   | { readonly type: "noRoom" }
   /** There was no sealing key to hide it under, or too many blocks waited to be opened. */
   | { readonly type: "cannotSeal" }
-  /** It could stand, and the whole block would have brought the builder so little that nothing was bid for it. */
+  /** It was valid, but the whole block would have earned too little for the builder to bid. */
   | { readonly type: "noBid"; readonly gain: bigint }
-  /** It was bid with, and somebody else built the block of that height. */
+  /** It was in our bid, but somebody else built the block at that height. */
   | { readonly type: "lostAuction"; readonly height: Height }
-  /** A nonce of it went to another bundle, or to a transaction that is public. */
+  /** Another bundle or a public transaction used one of its nonces. */
   | { readonly type: "conflict"; readonly with: Rival }
-  /** The block has it, but one of its transactions is not an open one of this chain, well signed. */
+  /** It is in the block, but one of its transactions is not a correctly signed open transaction of this chain. */
   | { readonly type: "unfit" }
-  /** The block has it, but what it was sealed in did not open. */
+  /** It is in the block, but the sealed bundle failed to decrypt. */
   | { readonly type: "unopened"; readonly height: Height }
   /** One of its transactions was ordered without the others. */
   | { readonly type: "orderedApart"; readonly height: Height; readonly transaction: TransactionHash }
   /** The pool was full and others are worth more. */
   | { readonly type: "evicted" };
 
-/** Which transaction of a bundle failed: its place in the bundle, and the application's result code. */
+/** Which transaction of a bundle failed: its index in the bundle, and the application's result code. */
 export interface TransactionFailure {
   readonly position: number;
   readonly code: number;
-  /** Of its operations the first with each code that is none of success, at most OPERATION_FAILURES_MAX; empty where none ran. */
+  /** The first failed operation for each error code, at most OPERATION_FAILURES_MAX. Empty if no operation ran. */
   readonly operations: readonly OperationFailure[];
 }
 
@@ -79,11 +80,11 @@ export interface OperationFailure {
 export type Rival = { readonly type: "bundle"; readonly id: BundleId } | { readonly type: "transaction"; readonly hash: TransactionHash };
 
 export type BundleStatus =
-  /** Waits; `last` is what kept it out of the last block that it was considered for. */
+  /** Pending. `last` is why it was left out of the last block that it was considered for. */
   | { readonly type: "pending"; readonly last: NotIncludedReason | undefined }
   /** In a bid for the block of this height. */
   | { readonly type: "offered"; readonly height: Height; readonly sequence: number; readonly value: bigint }
-  /** Final and executed: this group of the block's bundle, from 0. */
+  /** Final and executed. `group` is its zero-based index in the block's bundle. */
   | { readonly type: "included"; readonly height: Height; readonly blockHash: BlockHash; readonly group: number }
   /** Over: it cannot be included any more. */
   | { readonly type: "notIncluded"; readonly reason: NotIncludedReason };
@@ -151,7 +152,7 @@ export const BUNDLE_REFUSALS: Readonly<Record<BundleRefusalCode, Refusal>> = {
   },
 };
 
-/** The bundle with its id, or what is wrong with it whatever the state is. */
+/** Returns the bundle with its id, or the error found by stateless checks. */
 export function readBundle(
   contents: BundleContents,
   limits: { readonly transactionsMax: number },
@@ -171,7 +172,7 @@ export function readBundle(
   return { ok: true, bundle: { from, to, tip, transactions, id: bundleIdOf({ from, to, tip, hashes }), searcher, lastHeight, bytes } };
 }
 
-/** A few codes say why; a transaction may have a thousand operations. */
+/** A transaction may have a thousand operations, and a few codes suffice to explain a failure. */
 const OPERATION_FAILURES_MAX = 4;
 
 export function failureOf({ position, failed }: Extract<GroupResult, { readonly isIncluded: false }>): TransactionFailure {
@@ -183,7 +184,7 @@ export function failureOf({ position, failed }: Extract<GroupResult, { readonly 
   return { position, code: failed.code, operations };
 }
 
-/** Who uses which nonce: two transactions with the same key cannot both be charged. Without senders, the hash. */
+/** Identifies a sender and nonce: two transactions with the same key cannot both be charged. Without a sender, the key is the hash. */
 export const nonceKeyOf = ({ sender, nonce, hash }: ParsedTransaction): string => (sender === "" ? hash : `${sender}/${nonce}`);
 
 function faultOf({ from, to, tip, transactions }: BundleContents, transactionsMax: number): BundleRefusalCode | undefined {

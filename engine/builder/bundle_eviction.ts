@@ -1,24 +1,23 @@
-/** P3: which bundles give way to a newcomer when the pool is full. What a bundle declares is not believed; what its last simulation brought is.
- *
- *  Those that failed go first. Then unmeasured ones, as long as they hold their share of the pool or more. Then those that are worth less than the
- *  newcomer's tip. So unmeasured bundles always get a place, whatever flood of them comes, and at most their share of the pool at the expense of
- *  measured ones; a false tip gets no more than that. Each oldest first, but those worth something least worth first. */
+/** Eviction from a full bundle pool (P3). A bundle is valued by its last simulation, not by its declared tip.
+ *  Failed bundles are evicted first. Next come unmeasured ones, while they hold at least their quota of the pool, and then those worth
+ *  less than the new bundle's tip. So an unmeasured bundle always gets a slot, but a flood of them, or of false tips, displaces measured
+ *  bundles only up to the quota. Within a category the oldest goes first, except that valuable bundles go by lowest worth. */
 
 import type { Bundle, BundleId } from "./bundle.ts";
 
 export interface Measured {
   readonly bundle: Bundle;
-  /** In the order in which they came. */
+  /** Ascends in order of arrival. */
   readonly arrival: number;
   readonly worth: bigint;
-  /** worthless: its last simulation says so. */
+  /** `worthless`: the last simulation found it so. */
   readonly measure: "none" | "worthless" | "worthy";
 }
 
-/** One in so many places, and bytes, is for bundles that nobody has measured. */
+/** Unmeasured bundles have a quota of one in this many slots and bytes. */
 export const UNMEASURED_SHARE = 4;
 
-/** What must go; undefined: the newcomer finds no place. */
+/** The bundles to evict; undefined if the new bundle cannot be made to fit. */
 export function planEviction(
   entries: readonly Measured[],
   newcomer: Pick<Bundle, "tip" | "bytes">,

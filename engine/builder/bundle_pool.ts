@@ -1,10 +1,9 @@
-/** Private bundles that wait for a block, and what became of those that do not wait any more. It knows no state and no clock: heights and outcomes
- *  come in.
- *
- *  P1 bounded: bundles, bytes, bundles of one searcher that are worth something, transactions of a bundle, how far ahead, and how many ends are
- *  remembered. P2 a bundle is taken once, by its id; a finished one is not taken again while its end is remembered, unless it was pushed out.
- *  P3 a bundle is worth what its last simulation brought; nothing before the first, and nothing when it failed. Who gives way in a full pool:
- *  `bundle_retreat.ts`. P4 every bundle ends as included or with the reason that kept it out. */
+/** Holds pending private bundles and the outcomes of finished ones. It has no application state and no clock: heights and outcomes are
+ *  inputs.
+ *  P1 Bounded in bundles, bytes, valuable bundles per searcher, transactions per bundle, heights ahead, and remembered outcomes.
+ *  P2 A bundle is accepted once, by id. A finished one is refused while its outcome is remembered, unless it was evicted.
+ *  P3 A bundle is worth what its last simulation gained: nothing before the first, or after a failure. See `bundle_eviction.ts`.
+ *  P4 Every bundle ends as included, or with the reason why it was not. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -26,15 +25,15 @@ import { type Measured, planEviction } from "./bundle_eviction.ts";
 export interface BundlePoolLimits {
   readonly countMax: number;
   readonly bytesMax: number;
-  /** Bundles of one searcher that are worth something. */
+  /** Bundles with a positive worth per searcher. */
   readonly searcherCountMax: number;
   /** Transactions in one bundle. */
   readonly transactionsMax: number;
-  /** The last height of a bundle is at most so far above the final one. */
+  /** How far a bundle's last height may be above the final height. */
   readonly horizonHeights: number;
-  /** Ends that are remembered, the latest. */
+  /** How many of the latest outcomes are remembered. */
   readonly finishedMax: number;
-  /** Public transactions that want a nonce of a bundle, the latest seen. */
+  /** How many of the latest public transactions that conflict with a bundle's nonce are remembered. */
   readonly conflictsMax: number;
 }
 
@@ -54,34 +53,33 @@ export type AddBundleResult =
 
 export interface BundlePool {
   add(contents: BundleContents): AddBundleResult;
-  /** Undefined: never heard of, or forgotten. */
+  /** Undefined if the bundle is unknown or forgotten. */
   statusOf(id: BundleId): BundleStatus | undefined;
-  /** What to simulate next, each by itself, before the block of this height is packed: unmeasured ones, then those whose measure is oldest; those that
-   *  may stand in this block first. Each once for a height. */
+  /** The bundles to simulate individually before packing this height: unmeasured ones, then those measured longest ago, with those
+   *  eligible for this block first. Each is returned once per height. */
   nextToMeasure(request: { readonly height: Height; readonly countMax: number }): readonly Bundle[];
-  /** What may stand in the block of this height: worth most first, then in the order in which they came; at most `countMax`. Not what `isExcluded`
-   *  names. */
+  /** Up to `countMax` bundles eligible at this height and not excluded, by descending worth, then in order of arrival. */
   candidates(request: {
     readonly height: Height;
     readonly countMax: number;
     readonly isExcluded: (bundle: Bundle) => boolean;
   }): CandidateBundle[];
-  /** What simulation found: the gain of what could stand, or why not. */
+  /** Records a simulation's result: the gain, or why the bundle cannot be included. */
   noteMeasured(id: BundleId, found: { readonly gain: bigint } | { readonly reason: NotIncludedReason }): void;
   noteOffered(id: BundleId, bid: { readonly height: Height; readonly sequence: number; readonly value: bigint }): void;
-  /** It was in the block, and did not run; it waits on where it still can. */
+  /** Records that the bundle was in a block but did not run. It stays pending if it can still be included. */
   noteFailed(id: BundleId, reason: NotIncludedReason): void;
-  /** It was executed: all that wanted one of its nonces is over. */
+  /** Records that the bundle was executed, and finishes all bundles that share a nonce with it. */
   finishIncluded(id: BundleId, at: { readonly height: Height; readonly blockHash: BlockHash; readonly group: number }): void;
   finish(id: BundleId, reason: NotIncludedReason): void;
-  /** These are public and wait. */
+  /** Notes pending public transactions, to detect nonce conflicts. */
   notePublic(transactions: readonly ParsedTransaction[]): void;
-  /** This public one was ordered and charged: what wanted its nonce is over. */
+  /** Finishes the bundles that share a nonce with this public transaction, which was ordered and charged. */
   finishConflicts(hash: TransactionHash): void;
   /** Unfinished bundles that hold one of these transactions, in the order in which they came. */
   holding(hash: TransactionHash): readonly Bundle[];
   get(id: BundleId): Bundle | undefined;
-  /** Height `height` is final and settled: bids for it that are still open have lost, and what can stand no higher is over. */
+  /** Called when `height` is final and settled: open bids for it have lost, and bundles that cannot be included later are finished. */
   advance(final: { readonly height: Height }): void;
   readonly count: number;
   readonly bytes: number;
@@ -95,12 +93,12 @@ export function createBundlePool(limits: BundlePoolLimits = BUNDLE_POOL_LIMITS):
 interface Entry extends Measured {
   worth: bigint;
   measure: Measured["measure"];
-  /** The last height for which it was to be measured. */
+  /** The last height for which the bundle was selected for measuring. */
   askedFor: number;
   status: Extract<BundleStatus, { readonly type: "pending" | "offered" }>;
 }
 
-/** Worth most first; ties in the order of arrival, so that a tip that nobody has measured buys no place. */
+/** Highest worth first, then in order of arrival, so that an unmeasured tip buys no priority. */
 function compareEntries(left: Entry, right: Entry): number {
   if (left.worth !== right.worth) return left.worth > right.worth ? -1 : 1;
   return left.arrival - right.arrival;
@@ -113,9 +111,9 @@ class BoundedBundlePool implements BundlePool {
   /** Ids by nonce key, and by transaction. */
   readonly #byNonce = new Map<string, Set<BundleId>>();
   readonly #byTransaction = new Map<string, Set<BundleId>>();
-  /** Of those that are worth something. */
+  /** Counts only bundles with a positive worth. */
   readonly #searcherCounts = new Map<string, number>();
-  /** Nonce keys of public transactions that want what a bundle wants. */
+  /** Nonce keys of public transactions that conflict with a bundle. */
   readonly #rivals: BoundedMap<TransactionHash, string>;
   #arrivals = 0;
   #bytes = 0;
@@ -209,7 +207,7 @@ class BoundedBundlePool implements BundlePool {
   finishIncluded(id: BundleId, at: { readonly height: Height; readonly blockHash: BlockHash; readonly group: number }): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) {
-      // It was pushed out while a bid held it: what happened to it stands above that.
+      // The bundle was evicted while it was in a bid. Its inclusion overrides that outcome.
       if (this.#finished.has(id)) this.#finished.set(id, { type: "included", ...at });
       return;
     }
@@ -268,7 +266,8 @@ class BoundedBundlePool implements BundlePool {
     return cheapest !== undefined && cheapest.worth < tip ? undefined : BUNDLE_REFUSALS.searcherLimit;
   }
 
-  /** P1: the sender of the first transaction need not be who sent the bundle, so what is worth least goes, not what comes. */
+  /** Enforces the per-searcher limit (P1). Anybody can submit a bundle that starts with another's transaction, so the least valuable
+   *  bundle is dropped, not the new one. */
   #keepSearcherLimit(searcher: string): void {
     if ((this.#searcherCounts.get(searcher) ?? 0) <= this.#limits.searcherCountMax) return;
     const cheapest = this.#cheapestOf(searcher);
@@ -325,7 +324,7 @@ class BoundedBundlePool implements BundlePool {
   }
 }
 
-/** Reasons that speak of the bundle itself, not of what was around it. */
+/** True for reasons that lie in the bundle itself, not in its competition. */
 function isWorthless({ type }: NotIncludedReason): boolean {
   return type === "simulationFailed" || type === "executionFailed" || type === "tipNotPaid";
 }

@@ -1,27 +1,25 @@
-/** What a builder's promises are worth to one proposer. The value of a bid is certain; its share rests on what the block will bring, which nobody can see
- *  before the bundle is open. So a share counts for at most CREDIT_FACTOR times what the builder's last blocks of ours paid on average.
- *
- *  Who promises falsely wins one block of ours, and from then on has to pay, in the long run, at least half of what wins. A searcher that breaks its word
- *  costs an honest builder's credit no more than what it would have brought. Only what was paid to us counts: a builder may pay itself through a
- *  proposer that is its own.
- *
- *  Accounts are cheap, so whoever has built nothing of ours lately counts as one and the same newcomer: believed in full until one of them pays less than it
- *  promised, and then by what the last of them paid, a little above those of whom we know no better. */
+/** What a builder's bids are worth to one proposer. A bid's value is guaranteed, but its share depends on the block's revenue, which
+ *  nobody can see before the bundle is decrypted. So a share counts for at most CREDIT_FACTOR times the average that the builder paid in
+ *  its last blocks for us. A builder that overpromises wins one of our blocks, and must then pay at least half of a winning bid in the
+ *  long run. A searcher that fails to pay costs an honest builder's credit no more than the missing amount.
+ *  Only payments to us count, since a builder can pay itself through its own proposer. Accounts are cheap, so all builders without a
+ *  recent block of ours count as a single newcomer. Newcomers are fully credited until one pays less than it promised. After that they
+ *  are credited by what the last of them paid, slightly above builders with no better record. */
 
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 
-/** Blocks of a builder that count, the latest, and how far back. */
+/** How many of a builder's latest blocks count, and how many heights back. */
 export const CREDIT_BLOCKS = 4;
 export const CREDIT_HEIGHTS = 256;
 export const CREDIT_FACTOR = 2n;
-/** How far back newcomers' first blocks count: many turns of ours, also among a hundred validators. */
+/** How many heights back newcomers' first blocks count. It covers many of our turns as leader, even with a hundred validators. */
 export const NEWCOMER_HEIGHTS = 4_096;
 
 export interface BuilderCredit {
-  /** A final block that we proposed and the builder built: what it paid in all. */
+  /** Records the total paid for a final block that we proposed and the builder built. */
   note(outcome: { readonly builder: AccountId; readonly height: Height; readonly paid: bigint }): void;
-  /** What we may expect of the bid. */
+  /** The payment that we can expect from the bid. */
   worthOf(bid: Pick<Bid, "builder" | "height" | "value" | "share">): bigint;
   /** Builders that are remembered: those of the last CREDIT_HEIGHTS heights. */
   readonly count: number;
@@ -34,7 +32,7 @@ interface Outcome {
 
 export function createBuilderCredit(): BuilderCredit {
   const outcomes = new Map<AccountId, readonly Outcome[]>();
-  /** Of builders that were newcomers then. */
+  /** Outcomes of builders that were newcomers at the time. */
   let first: readonly Outcome[] = [];
 
   const recentOf = (builder: AccountId, height: Height): readonly Outcome[] =>

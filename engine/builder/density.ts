@@ -1,4 +1,4 @@
-/** What something brings for the room that it takes: exact integers, so that every machine packs alike. */
+/** Gain per unit of block space, in exact integers, so that every machine packs the same way. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
@@ -10,13 +10,14 @@ export interface Dense {
   readonly cost: number;
 }
 
-/** Higher gain for each unit of cost first: negative when `left` is. */
+/** Sorts the higher gain per unit of cost first: negative if that is `left`. */
 export function compareDensity(left: Dense, right: Dense): number {
   const difference = right.gain * BigInt(left.cost) - left.gain * BigInt(right.cost);
   return difference < 0n ? -1 : difference > 0n ? 1 : 0;
 }
 
-/** The share of the scarcest of the tail's three bounds, on a common scale; below 2^53 for bounds up to those of a bid. */
+/** A transaction's share of whichever of the tail's three limits it uses most, on a common scale. Below 2^53 for limits up to those of a
+ *  bid. */
 export function tailCostOf(
   { bytes, operationCount }: ParsedTransaction,
   {
@@ -28,7 +29,7 @@ export function tailCostOf(
   return Math.max(bytesMax * operationsMax, bytes.length * transactionsMax * operationsMax, operationCount * transactionsMax * bytesMax);
 }
 
-/** The same of a bundle's bounds: message bytes and transactions. */
+/** The same for a bundle's limits: message bytes and transactions. */
 export function groupCostOf(group: { readonly messageBytes: number; readonly transactionCount: number }, messageBytesMax: number): number {
   return Math.max(group.messageBytes * BUNDLE_TRANSACTIONS_MAX, group.transactionCount * messageBytesMax);
 }

@@ -1,8 +1,7 @@
-/** Which bundles of searchers stand together in a block's bundle, and in which order.
- *
- *  K3 at most BUNDLE_GROUPS_MAX groups, BUNDLE_TRANSACTIONS_MAX transactions, and the message of the largest size class. K4 no nonce stands in two
- *  groups, or in a group and the tail: the better paid stays. K5 best paid for its room first, but never a sender's later nonce before its earlier one:
- *  a group that cannot be placed so is out. */
+/** Chooses and orders the searchers' bundles (groups) that make up a block's bundle.
+ *  K3 At most BUNDLE_GROUPS_MAX groups and BUNDLE_TRANSACTIONS_MAX transactions, within a message of the largest size class.
+ *  K4 No nonce appears in two groups, or in a group and the tail: the one that pays more stays.
+ *  K5 The highest gain per unit of space comes first, but a sender's nonces must ascend. A group that cannot be ordered so is left out. */
 
 import { bundleMessageBytes } from "../../types/blocks/bid.ts";
 import type { TransactionHash } from "../../types/ids.ts";
@@ -16,7 +15,7 @@ export interface GroupChoice {
   /** In the order in which they run. */
   readonly chosen: readonly CandidateBundle[];
   readonly left: ReadonlyMap<BundleId, NotIncludedReason>;
-  /** Transactions of the tail that cannot stand behind the chosen groups (K4, K5). */
+  /** Tail transactions that cannot follow the chosen groups (K4, K5). */
   readonly displaced: ReadonlySet<TransactionHash>;
 }
 
@@ -24,14 +23,14 @@ export interface GroupChoice {
 export const MESSAGE_BYTES_MAX = messageBytesOf(SEALED_SIZE_CLASS_MAX);
 const EMPTY_MESSAGE_BYTES = bundleMessageBytes([]);
 
-/** `tail`: what the tail would hold without any group, with what each brings. */
+/** `tail` is what the tail would contain without any group, with each transaction's gain. */
 export function chooseGroups(candidates: readonly CandidateBundle[], tail: readonly PricedTransaction[]): GroupChoice {
   const choice = new Choice(tail);
   for (const group of candidates.map(groupOf).sort(compareGroups)) choice.offer(group);
   return choice;
 }
 
-/** Transactions of the tail that cannot stand behind these groups. */
+/** Tail transactions that cannot follow these groups. */
 export function displacedBy(bundles: readonly CandidateBundle[], tail: readonly PricedTransaction[]): ReadonlySet<TransactionHash> {
   const choice = new Choice(tail);
   for (const bundle of bundles) choice.displace(groupOf(bundle));
@@ -97,7 +96,7 @@ class Choice implements GroupChoice {
     for (const { transaction } of this.#displacedBy(group)) this.displaced.add(transaction.hash);
   }
 
-  /** Takes the group, or says why not. */
+  /** Adds the group, or returns why it cannot be added. */
   #reasonAgainst(group: Group): NotIncludedReason | undefined {
     const { bundle, messageBytes, nonceKeys } = group;
     const conflicting = this.#conflictOf(group);
@@ -122,7 +121,7 @@ class Choice implements GroupChoice {
     return undefined;
   }
 
-  /** K4. */
+  /** Finds a nonce conflict (K4). */
   #conflictOf({ nonceKeys }: Group): Rival | undefined {
     for (const key of nonceKeys) {
       const id = this.#holders.get(key);
@@ -131,7 +130,7 @@ class Choice implements GroupChoice {
     return undefined;
   }
 
-  /** K5: as late as the nonces allow; or a group that leaves no place. */
+  /** The latest position that the nonces allow, or the conflicting group if there is none (K5). */
   #placeOf(group: Group): number | Rival {
     let place = this.#groups.length;
     let placeMin = 0;
@@ -145,7 +144,7 @@ class Choice implements GroupChoice {
     return place;
   }
 
-  /** What of the tail has a nonce of the group, or a lower one of a sender in it. */
+  /** Tail transactions that use one of the group's nonces, or a lower nonce of one of its senders. */
   #displacedBy({ nonces, bundle }: Group): readonly PricedTransaction[] {
     const found = new Set<PricedTransaction>();
     for (const { hash } of bundle.transactions) {
@@ -159,7 +158,7 @@ class Choice implements GroupChoice {
   }
 }
 
-/** Where `group` has to stand as to `other`, by the nonces of the senders that both have. */
+/** Where `group` must go relative to `other`, going by the nonces of their common senders. */
 function orderOf(group: Group, other: Group): "before" | "after" | "free" | "mixed" {
   let order: "before" | "after" | "free" = "free";
   for (const [sender, { min, max }] of group.nonces) {

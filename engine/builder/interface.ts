@@ -1,5 +1,5 @@
-/** What a builder is given and what it says. The shapes of the machine that runs beside it are those of `types/blocks/building.ts`; a final block is described
- *  here by the part of it that a builder looks at. */
+/** A builder's inputs and outputs. The types it shares with the replica are in `types/blocks/building.ts`. A final block is described
+ *  here only by the fields that a builder reads. */
 
 import type { SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
@@ -17,13 +17,13 @@ import type { TailLimits } from "./tail.ts";
 export interface BuilderLimits {
   /** A bid may be used in the view that it was made for and so many after it. */
   readonly expiryViews: number;
-  /** Bids that are made for one height; proposers look at no more of them. */
+  /** Bids made per height. Proposers check no more than this. */
   readonly bidsMax: number;
   /** No bid is made for heights further above the final one. */
   readonly heightsMax: number;
   /** Bundles that are considered for one block. */
   readonly candidatesMax: number;
-  /** Bundles that are measured each time that a block is considered. */
+  /** Bundles simulated each time a block is considered. */
   readonly measuredMax: number;
   readonly tail: TailLimits;
   readonly bundles: BundlePoolLimits;
@@ -35,7 +35,7 @@ export interface BuilderOptions {
   readonly domain: SigningDomain;
   /** Undefined on a chain without sealing: bids bring no bundle. */
   readonly suite: Pick<SealingSuite, "seal"> | undefined;
-  /** Ed25519 with the account's key. */
+  /** Signs with the account's Ed25519 key. */
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly strategy: Strategy;
   readonly limits: BuilderLimits;
@@ -44,14 +44,14 @@ export interface BuilderOptions {
 export interface ConsiderRequest {
   readonly opportunity: Opportunity;
   readonly material: BuildingMaterial;
-  /** The application's, on the state that `material` was taken from. */
+  /** The application's simulation, on the state that `material` was taken from. */
   readonly simulate: (simulation: Simulation) => readonly SimulatedGroup[];
   readonly nowMs: TimestampMs;
   /** RANDOMNESS_BYTES fresh bytes: a bundle is sealed with them. */
   readonly randomness: Uint8Array;
 }
 
-/** A final block as far as a builder is concerned; the machine's own record of it fits. */
+/** The fields of a final block that a builder reads. The replica's own record satisfies this type. */
 export interface FinalOutcome {
   readonly blockHash: BlockHash;
   readonly header: Pick<BlockHeader, "height" | "bidHash">;
@@ -64,15 +64,15 @@ export interface BuilderStatus {
   readonly account: AccountId;
   readonly strategy: string;
   readonly finalHeight: Height;
-  /** Made since the start, and those that were sent again to another leader. */
+  /** Bids made since the start, and bids resent to another leader. */
   readonly bids: number;
   readonly resent: number;
   /** Final blocks that we bid for: built by us, and by others. */
   readonly won: number;
   readonly lost: number;
-  /** Of the last ones, as the strategy is told. */
+  /** Losses among the recent blocks, as passed to the strategy. */
   readonly recentLosses: number;
-  /** Bundles of ours that could not be read when they were opened. */
+  /** Our bundles that could not be read after decryption. */
   readonly failed: number;
   /** Sum of the values of our final blocks, in the smallest unit of the fee asset. */
   readonly paid: bigint;
@@ -84,9 +84,10 @@ export interface BuilderStatus {
 export interface BlockBuilder {
   submit(contents: BundleContents): AddBundleResult;
   statusOf(id: BundleId): BundleStatus | undefined;
-  /** What to send to the opportunity's leader now: a new bid, or the one that stands if this leader has not had it. Undefined: nothing. */
+  /** The bid to send to the opportunity's leader now: a new one, or the current one if this leader has not received it. Undefined if
+   *  there is none. */
   consider(request: ConsiderRequest): OfferedBid | undefined;
-  /** The bid that stands, when only the leader has changed; costs nothing. `keyId`: the key that is live now. */
+  /** Returns the current bid when only the leader has changed, without repacking. `keyId` is the live key. */
   resend(request: { readonly opportunity: Opportunity; readonly keyId: KeyId | undefined }): OfferedBid | undefined;
   /** Final blocks in order, each once, after they are executed. Those that a catch-up passed over may be left out. */
   onFinal(block: FinalOutcome): void;

@@ -13,11 +13,11 @@ import type { Packed } from "./packing.ts";
 /** The seed σ and the input of the proof's nonce. */
 export const RANDOMNESS_BYTES = 64;
 
-/** What a bid pays for certain: enough to win, so that the rest of what is offered can rest on what the block brings. */
+/** The guaranteed payment of a bid: just enough to be able to win, so that the rest of the offer can depend on the block's revenue. */
 const VALUE_MIN = 1n;
 
-/** How an offer is promised. Whoever bids on transactions of others cannot know whether they will run: whatever stands in front of them may have moved
- *  on. So all that the block is to bring is promised as a share of it; only what is offered beyond is certain. */
+/** Splits an offer into a guaranteed value and a share. A builder cannot know whether others' transactions will succeed, since earlier
+ *  ones may change the state. So the expected revenue is promised as a share, and only an offer beyond it is guaranteed. */
 export function termsOf({
   offer,
   gain,

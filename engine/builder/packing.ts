@@ -1,9 +1,9 @@
-/** From what waits to a block: a tail and a bundle, with what they bring. It simulates on the last executed state and guesses nothing: what the
- *  result says is what the last simulation of exactly this content measured.
- *
- *  K6 a group that fails, or brings less than its tip, is out and says why. K7 a tail transaction that would be refused, paying nothing, is left out.
- *  K8 at most SIMULATIONS_MAX simulations for one block. Rounds over groups end when all that are chosen stand; the last round keeps what comes before
- *  the first group that pays too little, since what was measured there does not depend on what follows. */
+/** Packs pending transactions and bundles into a tail and a bundle, and reports their gain. It simulates on the last executed state and
+ *  estimates nothing: the result is what the last simulation of exactly this content measured.
+ *  K6 A group that fails, or pays less than its tip, is left out with a reason.
+ *  K7 A tail transaction that would be refused without paying is left out.
+ *  K8 At most SIMULATIONS_MAX simulations per block. Rounds over the groups end when all chosen groups succeed. The last round keeps the
+ *  groups before the first that pays too little, since their results do not depend on what follows. */
 
 import type { ParsedTransaction, SimulatedGroup, Simulation } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -17,7 +17,7 @@ export type SimulateGroups = (groups: Simulation["groups"]) => readonly Simulate
 
 export interface PackRequest {
   readonly height: Height;
-  /** In the pool's order; none that an ancestor carries. */
+  /** In pool order, excluding those that an ancestor contains. */
   readonly transactions: readonly ParsedTransaction[];
   readonly bundles: readonly CandidateBundle[];
   /** Can a bundle be sealed for this block? */
@@ -31,9 +31,9 @@ export interface Packed {
   /** Sum of the tail's encodings, and of its operations. */
   readonly tailBytes: number;
   readonly gas: number;
-  /** In the order in which they run, each with what it brings. */
+  /** In execution order, each with its gain. */
   readonly groups: readonly PackedGroup[];
-  /** Of groups and tail together. */
+  /** The total gain of groups and tail. */
   readonly gain: bigint;
   /** Why the other bundles are not in it. */
   readonly left: ReadonlyMap<BundleId, NotIncludedReason>;
@@ -46,7 +46,7 @@ export interface PackedGroup {
 
 /** Rounds over groups, one simulation each. */
 export const GROUP_ROUNDS_MAX = 4;
-/** The tail by itself, the rounds, groups and tail together, and once more where the tail was cut. */
+/** One for the tail alone, the rounds, one for groups and tail together, and one more if the tail was trimmed. */
 export const SIMULATIONS_MAX = 1 + GROUP_ROUNDS_MAX + 2;
 
 export const TAIL_LIMITS: TailLimits = {
@@ -92,7 +92,7 @@ function noGroups(bundles: readonly CandidateBundle[]): Settled {
   return { groups: [], left: new Map(bundles.map(({ id }) => [id, { type: "cannotSeal" }])), displaced: new Set() };
 }
 
-/** K6 in rounds: choose, simulate, throw out what does not stand. */
+/** Applies K6 in rounds: chooses groups, simulates them, and drops those that fail. */
 function settleGroups(bundles: readonly CandidateBundle[], tail: readonly PricedTransaction[], simulate: SimulateGroups): Settled {
   const out = new Map<BundleId, NotIncludedReason>();
   for (let round = 1; ; round++) {
@@ -128,7 +128,7 @@ function settleGroups(bundles: readonly CandidateBundle[], tail: readonly Priced
   }
 }
 
-/** What a bundle brings when it runs alone on the last executed state, or why it would not stand. */
+/** A bundle's gain when it runs alone on the last executed state, or why it cannot be included. */
 export function measure(bundle: Bundle, simulate: SimulateGroups): { readonly gain: bigint } | { readonly reason: NotIncludedReason } {
   const [result] = simulateGroups(simulate, [bundle]);
   assert(result !== undefined, "a simulation answers for each of its groups");
@@ -147,7 +147,8 @@ function simulateGroups(simulate: SimulateGroups, bundles: readonly Bundle[]): r
   return results;
 }
 
-/** Groups, then each transaction by itself. K7: what comes back is without the refused ones, which leave the others as they are. */
+/** Simulates the groups, then each tail transaction as a group of its own. The result omits refused transactions, which do not affect the
+ *  others (K7). */
 function simulateAll(simulate: SimulateGroups, groups: readonly PackedGroup[], tail: readonly ParsedTransaction[]): Outcome {
   if (groups.length + tail.length === 0) return { groups, tail: [] };
   const results = simulate([
@@ -163,7 +164,7 @@ function simulateAll(simulate: SimulateGroups, groups: readonly PackedGroup[], t
   return { groups: groups.map(({ bundle }, index) => ({ bundle, gain: (results[index] as SimulatedGroup).gain })), tail: kept };
 }
 
-/** As a whole, before any of its operations. */
+/** True if the transaction was refused as a whole, before any operation ran. */
 function isRefused(result: SimulatedGroup["result"]): boolean {
   if (!result.isIncluded) return true;
   return result.receipts.some(({ code, operationCodes }) => code !== 0 && operationCodes.length === 0);

@@ -1,4 +1,4 @@
-/** What a final block means for the bundles that wait here, whoever built it: a searcher may send the same bundle to several builders. */
+/** Updates the pending bundles from a final block, whoever built it: a searcher may send the same bundle to several builders. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
 import type { BundleGroup } from "../../types/blocks/building.ts";
@@ -7,7 +7,7 @@ import { type Bundle, failureOf } from "./bundle.ts";
 import type { BundlePool } from "./bundle_pool.ts";
 import type { FinalOutcome } from "./interface.ts";
 
-/** `won`: the bundles in our bid, when we built the block; `others`: those in earlier bids of ours for it that it does not have. */
+/** `won` has the bundles in our bid, if we built the block. `others` has those that were only in our earlier bids for it. */
 export function settleBundles(
   pool: BundlePool,
   block: FinalOutcome,
@@ -33,7 +33,7 @@ function settleGroup(
 ): void {
   const { hashes, result } = group;
   const [first] = hashes;
-  // The pool may have pushed out what our bid holds.
+  // The pool may have evicted a bundle that is in our bid.
   const known = first === undefined ? won : [...pool.holding(first), ...won];
   const same = known.filter(({ transactions }) => isSameGroup(transactions, hashes));
   for (const id of new Set(same.map(({ id }) => id))) {
@@ -47,7 +47,7 @@ function isSameGroup(transactions: Bundle["transactions"], hashes: readonly Tran
   return transactions.length === hashes.length && transactions.every(({ hash }, index) => hash === hashes[index]);
 }
 
-/** What ran without the rest of its bundle. A refused transaction left no trace and may still run. */
+/** Finishes bundles of which a transaction ran without the rest. A refused transaction had no effect and may still run. */
 function finishApart(pool: BundlePool, { header: { height } }: FinalOutcome, { hash, code, operationCodes }: TransactionReceipt): void {
   if (code !== 0 && operationCodes.length === 0) return;
   for (const { id } of pool.holding(hash)) pool.finish(id, { type: "orderedApart", height, transaction: hash });

@@ -1,4 +1,4 @@
-/** The strategies that ship, by the name that an operator gives. Another one is another file and another row. */
+/** The built-in strategies, by their configuration names. To add one, add a file and a row. */
 
 import { aggressive } from "./strategies/aggressive.ts";
 import { plain } from "./strategies/plain.ts";

@@ -1,8 +1,7 @@
-/** How much to bid: the only thing about a builder that is a matter of taste. A strategy is pure and keeps nothing; what it may know comes in. How the offer
- *  is promised is not its business (make_bid.ts).
- *  An answer above what the bond covers is a bug of the strategy, and the builder halts on it (T2). */
+/** A strategy decides how much to bid, a builder's only policy choice. It is pure and stateless. make_bid.ts decides the payment terms. A
+ *  result above what the bond covers is a bug in the strategy, and halts the builder (T2). */
 
-/** The bid that stands for the block in question. */
+/** The current bid for this block. */
 export interface PreviousBid {
   readonly value: bigint;
   /** What the builder expected to gain when it made it. */
@@ -23,13 +22,13 @@ export interface BidSituation {
 
 export interface Strategy {
   readonly name: string;
-  /** What to bid now; undefined: nothing, and a bid that stands goes on standing. Between 1 and `spendable`. */
+  /** The amount to bid now, between 1 and `spendable`. Undefined makes no new bid and leaves the current one in force. */
   valueOf(situation: BidSituation): bigint | undefined;
 }
 
 export const LOSSES_WINDOW = 16;
 
-/** `percent` of `gain`, at most what can be spent; undefined when that is nothing, or not above what stands already. */
+/** `percent` of `gain`, capped at `spendable`; undefined if that is zero or not above the current bid. */
 export function shareOf({ gain, spendable, previous }: BidSituation, percent: number): bigint | undefined {
   const share = (gain * BigInt(percent)) / 100n;
   const value = share < spendable ? share : spendable;

@@ -1,8 +1,7 @@
-/** The tail of a block: which of the waiting open transactions, and in which order.
- *
- *  K1 the tail keeps the pool's order, except that the transactions of one sender ascend by nonce within the places that they have. K2 under scarcity
- *  the best paid for their share of bytes and operations are taken, a sender's later transaction never without its earlier ones. Messages of the key
- *  generation pay nobody and come first: without them there is no sealing key. */
+/** Chooses and orders the open transactions of a block's tail.
+ *  K1 The tail keeps the pool's order, except that each sender's transactions are sorted by nonce within the positions that they occupy.
+ *  K2 When space is short, those that pay most for their share of bytes and operations are taken, but never a sender's later transaction
+ *  without its earlier ones. DKG messages pay nothing and come first, since there is no sealing key without them. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
@@ -14,19 +13,19 @@ export interface TailLimits {
   readonly transactionsMax: number;
   readonly bytesMax: number;
   readonly operationsMax: number;
-  /** Messages of the key generation. */
+  /** Limit on DKG messages. */
   readonly keygenMax: number;
-  /** Transactions that are looked at. */
+  /** Limit on the transactions considered. */
   readonly candidatesMax: number;
 }
 
 export interface PricedTransaction {
   readonly transaction: ParsedTransaction;
-  /** What it brings, in the smallest unit of the fee asset; may be negative. */
+  /** The builder's gain, in the smallest unit of the fee asset; may be negative. */
   readonly gain: bigint;
 }
 
-/** K1: what may stand in the tail at all: open, not expired, each nonce once. */
+/** The transactions eligible for the tail: open, not expired, and each nonce once (K1). */
 export function candidatesOf(
   transactions: readonly ParsedTransaction[],
   { height, limits }: { readonly height: Height; readonly limits: TailLimits },
@@ -65,7 +64,7 @@ export function chooseTail(candidates: readonly PricedTransaction[], limits: Tai
   return candidates.filter((candidate) => taken.has(candidate));
 }
 
-/** Does the order of its sender's nonces bind it? */
+/** Is the transaction bound by its sender's nonce order? */
 const hasChain = ({ sender, keygen }: ParsedTransaction): boolean => sender !== "" && keygen === undefined;
 
 function createRoom(limits: TailLimits) {
@@ -84,8 +83,8 @@ function createRoom(limits: TailLimits) {
   };
 }
 
-/** Key generation first, then by density, where a transaction counts as its sender's least dense one up to it: so none comes before an earlier one of
- *  its sender, and a cheap one holds back those behind it. Ties keep the order given. */
+/** Sorts DKG messages first, then by density. A transaction counts as the least dense of its sender's up to and including itself, so none
+ *  overtakes an earlier one of its sender, and a cheap one holds back those after it. Ties keep the given order. */
 function byDensity(candidates: readonly PricedTransaction[], limits: TailLimits): readonly PricedTransaction[] {
   const least = new Map<string, Dense>();
   const ranked = candidates.map((candidate, place) => {
@@ -105,7 +104,7 @@ function byDensity(candidates: readonly PricedTransaction[], limits: TailLimits)
   return ranked.map(({ candidate }) => candidate);
 }
 
-/** The places of each sender's transactions stay; within them the nonces ascend. */
+/** Sorts each sender's transactions by nonce within the positions that they occupy. */
 function inNonceOrder(transactions: readonly ParsedTransaction[]): readonly ParsedTransaction[] {
   const bySender = new Map<string, ParsedTransaction[]>();
   for (const transaction of transactions) {

@@ -1,5 +1,6 @@
-/** D8: room for what other validators bring, by author. Each has an equal part of the pool; beyond it the oldest batches of the same author go, so that
- *  nobody fills the pool for the others. A batch counts as a whole until nothing of it waits any more (D16): its transactions share their memory. Pure. */
+/** Per-author quotas for transaction batches from other validators (D8). Each author gets an equal part of the mempool. Beyond it the
+ *  author's own oldest batches are evicted, so no validator can crowd out the others. A batch counts in full while any of its
+ *  transactions is pending (D16), because they share one buffer. Pure. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -9,33 +10,33 @@ export interface AuthorLimits {
   readonly bytesMax: number;
 }
 
-/** What came together from one author and found a place. */
+/** The transactions of one author's batch that the pool accepted. */
 export interface AuthorBatch {
   readonly author: Author;
   readonly transactions: ParsedTransaction[];
   bytes: number;
-  /** So many of them wait. */
+  /** How many of them are still pending. */
   waiting: number;
 }
 
 interface Author {
-  /** Those of which something waits, oldest first. */
+  /** Batches with pending transactions, oldest first. */
   readonly batches: Set<AuthorBatch>;
   count: number;
   bytes: number;
 }
 
 export interface AuthorShares {
-  /** For a batch that is about to enter, transaction by transaction. */
+  /** Starts a batch whose transactions are about to be added one by one. */
   begin(author: number): AuthorBatch;
-  /** What has to leave, as far as it still waits, so that the author keeps to its share: whole batches, the oldest first, and never this one. */
+  /** The pending transactions to evict so that the author stays within its quota: whole batches, oldest first, and never `newest`. */
   excessOf(newest: AuthorBatch): readonly ParsedTransaction[];
 }
 
 export function createAuthorShares(limits: AuthorLimits): AuthorShares {
   assert(limits.countMax > 0, "an author may have a transaction waiting");
   assert(limits.bytesMax > 0, "an author has a share of the bytes");
-  /** Validators are few. */
+  /** Bounded by the number of validators. */
   const authors = new Map<number, Author>();
 
   return {
@@ -58,7 +59,7 @@ export function createAuthorShares(limits: AuthorLimits): AuthorShares {
   };
 }
 
-/** The pool took a transaction of the batch. */
+/** Records that the pool accepted a transaction of the batch. */
 export function enterBatch(batch: AuthorBatch, transaction: ParsedTransaction): void {
   const { author, transactions } = batch;
   const { length } = transaction.bytes;
@@ -70,7 +71,7 @@ export function enterBatch(batch: AuthorBatch, transaction: ParsedTransaction): 
   if (batch.waiting === 1) author.batches.add(batch);
 }
 
-/** One of its transactions has left the pool. */
+/** Records that a transaction of the batch left the pool. */
 export function leaveBatch(batch: AuthorBatch): void {
   const { author } = batch;
   assert(batch.waiting > 0, "what leaves has entered");

@@ -1,7 +1,7 @@
-/** Who gives way in a full pool (M5)? What waits stands in fee classes by what was promised for it, and within a class by sender. Cheaper
- *  classes give way whole, the heaviest sender's newest first; within a newcomer's own class only the heaviest sender does, and only while the
- *  newcomer's sender stays the lighter one. So each place is pushed out of at most once per class, and nobody can play two rules against
- *  each other. */
+/** Eviction from a full mempool (M5). Pending transactions are grouped into fee classes by promised fee, and within a class by sender.
+ *  Any transaction of a cheaper class can be evicted, starting with the heaviest sender's newest. Within the new transaction's own class
+ *  only the heaviest sender is evicted from, and only while the new one's sender stays lighter. So a slot changes hands at most once per
+ *  class, and the two rules cannot be played against each other. */
 
 import { assert } from "../../types/assert.ts";
 import { createSenderHeap, type PoolEntry, type SenderHeap, type SenderLane } from "./sender_heap.ts";
@@ -12,17 +12,17 @@ export interface Newcomer {
   readonly weight: number;
 }
 
-/** What a pool holds above its bounds with the newcomer; at least one of them is positive. */
+/** How far the pool would exceed its limits with the new transaction. At least one value is positive. */
 export interface Excess {
   readonly count: number;
   readonly bytes: number;
 }
 
 export interface FeeClasses {
-  /** As the newest of its sender. */
+  /** Inserts the entry as its sender's newest. */
   insert(entry: PoolEntry, feeClass: number): void;
   remove(entry: PoolEntry): void;
-  /** What must go so that the newcomer fits; undefined when it may not push out enough. Changes nothing. */
+  /** The entries to evict so that the new transaction fits; undefined if it may not evict enough. Changes nothing. */
   planEvictions(newcomer: Newcomer, excess: Excess): readonly PoolEntry[] | undefined;
 }
 
@@ -32,7 +32,7 @@ interface FeeClass {
 }
 
 export function createFeeClasses(): FeeClasses {
-  /** Those that hold something. */
+  /** Only non-empty classes. */
   const classes = new Map<number, FeeClass>();
   let laneSequence = 0;
 
@@ -50,7 +50,7 @@ export function createFeeClasses(): FeeClasses {
   function planEvictions({ sender, feeClass, weight }: Newcomer, excess: Excess): readonly PoolEntry[] | undefined {
     const evictions: PoolEntry[] = [];
     let { count, bytes } = excess;
-    /** Is there room now? */
+    /** Returns whether there is enough space now. */
     function evict(entry: PoolEntry): boolean {
       evictions.push(entry);
       count--;

@@ -1,11 +1,11 @@
-/** Sealed transactions that inclusion lists name and that our pool does not hold. Pools of honest validators differ: one took another envelope
- *  of the same nonce, is full, or has let one go since its sender cannot pay any more. Their lists must count all the same, else a client could
- *  keep leaders from ever having enough of them. It checks no signature and no seal: whoever hands a transaction in has had both checked.
- *
- *  Q1 each validator whose list made us fetch something has a room of its own, as large as one list. Q2 a room is a sealed pool: it holds what
- *  an honest validator's pool could hold, one envelope for a nonce, all of a sender's payable together. So a liar's list gets no more ordered
- *  for nothing than its sender could have paid for once. Q3 what our own pool let go waits in a row that drops the oldest. Q4 nothing stays
- *  for more than LISTED_BLOCKS_MAX executed blocks: what is still named is fetched again. */
+/** Holds sealed transactions that inclusion lists name but our pool does not hold. Honest validators' pools differ: one may have accepted
+ *  another envelope with the same nonce, be full, or have dropped a transaction whose sender can no longer pay. Their lists must still
+ *  count, or a client could keep leaders from ever collecting enough lists. Callers verify signatures and seals first.
+ *  Q1 Each validator whose list caused a fetch has its own partition, as large as one list.
+ *  Q2 A partition is a sealed pool: one envelope per nonce, and a sender must be able to pay for all of its envelopes together. So a
+ *  Byzantine list gets no more ordered for free than the sender could have paid for once.
+ *  Q3 Transactions that our own pool dropped wait in a queue that evicts the oldest.
+ *  Q4 Nothing stays for more than LISTED_BLOCKS_MAX executed blocks; a transaction that is still listed is fetched again. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
@@ -17,9 +17,9 @@ import { POOL_REFUSALS } from "./refusals.ts";
 import type { SealedAdmission, SealedPool } from "./sealed_pool.ts";
 
 export interface ListedStore {
-  /** Fetched because of a list of this validator, and refused by our pool. */
+  /** Keeps a transaction that was fetched for this validator's list and that our pool refused. */
   keep(validator: ValidatorIndex, transaction: ParsedTransaction, admission: SealedAdmission): void;
-  /** Our pool let it go. */
+  /** Keeps a transaction that our pool dropped. */
   keepDropped(transaction: ParsedTransaction, height: Height): void;
   get(id: TransactionHash): ParsedTransaction | undefined;
   /** A block was executed; `height` is the lowest height still to be ordered. */
@@ -29,9 +29,9 @@ export interface ListedStore {
     readonly checkPayable: CheckPayable;
   }): void;
   readonly count: number;
-  /** Transactions taken so far. */
+  /** Total number of transactions accepted. */
   readonly keptCount: number;
-  /** Of these, those that our own pool let go. */
+  /** How many of those our own pool had dropped. */
   readonly droppedCount: number;
 }
 
@@ -47,7 +47,7 @@ export function createListedStore(options: {
   const countMax = listEntriesMax(options.validatorCount);
   const bytesMax = listBytesMax(options.validatorCount);
   const rooms = new Map<ValidatorIndex, SealedPool>();
-  /** When each transaction of the rooms was taken, the oldest first. */
+  /** When each transaction in the partitions was accepted, oldest first. */
   const takenAt = new Map<TransactionHash, { readonly height: Height; readonly room: SealedPool }>();
   const dropped = createBoundedMap<TransactionHash, Dropped>(countMax, {
     bytes: { max: bytesMax, of: ({ transaction }) => transaction.bytes.length },
@@ -63,7 +63,7 @@ export function createListedStore(options: {
     return room;
   }
 
-  /** One list always fits. What is still named is fetched again. */
+  /** Empties a partition, so that one list always fits. Transactions that are still listed are fetched again. */
   function empty(room: SealedPool): void {
     const ids = [...takenAt].filter(([, taken]) => taken.room === room).map(([id]) => id);
     room.remove(ids);

@@ -1,11 +1,11 @@
-/** The open pool: transactions that wait to be ordered, readable to all. It never reads a clock, checks no signature and knows
- *  no state: what comes in has been parsed, verified and checked by the application.
- *
- *  M1 bounded: transactions, bytes, and transactions of one sender. M2 a transaction is held once; a second one of the same
- *  sender and nonce is refused, since only one of them could pay. M3 nothing is held or selected past its expiry height.
- *  M4 selection is in order of arrival, and costs what it returns and skips. M5 a full pool takes a newcomer at the expense of what is
- *  cheaper by a fee class, or else of the heaviest sender of its own class, while the newcomer's sender stays the lighter one. M6 a sender can
- *  pay for all that waits of it together: the fees, and all that it offers for what pushed others out. */
+/** The mempool of open (unencrypted) transactions. It reads no clock, checks no signature and holds no application state: transactions
+ *  arrive parsed, verified and checked by the application.
+ *  M1 Bounded in transactions, bytes, and transactions per sender.
+ *  M2 A transaction is held once. A second one with the same sender and nonce is refused, since only one of them could pay.
+ *  M3 Nothing is held or selected past its expiry height.
+ *  M4 Selection is in order of arrival, and its cost is linear in what it returns and skips.
+ *  M5 A full pool evicts from a cheaper fee class, or else from the heaviest sender of the same class while the new sender stays lighter.
+ *  M6 A sender must be able to pay for all of its pending transactions together: the fees, and the full offer of any that evicted others. */
 
 import type { CheckResult, ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -22,16 +22,17 @@ export interface OpenPoolLimits {
   readonly senderCountMax: number;
 }
 
-/** Can the sender pay for this one beside `promised`, in the smallest unit of the fee asset? The caller adds what waits elsewhere. */
+/** Can the sender pay for this transaction on top of `promised` (in the smallest unit of the fee asset)? The caller adds what is pending
+ *  elsewhere. */
 export type CheckPayable = (transaction: ParsedTransaction, promised: bigint) => CheckResult;
 
-/** What a place costs its sender, in the smallest unit of the fee asset. */
+/** What a slot in the pool costs the sender, in the smallest unit of the fee asset. */
 export interface PoolFees {
-  /** Taken when it is ordered. */
+  /** The fee charged when the transaction is ordered. */
   feeOf(transaction: ParsedTransaction): bigint;
-  /** The most that its sender would pay; what is below the fee counts as the fee. */
+  /** The most that the sender would pay. An offer below the fee counts as the fee. */
   offerOf(transaction: ParsedTransaction): bigint;
-  /** M5: what is in a lower class gives way first. Grows with what is promised. */
+  /** The fee class, which grows with `promised`. Lower classes are evicted first (M5). */
   classOf(transaction: ParsedTransaction, promised: bigint): number;
   readonly checkPayable: CheckPayable;
 }
@@ -50,43 +51,43 @@ export interface SelectRequest {
   readonly countMax: number;
   /** Height of the block that is being built. */
   readonly height: Height;
-  /** True for what an unfinished ancestor block already carries, or what is not wanted for other reasons. */
+  /** True for a transaction that an unfinished ancestor block already contains, or that is unwanted for another reason. */
   readonly isExcluded: (hash: TransactionHash, transaction: ParsedTransaction) => boolean;
 }
 
 export interface OpenPool {
-  /** Would `add` refuse it? Changes nothing: asked before work is spent on checking it. */
+  /** Would `add` refuse it? Changes nothing. Called before any work is spent on verification. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
-  /** `batch`: what another validator brought it with (D8). */
+  /** `batch` is the batch in which another validator sent the transaction (D8). */
   add(transaction: ParsedTransaction, batch?: AuthorBatch): AddResult;
   get(hash: TransactionHash): ParsedTransaction | undefined;
   has(hash: TransactionHash): boolean;
-  /** All that waits. */
+  /** All pending transactions. */
   transactions(): Iterable<ParsedTransaction>;
   /** M4: oldest first, within both bounds. Nothing is removed. */
   select(request: SelectRequest): ParsedTransaction[];
-  /** M2: what waits with the sender and nonce of a transaction that was ordered, without that one itself. */
+  /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
   rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   /** Removes what was ordered or dropped; unknown hashes are ignored. */
   remove(hashes: readonly TransactionHash[]): void;
   /** M3: removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered. */
   expire(height: Height): readonly ParsedTransaction[];
-  /** M6: removes what senders can no longer pay, later ones first to go: call with the senders of an executed block. */
+  /** Removes transactions that their senders can no longer pay for, latest first (M6). Call it with the senders of an executed block. */
   recheck(senders: Iterable<string>, checkPayable: CheckPayable): readonly DroppedTransaction[];
-  /** M6: for all that waits of a sender. */
+  /** The total promised for a sender's pending transactions (M6). */
   promisedBy(sender: string): bigint;
-  /** Of all that waits of a sender, in order of arrival. */
+  /** The nonces of a sender's pending transactions, in order of arrival. */
   noncesOf(sender: string): readonly number[];
   readonly count: number;
   readonly bytes: number;
 }
 
-/** Selection passes over this many transactions that do not fit the remaining bytes before it calls the block full. */
+/** Selection skips this many transactions that do not fit the remaining bytes before it considers the block full. */
 export const SELECT_MISFITS_MAX = 64;
 /** Unit of M5's weight, in bytes: small transactions weigh alike, large ones by size. */
 export const WEIGHT_UNIT_BYTES = 256;
 
-/** `fees` left out: ordering costs nothing, as with the null application. */
+/** Without `fees`, ordering is free, as with the null application. */
 export function createOpenPool(limits: OpenPoolLimits, fees: PoolFees = FREE): OpenPool {
   assert(limits.countMax > 0, "the pool holds at least one transaction");
   assert(limits.bytesMax > 0, "the pool holds at least one byte");
@@ -97,19 +98,19 @@ export function createOpenPool(limits: OpenPoolLimits, fees: PoolFees = FREE): O
 const FREE: PoolFees = { feeOf: () => 0n, offerOf: () => 0n, classOf: () => 0, checkPayable: () => ({ ok: true }) };
 
 const weightOf = (transaction: ParsedTransaction): number => Math.ceil(transaction.bytes.length / WEIGHT_UNIT_BYTES);
-/** Transactions with a sender conflict by nonce; those without have none of their own to conflict with. */
+/** Transactions conflict by sender and nonce. Those without a sender never conflict. */
 const keyOf = (transaction: ParsedTransaction): number => transaction.nonce;
-/** What can be ordered at any height is not watched. */
+/** Transactions that never expire are left out of the expiry index. */
 const hasExpiry = (transaction: ParsedTransaction): boolean => transaction.expiryHeight < Number.MAX_SAFE_INTEGER;
 
-/** Everything pending of one sender; nobody counts what has none. */
+/** One sender's pending transactions. Transactions without a sender are not tracked here. */
 interface PoolSender {
   /** In order of arrival, by nonce. */
   readonly entries: Map<number, PoolEntry>;
   promised: bigint;
 }
 
-/** Room for a newcomer: what gives way, and what its sender promises for it. */
+/** Space for a new transaction: the entries to evict, and the amount that its sender promises. */
 interface Vacancy {
   readonly evictions: readonly PoolEntry[];
   readonly promised: bigint;
@@ -125,7 +126,7 @@ class BoundedPool implements OpenPool {
   #oldest: PoolEntry | undefined;
   #newest: PoolEntry | undefined;
   #bytes = 0;
-  /** Everything below can no longer be ordered. */
+  /** Transactions that expire below this height can no longer be ordered. */
   #heightMin = 0;
 
   constructor(limits: OpenPoolLimits, fees: PoolFees) {
@@ -232,7 +233,8 @@ class BoundedPool implements OpenPool {
     return [...(this.#senders.get(sender)?.entries.values() ?? [])].map(({ transaction }) => transaction.nonce);
   }
 
-  /** One question for all of a sender: the lowest nonce is the first to become too old, and is paid for beside all others. */
+  /** Checks all of a sender's transactions at once: the lowest nonce is the first to become too old, and is checked on top of what all
+   *  others promised. */
   #isPayable({ entries, promised }: PoolSender, checkPayable: CheckPayable): boolean {
     let lowest: PoolEntry | undefined;
     for (const entry of entries.values()) {
@@ -241,7 +243,8 @@ class BoundedPool implements OpenPool {
     return lowest === undefined || checkPayable(lowest.transaction, promised - this.#fees.feeOf(lowest.transaction)).ok;
   }
 
-  /** Beside `promised` for earlier ones. Who owns the fee and no longer all that it offered keeps its place, as a cheaper one. */
+  /** Checks the entry on top of `promised` for earlier ones. If the sender can pay the fee but no longer its full offer, the entry stays,
+   *  as a cheaper one. */
   #refusalToKeep(entry: PoolEntry, promised: bigint, checkPayable: CheckPayable): Refusal | undefined {
     const { transaction } = entry;
     const fee = this.#fees.feeOf(transaction);
@@ -260,7 +263,7 @@ class BoundedPool implements OpenPool {
     return this.#senders.get(sender)?.promised ?? 0n;
   }
 
-  /** Walks the heights passed, or the keys where they are fewer: a long catch-up costs no more than the pool. */
+  /** Iterates over the elapsed heights or the index's keys, whichever are fewer, so a long catch-up costs no more than the pool's size. */
   #expiryHeightsBelow(height: Height): readonly number[] {
     if (height - this.#heightMin > this.#byExpiry.size) {
       return [...this.#byExpiry.keys()].filter((key) => key < height).sort((left, right) => left - right);
@@ -281,7 +284,7 @@ class BoundedPool implements OpenPool {
     return undefined;
   }
 
-  /** M5, M6: why there is no place for it, or which one. Changes nothing. */
+  /** Finds space for the transaction, or the reason why there is none (M5, M6). Changes nothing. */
   #placeFor(transaction: ParsedTransaction): Vacancy | Refusal {
     const conflict = this.#conflictOf(transaction);
     if (conflict !== undefined) return conflict;
@@ -297,7 +300,7 @@ class BoundedPool implements OpenPool {
       this.#classes.planEvictions({ sender, weight, feeClass: this.#fees.classOf(transaction, promised) }, excess);
     const evictions = evictionsFor(fee);
     if (evictions !== undefined) return { evictions, promised: fee };
-    // Whoever outbids others owns what it offers, however little of it the chain will take.
+    // A sender that outbids others must own its full offer, however little of it the chain will charge.
     const offer = this.#fees.offerOf(transaction);
     if (offer <= fee || !this.#fees.checkPayable(transaction, others + offer - fee).ok) return POOL_REFUSALS.poolFull;
     const outbid = evictionsFor(offer);
@@ -354,7 +357,7 @@ class BoundedPool implements OpenPool {
     if (entry.next === undefined) this.#newest = entry.previous;
     else entry.next.previous = entry.previous;
     this.#classes.remove(entry);
-    // An old entry that has left would keep all later ones alive until the next full collection of garbage.
+    // A removed entry in the old generation would keep all later entries alive until the next full garbage collection.
     entry.next = undefined;
     entry.newer = undefined;
     this.#byHash.delete(transaction.hash);

@@ -1,4 +1,4 @@
-/** What the pool tells a user whose transaction it does not take: a stable code, whether the same bytes may succeed later, advice. */
+/** The mempool's refusals. Each has a stable code, a flag for whether the same bytes may succeed later, and advice for the user. */
 
 import type { Refusal } from "../../types/application.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
@@ -13,7 +13,7 @@ export type PoolRefusalCode =
   | "poolFull"
   | "evicted";
 
-/** Of sealed transactions alone. */
+/** Codes that apply only to sealed transactions. */
 export type SealedRefusalCode =
   | "wrongChain"
   | "unknownSuite"
@@ -50,7 +50,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
     canRetry: true,
     advice: "This sender has too many transactions waiting. Send the same bytes again when some of them are final.",
   },
-  /** The application has a refusal of this name for who cannot pay at all. */
+  /** The application uses the same code for a sender that cannot pay at all. */
   insufficientForFee: {
     code: "insufficientForFee",
     canRetry: true,
@@ -63,7 +63,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
     advice:
       "This validator's pool is full. Send the same bytes again in a moment, or sign again with the same nonce and twice the fee or feeMax: those that pay more get in.",
   },
-  /** For what M5 pushed out later; `add` itself never answers with it. */
+  /** Reported for a transaction that was evicted later (M5). `add` never returns it. */
   evicted: {
     code: "evicted",
     canRetry: true,
@@ -72,7 +72,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
   },
 };
 
-/** With the heights that would do: `height` is the lowest one still to be ordered. */
+/** A refusal that names the acceptable heights. `height` is the lowest one still to be ordered. */
 export function expiredAt(height: number): Refusal {
   const { code, canRetry } = POOL_REFUSALS.expired;
   return { code, canRetry, advice: `The expiry height has passed. Sign the transaction again with one from ${height} on.` };
@@ -111,13 +111,13 @@ export const SEALED_REFUSALS: Readonly<Record<SealedRefusalCode, Refusal>> = {
     canRetry: false,
     advice: `The gas limit is 1 to ${TRANSACTION_OPERATIONS_MAX} operations. Seal and sign again with one in this range.`,
   },
-  /** The same bytes would do later, but nobody waits that long. */
+  /** The same bytes would be accepted later, but no client waits that long. */
   expiryTooFar: {
     code: "expiryTooFar",
     canRetry: false,
     advice: `The expiry height is at most ${SEALED_EXPIRY_HEIGHTS_MAX} above the next block. Seal and sign again with a nearer one.`,
   },
-  /** For what fails the suite's check; the pool never sees it. */
+  /** For a transaction that fails the suite's check, before it reaches the pool. */
   badSeal: {
     code: "badSeal",
     canRetry: false,

@@ -1,11 +1,10 @@
-/** The sealed pool: transactions that wait to be ordered and that nobody can read yet. It never reads a clock, checks no signature and
- *  no seal, and knows no state: who hands a transaction in has parsed it and had signature and seal checked.
- *
- *  What it shares with the open pool is done by one: M1 bounds, M2 once, M3 expiry, M4 order of arrival, M5 eviction, M6 promises. The fee
- *  classes are those by which a lane ranks. On top:
- *  S1 an envelope is for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window. S2 M6 is judged
- *  as whoever hands a transaction in says. S3 lists name what is held in the order of first sight;
- *  what was pushed out and came again was first seen when it came again. */
+/** The encrypted mempool: sealed transactions that wait to be ordered and that nobody can read yet. It reads no clock and holds no
+ *  application state. Callers parse each transaction and verify its signature and seal first.
+ *  An inner open pool provides M1 bounds, M2 uniqueness, M3 expiry, M4 order of arrival, M5 eviction and M6 solvency, with the fee
+ *  classes that rank a lane. In addition:
+ *  S1 An envelope must be for this chain, its suite and the live key, with a gas limit in range and an expiry height in the window.
+ *  S2 The caller supplies the solvency check for M6.
+ *  S3 Inclusion lists name transactions in the order first seen. One that was evicted and resubmitted counts from its resubmission. */
 
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -33,7 +32,7 @@ export interface SealedAdmission {
 }
 
 export interface ListRequest {
-  /** Of the block that the list is for, or lower. */
+  /** The height of the block that the list is for, or a lower one. */
   readonly height: Height;
   readonly countMax: number;
   readonly bytesMax: number;
@@ -47,33 +46,33 @@ export interface SealedPool {
   add(transaction: ParsedTransaction, admission: SealedAdmission): AddResult;
   get(id: TransactionHash): ParsedTransaction | undefined;
   has(id: TransactionHash): boolean;
-  /** Is the entry's transaction held, and is what the entry says of it true? */
+  /** Do we hold the entry's transaction, and does the entry describe it correctly? */
   describes(entry: ListEntry): boolean;
-  /** S3. Nothing is removed. Costs what it returns and passes over. */
+  /** The entries of our inclusion list (S3). Removes nothing. The cost is linear in what it returns and skips. */
   listFor(request: ListRequest): readonly ListEntry[];
-  /** M2: what waits with the sender and nonce of a transaction that was ordered, without that one itself. */
+  /** Pending transactions with the same sender and nonce as an ordered one, excluding that one itself (M2). */
   rivals(ordered: readonly ParsedTransaction[]): readonly ParsedTransaction[];
   remove(ids: readonly TransactionHash[]): void;
   /** M3: removes and returns what can no longer be ordered when `height` is the lowest height still to be ordered. */
   expire(height: Height): readonly ParsedTransaction[];
   /** S1: removes and returns what is sealed to a key that is no longer live. Walks the pool. */
   dropKey(keyId: KeyId): readonly ParsedTransaction[];
-  /** M6: removes what senders can no longer pay, later ones first to go: call with the senders of an executed block. */
+  /** Removes transactions that their senders can no longer pay for, latest first (M6). Call it with the senders of an executed block. */
   recheck(senders: Iterable<string>, checkPayable: CheckPayable): readonly DroppedTransaction[];
-  /** M6: for all that waits of a sender. */
+  /** The total promised for a sender's pending transactions (M6). */
   promisedBy(sender: string): bigint;
-  /** Of all that waits of a sender, in order of arrival. */
+  /** The nonces of a sender's pending transactions, in order of arrival. */
   noncesOf(sender: string): readonly number[];
   readonly count: number;
   readonly bytes: number;
-  /** Transactions taken so far. It grows whenever a list would name something new. */
+  /** Total number of transactions accepted. It grows whenever a list would name something new. */
   readonly firstSeenCount: number;
 }
 
 export function createSealedPool(options: {
   readonly limits: OpenPoolLimits;
   readonly chainId: ChainId;
-  /** A number of SEALING_SUITES. */
+  /** A suite id from SEALING_SUITES. */
   readonly suite: number;
 }): SealedPool {
   return new SealedPoolOverOpen(options);
@@ -84,7 +83,7 @@ function envelopeOf(transaction: ParsedTransaction): SealedEnvelope {
   return transaction.sealed;
 }
 
-/** An envelope's fee is taken whole, so there is nothing to offer beyond it. */
+/** An envelope's fee is charged in full, so a sender cannot offer more. */
 const FEES: PoolFees = {
   feeOf: (transaction) => BigInt(envelopeOf(transaction).fee),
   offerOf: (transaction) => BigInt(envelopeOf(transaction).fee),
@@ -180,7 +179,7 @@ class SealedPoolOverOpen implements SealedPool {
     return this.#pool.noncesOf(sender);
   }
 
-  /** S1. */
+  /** Checks the envelope against S1. */
   #findError(envelope: SealedEnvelope, { height, keyId }: SealedAdmission): Refusal | undefined {
     if (envelope.chainId !== this.#chainId) return SEALED_REFUSALS.wrongChain;
     if (envelope.suite !== this.#suite) return SEALED_REFUSALS.unknownSuite;

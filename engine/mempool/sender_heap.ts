@@ -1,5 +1,5 @@
-/** Which sender holds most of a fee class? A binary max-heap over senders that knows each one's position, so that the answer is
- *  at hand and every change costs O(log senders). Ties go to the sender that came first, so the order never depends on luck. */
+/** Finds the sender that holds most of a fee class. A binary max-heap that tracks each sender's position, so lookup is O(1) and every
+ *  change O(log senders). Ties go to the sender that came first, so the order is deterministic. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -9,11 +9,11 @@ import type { AuthorBatch } from "./author_shares.ts";
 export interface PoolEntry {
   readonly transaction: ParsedTransaction;
   readonly weight: number;
-  /** D8: what another validator brought it with. */
+  /** The batch in which another validator sent the transaction (D8). */
   readonly batch: AuthorBatch | undefined;
   /** M6: what its sender has promised to pay for it. */
   promised: bigint;
-  /** Set while it stands in a fee class. */
+  /** Set while the entry is in a fee class. */
   lane: SenderLane | undefined;
   previous: PoolEntry | undefined;
   next: PoolEntry | undefined;
@@ -22,7 +22,7 @@ export interface PoolEntry {
   newer: PoolEntry | undefined;
 }
 
-/** Everything pending of one sender in one fee class. */
+/** One sender's pending transactions in one fee class. */
 export interface SenderLane {
   readonly sender: string;
   readonly feeClass: number;

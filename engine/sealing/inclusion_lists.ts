@@ -1,23 +1,22 @@
-/** Inclusion lists as they arrive and as they are judged. The keeper is the leader's side: of each validator the newest list for the
- *  views that come. Neither side verifies a signature by itself: the keeper's caller does so before `add`, judging is told how.
- *
- *  N1 bounded: two lists of each validator for the current view and LIST_VIEWS_AHEAD more, each of at most `listEntriesMax` entries. N2 a higher
- *  sequence replaces a lower one; a second list with the same sequence is refused. The newest list that is held counts: under load the very
- *  newest names what is still on its way here, and a leader that waited for all of it would be overtaken by the next list for ever. N3 lists
- *  count only with entries that are held and true, so whoever makes one up spoils its own list and nothing else. N4 exactly n − f lists
- *  count: our own first, then those that name most, then by validator. */
+/** Collects and validates inclusion lists. The keeper is the leader's side: it holds each validator's newest list for the coming views.
+ *  No signature is verified here: the keeper's caller verifies before `add`, and `validateLists` is given a verifier.
+ *  N1 Bounded: two lists per validator for the current view and LIST_VIEWS_AHEAD more, each of at most `listEntriesMax` entries.
+ *  N2 A higher sequence replaces a lower one; an equal sequence is refused. The newest list whose transactions we hold counts. Under load
+ *  the very newest names transactions still in transit, and a leader that waited for them would never catch up.
+ *  N3 A list counts only if we hold its transactions and it describes them correctly, so a made-up entry spoils only its own list.
+ *  N4 Exactly n − f lists count: our own first, then the longest, then by validator index. */
 
 import { assert } from "../../types/assert.ts";
 import { type Epoch, type ValidatorIndex, View } from "../../types/ids.ts";
 import type { ListEntry } from "../../types/sealing/envelope.ts";
 import { areIdsDistinct, type InclusionList, listEntriesMax } from "../../types/sealing/inclusion_list.ts";
 
-/** N1. */
+/** How many views beyond the current one lists are kept for (N1). */
 export const LIST_VIEWS_AHEAD = 4;
 
-/** What no list may be, whoever looks at it. */
+/** Errors that make a list invalid for every validator. */
 export type ListError = "wrongEpoch" | "unknownValidator" | "tooManyEntries" | "duplicateEntry";
-/** `staleView`, `futureView`, `superseded`: not now; a correct validator's list may meet these. */
+/** `staleView`, `futureView` and `superseded` depend on timing, so an honest validator's list can get them. */
 export type ListRefusal = ListError | "staleView" | "futureView" | "superseded";
 export type ListsRefusal = ListError | "wrongView" | "wrongCount" | "notAscending" | "invalidSignature";
 
@@ -25,27 +24,28 @@ export interface ChooseRequest {
   readonly view: View;
   /** n − f. */
   readonly quorumCount: number;
-  /** True when the entry's transaction is held and the entry describes it, and for all that cannot enter the lane whatever it is (ordered, expired). */
+  /** True if we hold the entry's transaction and the entry describes it correctly, or if it cannot enter the lane anyway (already
+   *  ordered, or expired). */
   readonly isHeld: (entry: ListEntry) => boolean;
 }
 
 export interface InclusionKeeper {
   /** Would `add` refuse it? Cheap: ask before its signature is verified. */
   refusalOf(list: InclusionList): ListRefusal | undefined;
-  /** Keeps a list whose signature was verified. `isHeld`: of the list that it replaces, so that one that counts is not lost for one that may
-   *  not count yet; left out: nothing but the newest is kept. */
+  /** Stores a list whose signature was verified. `isHeld` is applied to the list being replaced, so that a usable list is not lost for
+   *  one that is not usable yet. Without it only the newest list is kept. */
   add(list: InclusionList, isHeld?: (entry: ListEntry) => boolean): ListRefusal | undefined;
   /** Enters a view: lists of earlier ones are dropped. */
   advance(view: View): void;
-  /** N3, N4: ascending by validator; undefined while fewer count. */
+  /** Chooses the lists for a proposal, ascending by validator (N3, N4). Undefined while too few are usable. */
   choose(request: ChooseRequest): readonly InclusionList[] | undefined;
-  /** The lists of a view that do not count yet, with what is not held of them: to be asked of who made the list. */
+  /** The lists of a view that are not usable yet, each with the transactions to request from its author. */
   missing(
     request: Omit<ChooseRequest, "quorumCount">,
   ): readonly { readonly validator: ValidatorIndex; readonly entries: readonly ListEntry[] }[];
-  /** Validators' lists kept, the newest of each alone. */
+  /** Number of lists kept, counting only each validator's newest per view. */
   readonly count: number;
-  /** Lists taken so far. */
+  /** Total number of lists accepted. */
   readonly addedCount: number;
 }
 
@@ -72,7 +72,7 @@ export function createInclusionKeeper(options: {
 
   const newestFor = (view: View): InclusionList[] => [...(kept.get(view)?.values() ?? [])].map(({ newest }) => newest);
 
-  /** N2: of each validator the newest list that is held. */
+  /** Each validator's newest list whose transactions we hold (N2). */
   function heldFor(view: View, isHeld: (entry: ListEntry) => boolean): InclusionList[] {
     return [...(kept.get(view)?.values() ?? [])].flatMap(({ newest, older }) => {
       const held = [newest, older].find((list) => list?.entries.every(isHeld));
@@ -80,7 +80,7 @@ export function createInclusionKeeper(options: {
     });
   }
 
-  /** N4. */
+  /** Sorts lists in the order of N4. */
   function byPreference(lists: InclusionList[]): readonly InclusionList[] {
     return lists.sort(
       (left, right) =>
@@ -130,7 +130,7 @@ export function createInclusionKeeper(options: {
 
 interface KeptLists {
   readonly newest: InclusionList;
-  /** The newest list before it that was held when it was replaced; while there is none, the oldest, which will be held first. */
+  /** The newest earlier list that was usable when it was replaced. If there is none, the oldest list, which will become usable first. */
   readonly older: InclusionList | undefined;
 }
 
@@ -142,17 +142,18 @@ function olderOf(before: KeptLists | undefined, isHeld: ((entry: ListEntry) => b
 
 export interface ValidateListsInput {
   readonly lists: readonly InclusionList[];
-  /** The proposal's. */
+  /** The proposal's view. */
   readonly view: View;
   readonly epoch: Epoch;
-  /** n − f: exactly so many lists. */
+  /** The exact number of lists required: n − f. */
   readonly quorumCount: number;
   readonly validatorCount: number;
-  /** Ed25519 by the validator that the list names. Asked last, once for each list. */
+  /** Verifies the Ed25519 signature of the list's author. Called last, once per list. */
   readonly verify: (list: InclusionList) => boolean;
 }
 
-/** The voter's side: why the lists of a proposal are none, or undefined. Whether their entries are true shows when bodies are held. */
+/** The voter's side: returns why a proposal's lists are invalid, or undefined. Their entries are checked later, when the transactions
+ *  have arrived. */
 export function validateLists(input: ValidateListsInput): ListsRefusal | undefined {
   const { lists, view, quorumCount } = input;
   if (lists.length !== quorumCount) return "wrongCount";

@@ -1,19 +1,21 @@
-/** The sealed lane of a block as a function of its inclusion lists. Pure: whoever has the lists computes the same lane.
+/** Computes a block's sealed lane (its encrypted transactions) from its inclusion lists. Pure: the same lists give the same lane.
+ *  LN1 An entry is ignored if an ancestor ordered it, or unless height <= expiry height <= height + SEALED_EXPIRY_HEIGHTS_MAX.
+ *  LN2 Entries in at least `threshold` = f + 1 lists come first, then the others.
+ *  LN3 Within each group: the higher fee class first, then the entry listed earlier, then by LN7.
+ *  LN4 The lane ends at the first entry that does not fit; smaller entries do not overtake it.
+ *  LN5 An id appears once. Conflicting descriptions are resolved before ranking: the one in more lists wins, then the one with the lower
+ *  expiry height, fee class and size class.
+ *  LN6 An entry's age starts at the first block of an unbroken run that lists the id without ordering it. Only the last LISTED_BLOCKS_MAX
+ *  blocks count, so they suffice to recompute it.
+ *  LN7 Rules 1 break ties by the smaller id, which a sender can grind. From rules 2 on, a random value derived from the lists breaks
+ *  them. This matters only when not all entries fit; the execution order is drawn later (LN8, `lane_draw.ts`).
  *
- *  LN1 orderable: not ordered by an ancestor, and height <= expiry height <= height + SEALED_EXPIRY_HEIGHTS_MAX; others are as if not listed.
- *  LN2 entries in at least `threshold` = f + 1 lists come first, then the others. LN3 within each group: higher fee class first, then the
- *  one listed first, then as LN7 says. LN4 the lane ends at the first entry that does not fit: no size passes another one by.
- *  LN5 an id has one place. Two descriptions of it compete before anything is ranked: the one in more lists stays, then the one with the lower
- *  expiry height, fee class, size class. LN6 age: the first height of an unbroken run of blocks that list the id without ordering it,
- *  counted over the last LISTED_BLOCKS_MAX blocks, so that these blocks alone give it again. LN7 between equals, rules 1 take the smaller id, which a
- *  sender finds by sealing again and again; from rules 2 on, a lot decides that is fixed with the lists. It matters only where not all fit: in which order
- *  a lane runs is drawn later (LN8, `lane_draw.ts`).
- *
- *  What f lists that say what they like can do among n − f: name any transaction, which then stands in the second group; lift one that an
- *  honest list names into the first group, where it takes room if it pays more; start or prolong an age; describe falsely what no more lists
- *  than they describe truly. What they cannot do: remove an entry that f + 1 honest lists name, except by lifting what honest lists name and
- *  ranks before it; put one that no honest list names before it; change the order of two such entries of different fee classes. The leader and f − 1 friends
- *  can vary their lists until the lot suits them: then they choose who among equals waits for the next block, where it comes first. */
+ *  f Byzantine lists among n − f can: add any transaction to the second group; lift an entry of an honest list into the first group,
+ *  where it takes up space if it pays more; start or prolong an age; misdescribe an entry that no more than f lists describe correctly.
+ *  They cannot: remove an entry that f + 1 honest lists name, except by lifting higher-ranked entries of honest lists; put an entry that
+ *  no honest list names before it; or reorder two such entries of different fee classes.
+ *  The leader and f − 1 accomplices can grind their lists to bias the tie-break. They then choose which of several equal entries waits
+ *  for the next block, where it comes first. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -24,30 +26,31 @@ import { LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits
 import { envelopeBytesOf, isSameEntry, type ListEntry } from "../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 
-/** Each list names an id at most once; decoding has seen to that. Their order says nothing. */
+/** Decoding guarantees that a list names each id at most once. The order of entries has no meaning. */
 export type EntryList = Pick<InclusionList, "entries">;
 
-/** First height of the unbroken run that lists an id, after some block: what its children's lanes are ranked with. */
+/** For each id, the first height of the unbroken run of blocks that list it, as of some block. Used to rank the lanes of that block's
+ *  children. */
 export type FirstListed = ReadonlyMap<TransactionHash, Height>;
 
 export interface SealedLaneInput {
   readonly lists: readonly EntryList[];
-  /** Of the block whose lane this is. */
+  /** The height of the block that the lane belongs to. */
   readonly height: Height;
   /** f + 1. */
   readonly threshold: number;
   /** Did an ancestor of the block order it? Asked once for each id. */
   readonly isOrdered: (id: TransactionHash) => boolean;
-  /** Leftovers of the parent. */
+  /** The parent's `leftovers`. */
   readonly firstListed: FirstListed;
   readonly capacity: { readonly count: number; readonly bytes: number };
-  /** LN7: 32 bytes that follow from the lists; undefined: rules 1. */
+  /** The tie-break seed: 32 bytes derived from the lists (LN7). Undefined under rules 1. */
   readonly lot: Uint8Array | undefined;
 }
 
 export interface SealedLaneOrder {
   readonly lane: readonly ListEntry[];
-  /** LN6, for the block's children. */
+  /** Ages of the listed entries that were not ordered, for ranking the block's children (LN6). */
   readonly leftovers: FirstListed;
 }
 
@@ -64,8 +67,8 @@ export function orderSealedLane(input: SealedLaneInput): SealedLaneOrder {
   return { lane, leftovers: leftoversAmong(candidates, { height: input.height, laneIds }) };
 }
 
-/** LN6 for a block whose lane is known: what `orderSealedLane` gave for it. A block without lists leaves nothing over: runs break there.
- *  `isOrdered` may know later blocks than this one; after the last of them, the result is the same. */
+/** Recomputes the `leftovers` (LN6) that `orderSealedLane` returned for a block whose lane is known. A block without lists has none,
+ *  which breaks all runs. `isOrdered` may cover later blocks too; the result after the last of them is the same. */
 export function leftoversOf(
   input: Omit<SealedLaneInput, "threshold" | "capacity" | "lot"> & { readonly laneIds: ReadonlySet<TransactionHash> },
 ): FirstListed {
@@ -98,7 +101,7 @@ function candidatesOf(input: Pick<SealedLaneInput, "lists" | "height" | "isOrder
   return candidates;
 }
 
-/** An entry outside of the window competes with none, so that claiming a wrong expiry height hides nothing. */
+/** Entries outside the expiry window are not tallied, so claiming a wrong expiry height cannot hide a transaction. */
 function talliesById(lists: readonly EntryList[], height: Height): ReadonlyMap<TransactionHash, readonly Tally[]> {
   const byId = new Map<TransactionHash, Tally[]>();
   for (const { entries } of lists) {
@@ -124,7 +127,8 @@ function compareTallies(left: Tally, right: Tally): number {
   );
 }
 
-/** LN1, but for what was ordered. The upper bound meets no honest list: its maker admits by a height that is not above the block's. */
+/** The expiry check of LN1. An honest list never exceeds the upper bound, since its author admits transactions at a height not above the
+ *  block's. */
 function isWithinWindow(entry: ListEntry, height: Height): boolean {
   return entry.expiryHeight >= height && entry.expiryHeight <= height + SEALED_EXPIRY_HEIGHTS_MAX;
 }
@@ -145,7 +149,7 @@ function compareRanks({ threshold, lot }: Pick<SealedLaneInput, "threshold" | "l
   };
 }
 
-/** What an id draws from a lot: smaller is first. Hex. */
+/** The tie-break value of an id, as hex. The smaller one comes first. */
 export function drawOf(lot: Uint8Array, id: TransactionHash): string {
   return toHex(sha256(concatBytes([lot, hashToBytes(id)])));
 }

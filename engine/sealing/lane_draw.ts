@@ -1,9 +1,8 @@
-/** The order in which the transactions of a sealed lane run. A sender can seal again and again until its id suits it, and a leader can vary and choose
- *  lists: nothing that either knows before the block is final may decide between equals.
- *
- *  LN8 from rules 2 on, a lane runs by group (LN2), then by fee class, highest first; equals are drawn by lot with the seeds that the lane was opened with. Every
- *  ciphertext has one opening (docs/sealing.md), and nobody reads it before the lane's place is final: so each validator draws the same, and whoever does
- *  not know all seeds of a lane cannot try. Who wants two lots pays two fees. */
+/** The execution order of a sealed lane. A sender can grind its transaction id and a leader can vary the lists, so nothing that either
+ *  knows before finality may break ties.
+ *  LN8 From rules 2 on, a lane runs by group (LN2), then by fee class, highest first. Ties are shuffled with the seeds that decrypted the
+ *  lane. Each ciphertext has one opening (docs/sealing.md), which nobody can read before the block is final. So all validators get the
+ *  same order, and nobody can grind it without knowing all seeds. A second chance in the draw costs a second fee. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -17,10 +16,10 @@ const NO_SEED = new Uint8Array(SEALING_SIZES.seed);
 
 /** Positions of the lane in the order in which they run. */
 export function orderOfExecution(input: {
-  /** As the envelopes have it, in the block's order. */
+  /** The entries as derived from the envelopes, in block order. */
   readonly lane: readonly ListEntry[];
   readonly lists: readonly EntryList[];
-  /** What shows each transaction's content, in the same order. */
+  /** The opening of each transaction, in the same order. */
   readonly openings: readonly Opening[];
   /** f + 1. */
   readonly threshold: number;
@@ -39,7 +38,7 @@ export function orderOfExecution(input: {
   return ranks.map(({ position }) => position);
 }
 
-/** Lists that describe each transaction truly. */
+/** For each transaction, the number of lists that describe it correctly. */
 function listCounts(lane: readonly ListEntry[], lists: readonly EntryList[]): ReadonlyMap<TransactionHash, number> {
   const byId = new Map(lane.map((entry) => [entry.id, entry]));
   const counts = new Map<TransactionHash, number>();

@@ -21,7 +21,7 @@ import { consensusTopic, topicOf, transactionsTopic } from "../wire.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 
 export interface Gossip {
-  /** Joins the topics; the host has started. */
+  /** Subscribes to the topics. Call it after the host has started. */
   start(): void;
   publishTransactions(transactions: readonly Uint8Array[]): void;
   /** `body` is a frame's type byte and encoding. */
@@ -30,26 +30,26 @@ export interface Gossip {
   readonly isFullNodeListening: boolean;
   /** Is this peer a full node that has left the transactions' topic, or not joined it yet? */
   isDeaf(peer: Peer): boolean;
-  /** Do most peers take nothing at the moment? */
+  /** Are most peers currently unable to accept data? */
   readonly isCongested: boolean;
-  /** A frame came over a direct link; if gossip brings it too, it is not handed over again. */
+  /** Records a frame received over a direct link, so that a gossiped copy is not delivered again. */
   noteDirectFrame(body: Uint8Array): void;
-  /** Goes with the state of the links: joins or leaves the topics, and says who needs messages passed on. */
+  /** Follows the state of the links: joins or leaves the topics, and sets the peers that need messages forwarded. */
   update(state: {
     readonly isWanted: boolean;
     readonly isRelaying: boolean;
     readonly needsHelp: ReadonlySet<ValidatorIndex>;
     readonly nowMs: number;
   }): void;
-  /** Z8: opens a gossip stream that is missing, and returns for how long this peer has had none from us, in ms. */
+  /** Reopens a missing gossip stream, and returns for how many ms this peer has had none from us (Z8). */
   keepStreams(peer: Peer, nowMs: number): number;
 }
 
-/** Full nodes that publish need their messages passed on to everybody; that ends this long after their last message. */
+/** Messages of full nodes must be forwarded to everybody. Forwarding stops this long after their last message. */
 const STRANGER_PUBLISHES_MS = 10_000;
 
 const isStrange = (peer: Peer): boolean => peer.identity.validator === undefined;
-/** Does it get nothing but by gossip? */
+/** Is gossip the peer's only source of messages? */
 const isUnlinked = (peer: Peer): boolean => isStrange(peer) && peer.link === undefined;
 
 export interface GossipOptions {
@@ -61,9 +61,9 @@ export interface GossipOptions {
   readonly nowMs: () => number;
   readonly isPoor: (peer: PeerKey) => boolean;
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
-  /** Of the consensus topic. */
+  /** Receives messages of the consensus topic. */
   readonly onMessage: (peer: Peer, message: Message) => void;
-  /** Resolves to whether they may be passed on. */
+  /** Resolves to whether the transactions may be forwarded. */
   readonly onTransactions: (peer: Peer, transactions: readonly Uint8Array[]) => Promise<boolean>;
   readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
   readonly onPublishFailed: (detail: string) => void;
@@ -84,14 +84,14 @@ export function createGossip(options: GossipOptions): Gossip {
 
   const isDeaf = (peer: Peer): boolean => isUnlinked(peer) && !takesTransactions.has(peer.key);
 
-  /** A full node listens, but for a builder that has a link with every validator it is connected with. */
+  /** A full node always subscribes, unless it is a builder with a direct link to every validator that it is connected to. */
   function isListeningAnyway(): boolean {
     if (self !== undefined) return false;
     const validators = [...peers.all].filter((peer) => !isStrange(peer));
     return validators.length === 0 || validators.some(({ link }) => link === undefined);
   }
 
-  /** Does somebody we know of lack a link with the peer that sent this? */
+  /** Does any known peer lack a direct link with the sender? */
   function isForwardNeeded(source: Peer): boolean {
     if (options.isCutOff?.(source.key) === true) return false;
     const author = source.identity.validator;
@@ -147,7 +147,7 @@ export function createGossip(options: GossipOptions): Gossip {
     return isForwardNeeded(peer) ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
   }
 
-  /** What nobody judged yet is not passed on: whoever gets it from us would blame us for it. */
+  /** Transactions are forwarded only after validation, since the receiver would blame us for invalid ones. */
   function judged(peer: Peer, isWanted: Promise<boolean>): TopicValidatorResult | Promise<TopicValidatorResult> {
     if (!isForwardNeeded(peer)) return TopicValidatorResult.Ignore;
     return isWanted.then((isYes) => (isYes ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore));

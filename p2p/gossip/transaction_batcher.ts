@@ -14,7 +14,7 @@ import type { TransactionSpread } from "./transaction_spread.ts";
 export interface TransactionBatcher {
   readonly queuedBytes: number;
   push(transactions: readonly Uint8Array[]): void;
-  /** Transactions dropped since the last call. */
+  /** Returns the number of transactions dropped since the last call. */
   takeDropped(): number;
   stop(): void;
 }

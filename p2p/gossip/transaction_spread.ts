@@ -15,7 +15,7 @@ import type { Gossip } from "./gossip.ts";
 
 export interface TransactionSpread {
   publish(transactions: readonly Uint8Array[]): void;
-  /** Do most peers take nothing at the moment, or would it be more than they take from us? */
+  /** Are most peers unable to accept data now, or would we exceed the rate that they accept from us? */
   readonly isCongested: boolean;
 }
 

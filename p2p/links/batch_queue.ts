@@ -1,17 +1,17 @@
-/** D7: batches of transactions that wait for one peer's stream of their own, so that votes never wait behind them. Bounded in bytes; beyond the bound
- *  the oldest go: whoever lacks a transaction that a block names asks for it by its hash. Each turn hands on so much and no more, and nothing while the
- *  stream is full. */
+/** One peer's queue of transaction batches (D7). They use a separate stream, so votes never wait behind them. At the byte limit the
+ *  oldest are dropped; a peer that lacks a transaction of a block requests it by hash. Each event-loop turn writes a bounded amount, and
+ *  nothing while the stream is full. */
 
 import type { Stream } from "@libp2p/interface";
 import type { NetworkLimits } from "../limits.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
 export interface BatchQueue {
-  /** Does the peer take batches? An older release has no such stream. */
+  /** Does the peer accept batches? Older releases have no such stream. */
   readonly isOpen: boolean;
   readonly bytes: number;
   attach(stream: Stream): void;
-  /** `frame` has its length before it. Returns how many older ones had to go. */
+  /** `frame` is length-prefixed. Returns how many older frames were dropped. */
   push(frame: Uint8Array): number;
 }
 
@@ -39,7 +39,7 @@ export function createBatchQueue(options: {
     try {
       if (stream !== undefined && isOpen()) handOn(stream);
     } catch (error) {
-      // The connection below it has ended. Nobody is there to catch this at the end of a turn.
+      // The underlying connection has closed. This runs at the end of a turn, where no caller could catch the error.
       stream?.abort(error instanceof Error ? error : new Error(String(error)));
     }
     if (stream === undefined || isOpen()) return;
@@ -56,7 +56,7 @@ export function createBatchQueue(options: {
       stream.send(frame);
     }
     waiting = count === waiting.length ? [] : waiting.slice(count);
-    // What is left goes with the next turn, or when the stream has room again.
+    // The rest is written in the next turn, or when the stream drains.
     if (waiting.length > 0 && !stream.writableNeedsDrain) schedule();
   }
 

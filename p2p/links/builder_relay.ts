@@ -18,11 +18,11 @@ import { lengthPrefixed } from "../wire.ts";
 const STAGGERED_MAX = 8;
 
 export interface BuilderRelay {
-  /** A frame that a validator's link brought. */
+  /** Relays a frame received over a validator's link. */
   passOn(source: Peer, message: Message, body: Uint8Array): void;
-  /** Transactions that a builder's link brought: to the node, and on when it finds them good. */
+  /** Delivers transactions from a builder's link to the node, and forwards them if it accepts them. */
   takeTransactions(source: Peer, transactions: readonly Uint8Array[]): void;
-  /** At a builder: did another validator bring the same transactions a moment ago? */
+  /** At a builder: did another validator just send the same transactions? */
   isRepeated(body: Uint8Array): boolean;
 }
 
@@ -51,8 +51,8 @@ export function createBuilderRelay(options: {
     if (gossip.isFullNodeListening) setTimeout(() => gossip.publishTransactions(fresh), rankOf(source) * limits.passStaggerMs);
   }
 
-  /** Our place among the validators that the builder says it is linked with. One's gossip reaches the others, whose own then goes nowhere: gossip knows
-   *  a message by its content. */
+  /** Our rank among the validators that the builder reports links with. Gossip identifies messages by content, so once one validator has
+   *  published, the others' copies are suppressed. */
   function rankOf({ links }: Peer): number {
     if (links === undefined || self === undefined) return 0;
     const before = Signers.indices(links).filter((index) => index < self).length;
@@ -86,7 +86,7 @@ interface Memory {
   add(bytes: Uint8Array): void;
 }
 
-/** Of bytes, for `forMs` at most: what is repeated later is repeated on purpose. */
+/** Remembers byte strings for at most `forMs`. A later repetition is taken as deliberate. */
 function createMemory(options: { readonly countMax: number; readonly forMs: number; readonly nowMs: () => number }): Memory {
   const recent = createRecentSet<string>(options.countMax);
   let sinceMs = options.nowMs();

@@ -1,6 +1,6 @@
-/** The direct link with one peer: one long-lived consensus stream per direction over one connection.
- *  Frames wait in a bounded queue and leave together in one write, as long as the stream takes them; received bytes are cut
- *  into frames as they come. Between validators batches of transactions have a stream of their own beside it (D7). Status, ping and pong are handled here; everything else goes to the owner. */
+/** The direct link with one peer: one long-lived consensus stream per direction, over one connection. Outbound frames wait in a bounded
+ *  queue and are written together while the stream accepts them. Inbound bytes are split into frames as they arrive. Between validators,
+ *  transaction batches use a separate stream (D7). Status, ping and pong are handled here; everything else goes to the owner. */
 
 import type { Stream, StreamMessageEvent } from "@libp2p/interface";
 import { describeError } from "../errors.ts";
@@ -16,7 +16,7 @@ import {
   controlFrame,
   type LinkStatus,
   linkStatusCodec,
-  TELLING_PROTOCOL,
+  CONSENSUS_V2_PROTOCOL,
   tokenBytes,
   tokenOf,
 } from "../wire.ts";
@@ -26,20 +26,20 @@ import { createFrameQueue, type FrameKind, type FrameQueue } from "./frame_queue
 import type { TurnEnd } from "./turn_end.ts";
 
 export interface LinkBreak {
-  /** A stream of ours ended or was reset; otherwise the peer does not take or send anything. */
+  /** True if one of our streams ended or was reset; false if the peer stopped reading or sending. */
   readonly isStreamOver: boolean;
   readonly detail: string;
 }
 
 export interface DirectLinkOwner {
-  /** May the peer send this frame now? One that may not is dropped, control frames like others. */
+  /** May the peer send this frame now? If not, it is dropped, even if it is a control frame. */
   isAllowed(body: Uint8Array): boolean;
   /** A frame of `types/message.ts`: type byte and encoding. */
   onFrame(body: Uint8Array): void;
   /** An encoded batch of transactions (types/transactions/batch.ts). */
   onBatch(batch: Uint8Array): void;
   onStatus(status: LinkStatus): void;
-  /** The peer was asked to let somebody else with our key in, who came from `address`. */
+  /** The peer reports that another process with our key tried to connect from `address`. */
   onDuplicate(address: string): void;
   /** Both directions are open. */
   onUp(): void;
@@ -55,34 +55,34 @@ export interface DirectLink {
   readonly batches: BatchQueue;
   readonly roundTripMs: number | undefined;
   readonly lastSeenMs: number;
-  /** When the last ping that was answered had been sent. */
+  /** The send time of the last ping that was answered. */
   readonly answeredMs: number;
-  /** May we send what TELLING_PROTOCOL has, and will the peer? */
+  /** Do both ends speak CONSENSUS_V2_PROTOCOL? */
   readonly isReportedTo: boolean;
   readonly speaksBatchProtocol: boolean;
   /** Frames dropped from the queue since the last call. */
   takeDropped(): number;
-  /** `frame` has its length before it. */
+  /** `frame` is length-prefixed. */
   queueFrame(kind: FrameKind, frame: Uint8Array): void;
-  /** V3: the same for a frame that is worth no write of its own. It leaves with the next one, or at the next `check`. */
+  /** Queues a frame that is not worth its own write (V3). It is sent with the next frame, or at the next `check`. */
   queueAlong(kind: FrameKind, frame: Uint8Array): void;
-  /** The same for a batch, where `batches` is open. */
+  /** Queues a length-prefixed batch, if `batches` is open. */
   queueBatch(frame: Uint8Array): void;
   queueStatus(status: LinkStatus): void;
   queuePing(): void;
-  /** Nothing where the peer does not know it. */
+  /** Does nothing if the peer's release lacks this notice. */
   queueDuplicateNotice(address: string): void;
   attachOutbound(stream: Stream): void;
   attachInbound(stream: Stream): void;
   /** The peer's stream of batches. */
   attachInboundBatches(stream: Stream): void;
-  /** Judges stuck writes and silence. */
+  /** Detects stuck writes and silence. */
   check(nowMs: number): void;
-  /** Hands what waits to the stream now. */
+  /** Writes the queued frames to the stream now. */
   flush(): void;
-  /** No call reaches the owner afterwards. */
+  /** The owner gets no callbacks after this. */
   close(): void;
-  /** Resets both streams: of a closed link whose connection stays. */
+  /** Resets both streams of a closed link whose connection stays open. */
   abort(error: Error): void;
 }
 
@@ -156,7 +156,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     const token = tokenOf(body);
     if (token === undefined) return false;
     if (type === CONTROL_PING) queueFrame("pong", controlFrame(CONTROL_PONG, tokenBytes(token)));
-    // The token is our own clock, cut to 32 bits; a wild one says nothing.
+    // The token is our own clock, truncated to 32 bits. An implausible one is ignored.
     if (type === CONTROL_PONG) {
       roundTripMs = Math.min(limits.linkSilenceMs, (Math.trunc(nowMs()) - token) >>> 0);
       answeredMs = nowMs() - roundTripMs;
@@ -164,7 +164,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     return true;
   }
 
-  /** Cuts what comes on a stream into frames. */
+  /** Splits a stream's incoming bytes into frames. */
   function listen(stream: Stream, parser: FrameParser, onFrame: (body: Uint8Array) => void): void {
     stream.addEventListener("message", (event: StreamMessageEvent) => {
       lastSeenMs = nowMs();
@@ -199,10 +199,10 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
       return answeredMs;
     },
     get isReportedTo() {
-      return outbound?.protocol === TELLING_PROTOCOL;
+      return outbound?.protocol === CONSENSUS_V2_PROTOCOL;
     },
     get speaksBatchProtocol() {
-      return inbound?.protocol === TELLING_PROTOCOL;
+      return inbound?.protocol === CONSENSUS_V2_PROTOCOL;
     },
     takeDropped() {
       const count = dropped;
@@ -260,6 +260,6 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
   return link;
 }
 
-/** A stream that was closed in order has no error. */
+/** A stream that closed gracefully has no error. */
 const closedMessage = (way: "inbound" | "outbound", error: unknown): string =>
   `${way} stream closed${error === undefined ? "" : `: ${describeError(error)}`}`;

@@ -1,6 +1,6 @@
-/** Cuts the bytes of a direct stream into frames, wherever the chunks happen to end.
- *  A frame's length is checked against the bound of its type before any of its body is kept; memory never exceeds the bytes
- *  received of one frame. After a failure the stream cannot be trusted to be in step: the caller resets it. */
+/** Splits the bytes of a direct stream into frames, regardless of chunk boundaries. A frame's length is checked against its type's limit
+ *  before any of its body is buffered, and memory never exceeds the bytes received of one frame. After a failure the framing is lost, and
+ *  the caller resets the stream. */
 
 import { concatBytes } from "../../types/bytes.ts";
 import { FRAME_HEADER_BYTES, frameBytesMax } from "../wire.ts";
@@ -16,7 +16,7 @@ export interface FrameParser {
 
 const PREFIX_BYTES = FRAME_HEADER_BYTES + 1;
 
-/** `bytesMaxOf`: the bound of a frame by its first byte; undefined: there is no such frame. */
+/** `bytesMaxOf` gives a frame's size limit by its first byte, or undefined for an unknown type. */
 export function createFrameParser(bytesMaxOf: (type: number) => number | undefined = frameBytesMax): FrameParser {
   /** Length and type of the frame under way, then its body in pieces as they came. */
   const prefix = new Uint8Array(PREFIX_BYTES);

@@ -46,7 +46,7 @@ export function createFrameQueue(bounds: { readonly bytesMax: number; readonly f
     bytes -= removed?.frame.length ?? 0;
   }
 
-  /** The oldest frame of the greediest kind, the newest frame excepted. */
+  /** Picks the frame to drop: the oldest of the kind that takes up most of the queue, but never the newest frame. */
   function victim(weightOf: (frame: Uint8Array) => number): number {
     const totals = new Map<FrameKind, number>();
     const candidates = waiting.length - 1;

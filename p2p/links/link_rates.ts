@@ -1,4 +1,4 @@
-/** What a peer may send over its link in a second. A frame is judged by its first bytes and its length, before anything of it is decoded. */
+/** Rate limits for a peer's link. A frame is checked by its first bytes and its length, before any of it is decoded. */
 
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -8,11 +8,13 @@ import type { NetworkLimits } from "../limits.ts";
 import type { Peer } from "../peers/peer_table.ts";
 import { createRateLimiter, type RateLimiter } from "../rate_limiter.ts";
 
-/** skip: an honest validator may have sent it, and is asked again if it was needed. flood: no honest peer sends so much. */
+/** skip: drop the frame; an honest validator may have sent it, and it is requested again if needed. flood: no honest peer sends this
+ *  much. */
 export type RateVerdict = "read" | "skip" | "flood";
 
 export function createLinkRates(limits: NetworkLimits): (peer: Peer, body: Uint8Array, nowMs: number) => RateVerdict {
-  /** By validator, so that a new connection brings no new allowance. And by kind: shares that are repeated must not crowd out the proofs that are waited for. */
+  /** Keyed by validator, so that reconnecting does not reset the allowance, and by kind, so that resent shares cannot crowd out awaited
+   *  proofs. */
   const openings = createBoundedMap<ValidatorIndex, Map<number, RateLimiter>>(2 * VALIDATORS_MAX);
 
   function limiterOf(validator: ValidatorIndex, kind: number, nowMs: number): RateLimiter {

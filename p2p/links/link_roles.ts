@@ -16,7 +16,7 @@ export interface LinkEnd {
   readonly builder: AccountId | undefined;
 }
 
-/** The role of the link that the two may have; undefined: they have none. */
+/** The role of the link between two ends; undefined if they may not have one. */
 export function linkRoleOf(ends: { readonly own: LinkEnd; readonly peer: LinkEnd }): LinkRole | undefined {
   const { own, peer } = ends;
   if (own.validator !== undefined) {
@@ -54,7 +54,7 @@ export function isAccepted(role: LinkRole, type: Message["type"]): boolean {
   }
 }
 
-/** A frame that came over a link, or a sentence that says what is wrong with it. */
+/** Decodes a frame received over a link, or returns an error message. */
 export function readFrame(
   body: Uint8Array,
   peer: { readonly role: LinkRole | undefined; readonly builder: AccountId | undefined },
@@ -69,14 +69,14 @@ export function readFrame(
 
 const FOR_BUILDERS: ReadonlySet<Message["type"]> = new Set(["proposal", "certificate", "transactions", "shares", "seeds"]);
 const isForBuilders = (type: Message["type"]): boolean => FOR_BUILDERS.has(type);
-/** Whose word it is decides what it is worth: these are never passed on. */
+/** These messages are attributed to the peer that sends them, so they are never relayed. */
 export const isOwnWord = (type: Message["type"]): boolean => type === "shares" || type === "seeds";
 
-/** What validators tell each other since TELLING_PROTOCOL; to an older release it would be malformed. */
+/** Messages added in CONSENSUS_V2_PROTOCOL. An older release would treat them as malformed. */
 export const speaksBatchProtocol = (type: Message["type"]): boolean => type === "signatures" || type === "signaturesRequest";
 
 const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || type === "transactions";
 
-/** V3: a validator gets the commit votes as we do, and needs our CC only where some were kept from it. No view waits for that. */
+/** A validator receives the commit votes itself, and needs our CC only if some were withheld from it. No view waits for that (V3). */
 export const isAfterthought = (role: LinkRole, message: Message): boolean =>
   role === "peerValidator" && message.type === "certificate" && message.certificate.ballot.kind === "commit";

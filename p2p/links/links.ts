@@ -17,13 +17,13 @@ import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { createDeadline } from "../requests/stream_io.ts";
-import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, TELLING_PROTOCOL } from "../wire.ts";
+import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, CONSENSUS_V2_PROTOCOL } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
 export interface Links {
-  /** Its handshake is over and it is in the table: opens our direction where it is ours to begin. */
+  /** Called once the peer has passed the handshake and is in the table. Opens our direction of the link if we are the initiator. */
   onPeer(peer: Peer): void;
   /** libp2p's handler of inbound consensus streams. Never rejects. */
   accept(stream: Stream, connection: Connection): Promise<void>;
@@ -36,7 +36,7 @@ export interface LinksOptions {
   readonly turnEnd: TurnEnd;
   readonly peers: PeerTable;
   readonly handlers: Pick<NetworkHandlers, "isBuilder" | "onValidatorLink" | "onOldRelease" | "onDuplicateNode">;
-  /** Of new links with one builder's account, however many peers prove it. */
+  /** Rate-limits new links per builder account, however many peers prove that account. */
   readonly pace: AccountPace;
   readonly peerOf: (connection: Connection) => Promise<Peer | undefined>;
   /** A frame of `types/message.ts`: type byte and encoding. */
@@ -51,16 +51,16 @@ export interface LinksOptions {
   readonly drop: (peer: Peer, detail: string) => void;
 }
 
-/** A builder's way to a link with one validator. */
+/** A builder's attempts to link with one validator. */
 interface Attempt {
-  /** Of an attempt under way. */
+  /** The link of the attempt in progress. */
   link: DirectLink | undefined;
   sinceMs: number;
 }
 
 export function createLinks(options: LinksOptions): Links {
   const { limits, nowMs, peers, handlers, penalize, report, drop } = options;
-  /** Of a builder only: validators that it has no link with. */
+  /** Only at a builder: the validators that it has no link with. */
   const attempts = new Map<Peer, Attempt>();
   const verdictOf = createLinkRates(limits);
   /** Frames that were not read since the last tick. */
@@ -113,7 +113,7 @@ export function createLinks(options: LinksOptions): Links {
     if (peer.linkRole === "peerValidator" && !link.speaksBatchProtocol) handlers.onOldRelease(peer.sender);
   }
 
-  /** To a builder a stream that ends says that it is no builder now; the connection is still of use. */
+  /** For a builder, a closed stream only means that it is not registered now. The connection stays useful. */
   function onBroken(peer: Peer, link: DirectLink, { isStreamOver, detail }: LinkBreak): void {
     if (peer.linkRole !== "toValidator" || !isStreamOver) return drop(peer, detail);
     discard(link, detail);
@@ -129,11 +129,11 @@ export function createLinks(options: LinksOptions): Links {
     if (wasAnnounced && peer.sender.type === "validator") handlers.onValidatorLink(peer.sender.validator, false);
   }
 
-  /** Opens our direction of a link whose failure is the connection's. */
+  /** Opens our direction of a link. A failure closes the connection. */
   async function open(peer: Peer, link: DirectLink): Promise<void> {
     const deadline = createDeadline(limits.handshakeDeadlineMs, "opening the consensus stream");
     try {
-      const protocols = peer.linkRole === "peerValidator" ? [TELLING_PROTOCOL, CONSENSUS_PROTOCOL] : [CONSENSUS_PROTOCOL];
+      const protocols = peer.linkRole === "peerValidator" ? [CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL] : [CONSENSUS_PROTOCOL];
       const stream = await peer.connection.newStream(protocols, { signal: deadline.signal });
       if (peer.link !== link) return refuse(stream, "the link has ended");
       link.attachOutbound(stream);
@@ -145,13 +145,13 @@ export function createLinks(options: LinksOptions): Links {
     }
   }
 
-  /** Without this stream transactions go with everything else. */
+  /** Without this stream, transactions share the consensus stream. */
   async function openBatches(peer: Peer, link: DirectLink, signal: AbortSignal): Promise<void> {
     const stream = await peer.connection.newStream(BATCH_PROTOCOL, { signal }).catch(() => undefined);
     if (stream !== undefined) link.batches.attach(stream);
   }
 
-  /** Opens a builder's direction. Owns its failure: another attempt follows. */
+  /** Opens a builder's direction of a link. A failure schedules another attempt. */
   async function attempt(peer: Peer): Promise<void> {
     const link = createLink(peer);
     attempts.set(peer, { link, sinceMs: nowMs() });
@@ -161,7 +161,7 @@ export function createLinks(options: LinksOptions): Links {
       const stream = await peer.connection.newStream(CONSENSUS_PROTOCOL, { signal: deadline.signal });
       if (!isUnderWay(peer, link)) return refuse(stream, "the attempt is over");
       link.attachOutbound(stream);
-      // A stream that was reset before we listened to it says nothing any more.
+      // A stream that was reset before we attached listeners emits no more events.
       if (stream.status !== "open") onBroken(peer, link, isOver);
     } catch {
       if (isUnderWay(peer, link)) onBroken(peer, link, isOver);
@@ -176,7 +176,7 @@ export function createLinks(options: LinksOptions): Links {
     stream.abort(new Error(detail));
   }
 
-  /** Counts the link that it does not refuse. */
+  /** Returns why the link is refused, or counts it against the rate limit. */
   function refusalOf(peer: Peer): string | undefined {
     const { builder } = peer.identity;
     assert(builder !== undefined, "only a builder's peer has this role");
@@ -211,7 +211,7 @@ export function createLinks(options: LinksOptions): Links {
 
   function acceptValidator(peer: Peer, stream: Stream): void {
     const link = attempts.get(peer)?.link;
-    // The answer to an attempt that we have given up, or that was broken off.
+    // The stream belongs to an attempt that we gave up, or that was aborted.
     if (link === undefined) refuse(stream, "no link is being opened");
     else link.attachInbound(stream);
   }
@@ -259,7 +259,7 @@ export function createLinks(options: LinksOptions): Links {
       if (peer?.link !== undefined) return peer.link.attachInbound(stream);
       const key = connection.remotePeer.toString() as PeerKey;
       refuse(stream, "consensus streams are for validators and builders");
-      // E11: a validator of genesis that has slept through the loss of its seat.
+      // A genesis validator that left the active set while it was offline (E11).
       if (peer?.identity.key !== undefined) return countAttempt(peer);
       report("peerRefused", "consensus stream of a stranger", key);
       penalize({ type: "relay", peer: key }, "malformedMessage");
@@ -273,10 +273,10 @@ export function createLinks(options: LinksOptions): Links {
   };
 }
 
-/** Transactions are views of their batch and may wait for long: they must not keep alive what else came in the same piece. */
+/** Transactions are views into their batch and may be pending for long, so they must not keep the rest of the received chunk alive. */
 const alone = (batch: Uint8Array): Uint8Array => (batch.buffer.byteLength > 2 * batch.length ? new Uint8Array(batch) : batch);
 
-/** No call of it reaches us afterwards, and the peer learns that its streams are over. */
+/** Stops the link's callbacks and resets its streams, so that the peer notices. */
 function discard(link: DirectLink, detail: string): void {
   link.close();
   link.abort(new Error(detail));

@@ -7,7 +7,7 @@
 import { ValidatorIndex } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 
-/** A linked validator and whom it says it is linked with; undefined until it has said so. */
+/** A linked validator and the links that it reports, which are undefined until its first report. */
 export interface LinkView {
   readonly validator: ValidatorIndex;
   readonly links: Uint8Array | undefined;
@@ -40,7 +40,7 @@ export function peersWithGap(views: readonly LinkView[]): ReadonlySet<ValidatorI
 }
 
 export interface Lasting {
-  /** Takes what holds now; returns whether it has held for `delayMs`, or held so within the last `lingerMs`. */
+  /** Takes the condition's current value. Returns whether it has held for `delayMs`, now or within the last `lingerMs`. */
   update(holds: boolean, nowMs: number): boolean;
 }
 

@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers";
 export interface TurnEnd {
   flush(task: () => void): void;
   release(task: () => void): void;
-  /** V9: does what has been gathered so far without waiting for the end. */
+  /** Runs the gathered work now, without waiting for the end of the turn (V9). */
   now(): void;
 }
 
@@ -19,7 +19,7 @@ export function createTurnEnd(): TurnEnd {
     runAll(flushes);
     isScheduled = false;
     runAll(releases);
-    // A flush may be asked for by a flush or a release; it belongs to the next turn.
+    // A flush that was requested by a flush or a release runs in the next turn.
     if (flushes.length > 0) schedule();
   }
 
@@ -39,7 +39,7 @@ export function createTurnEnd(): TurnEnd {
       schedule();
     },
     now() {
-      // Twice: the first pass closes a batch, the second writes it. A proposal may name it.
+      // Two passes: the first closes a batch, and the second writes it. A proposal may refer to its transactions.
       runAll(flushes);
       runAll(flushes);
       runAll(releases);
@@ -47,7 +47,7 @@ export function createTurnEnd(): TurnEnd {
   };
 }
 
-/** Those that are there now; what they add stays. */
+/** Runs the tasks queued now. Tasks that they add stay queued. */
 function runAll(tasks: (() => void)[]): void {
   for (const task of tasks.splice(0)) task();
 }

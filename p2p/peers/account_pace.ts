@@ -1,12 +1,12 @@
-/** How often each builder's account may begin anew, with a connection or a link. A process that reconnects without end would otherwise
- *  cost every validator a registration each time. Pure; the accounts that began least lately are forgotten. */
+/** Rate-limits new connections and links per builder account. Otherwise a process that reconnects in a loop would cost every validator a
+ *  registration each time. Pure; the least recently seen accounts are forgotten. */
 
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { createRateLimiter, type RateLimiter } from "../rate_limiter.ts";
 
 export interface AccountPace {
-  /** May the account begin now? Counts it if so. */
+  /** May the account connect now? If so, the attempt is counted. */
   take(account: AccountId): boolean;
 }
 

@@ -1,4 +1,5 @@
-/** Who may have a connection: not banned, a place in the table, and, of a registered builder's account, at a bounded pace. */
+/** Connection admission: a peer must not be banned, must fit into the peer table, and, for a registered builder's account, must respect a
+ *  rate limit. */
 
 import type { AccountId, ValidatorIndex } from "../../types/ids.ts";
 import type { NetworkLimits } from "../limits.ts";
@@ -9,9 +10,9 @@ import type { ScoreTable } from "./scores.ts";
 
 export interface Admission {
   judge(candidate: Candidate): HandshakeRefusal | undefined;
-  /** The same at the moment of registration; counts what it lets in. */
+  /** The same check at registration time. It counts an admitted peer against the rate limit. */
   admit(candidate: Candidate): HandshakeRefusal | undefined;
-  /** Of new links, apart from connections. */
+  /** A separate rate limit for new links. */
   readonly linkPace: AccountPace;
 }
 

@@ -1,5 +1,6 @@
-/** First contacts: a node that is connected with nobody of its own choice dials these addresses one after the other and takes whoever answers. Where validators
- *  change, a newcomer may know none of today's, and anybody who follows the chain can tell it who they are (E25). */
+/** Bootstrap contacts. A node that has no peer of its own choosing dials these addresses in turn and accepts whoever responds. If the
+ *  validator set changes, a new node may know none of the current validators, and any node that follows the chain can tell it who they
+ *  are (E25). */
 
 import { multiaddr } from "@multiformats/multiaddr";
 import type { Peer, PeerTable } from "./peer_table.ts";
@@ -9,7 +10,7 @@ export interface Contacts {
   tick(nowMs: number): void;
 }
 
-/** A validator, or whom we have dialed ourselves. Others may be of no use. */
+/** A validator, or a peer that we dialed. Other peers may be useless. */
 export const isChosen = ({ identity, connection }: Pick<Peer, "identity" | "connection">): boolean =>
   identity.validator !== undefined || connection.direction === "outbound";
 
@@ -24,7 +25,7 @@ export function createContacts(options: {
   const { addresses } = options;
   let next = 0;
   let isDialing = false;
-  /** Since the last dial, or since we are alone. */
+  /** The time of the last dial, or since which we have had no chosen peer. */
   let waitingSinceMs: number | undefined;
 
   return {

@@ -16,18 +16,18 @@ export interface Dialer {
   /** The link with a validator is gone: dial soon. */
   onLost(validator: ValidatorIndex): void;
   onLinked(validator: ValidatorIndex): void;
-  /** From here on these are dialed, and no others. */
+  /** Replaces the set of peers to dial. */
   setPeers(peers: readonly PeerAddresses[]): void;
-  /** Peers without a link that were dialed in vain, by validator. */
+  /** Unlinked peers whose dials failed, by validator. */
   readonly unreachable: readonly UnreachablePeer[];
   stop(): void;
 }
 
 interface Target {
   readonly peer: PeerAddresses;
-  /** Worked last. */
+  /** The address that worked last. */
   goodAddress: string | undefined;
-  /** Since when, and why, nothing works. */
+  /** Since when, and why, all dials have failed. */
   failure: { readonly sinceMs: number; reason: string } | undefined;
   attempts: number;
   timer: ReturnType<typeof setTimeout> | undefined;
@@ -47,9 +47,9 @@ export function createDialer(options: {
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
   readonly isLinked: (validator: ValidatorIndex) => boolean;
-  /** Connects and shakes hands. Never rejects for a peer's fault; a rejection counts as a failed dial. */
+  /** Connects and runs the handshake. Never rejects for a peer's fault; a rejection counts as a failed dial. */
   readonly dial: (address: string, validator: ValidatorIndex) => Promise<DialResult>;
-  /** `peerUnreachable`: it has been so for `unreachableMs`; again every `unreachableRepeatMs`. */
+  /** `peerUnreachable` is reported after `unreachableMs`, and again every `unreachableRepeatMs`. */
   readonly report: (code: "dialFailed" | "peerUnreachable", detail: string) => void;
 }): Dialer {
   const { limits, self, nameOf = nameByNumber } = options;
@@ -98,7 +98,7 @@ export function createDialer(options: {
     }
   }
 
-  /** Undefined: there is a link, or no need for one any more. */
+  /** Returns undefined if a link exists or is no longer needed. */
   async function dialAll(target: Target): Promise<{ readonly reason: string; readonly isHopeless: boolean } | undefined> {
     const { peer, goodAddress } = target;
     const addresses = [...peer.addresses].sort((left, right) => Number(right === goodAddress) - Number(left === goodAddress));
@@ -117,14 +117,14 @@ export function createDialer(options: {
     };
   }
 
-  /** Owns its own failures: whatever happens ends in another attempt. */
+  /** Never rejects: any failure schedules another attempt. */
   async function attempt(target: Target): Promise<void> {
     if (isStopped || target.isDialing || options.isLinked(target.peer.validator)) return;
     target.isDialing = true;
     const failed = await dialAll(target);
     target.isDialing = false;
     if (failed === undefined) {
-      // Whoever answered there may be connected as somebody else.
+      // The node at that address may have connected under another identity.
       if (!options.isLinked(target.peer.validator)) schedule(target, limits.dialRetryMsMax);
       return;
     }

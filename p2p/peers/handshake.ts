@@ -34,21 +34,22 @@ import {
   handshakeCodec,
 } from "../wire.ts";
 
-/** Who a peer turned out to be. */
+/** A peer's identity, as proven in the handshake. */
 export interface ProvenIdentity {
   /** Undefined for a full node. */
   readonly validator: ValidatorIndex | undefined;
-  /** The account whose key it proved; whether that is a registered builder is another question. Undefined for a validator. */
+  /** The account whose key the peer proved, which need not be a registered builder. Undefined for a validator. */
   readonly builder: AccountId | undefined;
-  /** Hex; names the run of the peer's process. */
+  /** Identifies this run of the peer's process. Hex. */
   readonly session: string;
-  /** What it proved, where validators change while the network runs. */
+  /** The key that the peer proved, on chains whose validator set changes at run time. */
   readonly key?: string | undefined;
 }
 
 export type HandshakeOutcome =
   | { readonly ok: true; readonly identity: ProvenIdentity }
-  /** `isOurs`: we refused; otherwise the peer did. `holder`: the address of the process that has our place, where the peer told it. */
+  /** `isOurs` is true if we refused, and false if the peer did. `holder` is the address of the process already connected with our key, if
+   *  the peer reported it. */
   | { readonly ok: false; readonly refusal: HandshakeRefusal; readonly isOurs: boolean; readonly holder?: string | undefined };
 
 export interface HandshakeContext {
@@ -64,7 +65,7 @@ export interface HandshakeContext {
   readonly signHandshake: ((message: Uint8Array) => Uint8Array) | undefined;
   readonly verifyEd25519: VerifyEd25519;
   readonly randomBytes: (length: number) => Uint8Array;
-  /** May the proven peer have this connection? Called once its proof holds; the answer must still be true when we register it. */
+  /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
   readonly judge: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
 }
 
@@ -113,7 +114,7 @@ function claimedBytes(hello: Hello, parts: Omit<ProofParts, "session">): Uint8Ar
   return builder === undefined ? undefined : builderHandshakeSigningBytes({ ...parts, session, builder });
 }
 
-/** Same chain, same epoch, same set, a place in it? */
+/** Checks that the peer has the same chain, epoch and validator set, and an index within that set. */
 export function validateHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
   if (remote.chainId !== context.chainId) return "wrongChain";
   const { set, hash } = context.validators;
@@ -134,7 +135,7 @@ function proofOf(context: HandshakeContext, own: Hello, remote: Hello): Uint8Arr
   return message === undefined ? undefined : context.signHandshake?.(message);
 }
 
-/** Who claims nothing has nothing to prove and must not pretend to. */
+/** A peer that claims no identity must not send a proof. */
 export function isProofValid(
   context: HandshakeContext,
   sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
@@ -160,7 +161,7 @@ function helloOf(context: HandshakeContext): Hello {
     chainId: context.chainId,
     epoch: context.validators.set.epoch,
     validatorSetHash: context.validators.hash,
-    // Who is none of the set proves its key as an account.
+    // A validator outside the initial set proves its key as an account.
     validator: context.self !== undefined && context.self < context.validators.set.validators.length ? context.self : undefined,
     builder: context.builder,
     challenge: context.randomBytes(CHALLENGE_BYTES),
@@ -168,8 +169,8 @@ function helloOf(context: HandshakeContext): Hello {
   };
 }
 
-/** A message of the peer; undefined: it is malformed. Rejects when the stream has ended: where two dial each other at once, one connection goes
- *  while hands are shaken on it. */
+/** Reads the peer's next message; undefined if it is malformed. Rejects if the stream has ended: when two nodes dial each other at once,
+ *  one connection is closed mid-handshake. */
 async function receive(reader: MessageReader, signal: AbortSignal): Promise<HandshakeMessage | undefined> {
   const bytes = await reader.next(signal);
   if (bytes === undefined) throw new NetworkError({ code: "gone", detail: "the peer ended the handshake", cause: undefined });
@@ -183,7 +184,7 @@ const send = (stream: Stream, message: HandshakeMessage, signal: AbortSignal): P
 const ours = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: true });
 const theirs = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: false });
 
-/** Judges hello and proof of the peer, then whether it may have the connection. */
+/** Validates the peer's hello and proof, then checks whether it may have the connection. */
 function validateAll(
   context: HandshakeContext,
   sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
@@ -250,7 +251,7 @@ export async function sendHolder(stream: Stream, address: string, signal: AbortS
   await writeMessage(stream, addressBytes(address), { signal });
 }
 
-/** Is the peer known by another number now, or by none any more? */
+/** Has the peer's validator number changed or been removed? */
 export const hasMoved = ({ key, validator }: ProvenIdentity, numbers: ValidatorNumbers | undefined): boolean =>
   key !== undefined && numbers?.numberOf(key) !== validator;
 

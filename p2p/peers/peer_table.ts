@@ -26,41 +26,41 @@ export interface Peer {
   readonly key: PeerKey;
   readonly connection: Connection;
   readonly identity: ProvenIdentity;
-  /** How it is named to the node when it speaks for itself. */
+  /** The sender that the node sees for the peer's own messages. */
   readonly sender: Sender;
-  /** Undefined: it never has a link with us. */
+  /** Undefined if the peer can never have a direct link with us. */
   readonly linkRole: LinkRole | undefined;
-  /** Between two validators always; between a validator and a builder while it is open. */
+  /** Always set between two validators; between a validator and a builder, only while the link is open. */
   link: DirectLink | undefined;
   /** Has this link been reported as up? */
   isAnnounced: boolean;
   status: PeerStatus | undefined;
   /** The validators that this peer says it is linked with. */
   links: Uint8Array | undefined;
-  /** Our requests to it, and its requests to us, under way. */
+  /** Requests in flight: ours to the peer, and the peer's to us. */
   requestsOut: number;
   requestsIn: number;
   readonly requestLimiter: RateLimiter;
-  /** Requests that were too many and were refused. */
+  /** Limits the requests that were refused for exceeding the rate. */
   readonly refusalLimiter: RateLimiter;
-  /** What a full node asks a validator, without a link and with one. */
+  /** Pace a full node's requests to a validator, without and with a link. */
   readonly askLimiter: RateLimiter;
   readonly linkedAskLimiter: RateLimiter;
   readonly byteLimiter: RateLimiter;
   readonly gossipLimiter: RateLimiter;
   /** Frames of a throttled validator. */
   readonly frameLimiter: RateLimiter;
-  /** What comes over a builder's link, its refused attempts to open one, and its requests while it has one. */
+  /** Limit a builder's link traffic, its refused attempts to open a link, and its requests while it has one. */
   readonly builderFrameLimiter: RateLimiter;
   readonly builderByteLimiter: RateLimiter;
   readonly builderRequestLimiter: RateLimiter;
-  /** Its transactions that we pass on. */
+  /** Limits the builder's transactions that we forward. */
   readonly builderPassLimiter: RateLimiter;
   readonly attemptLimiter: RateLimiter;
   gossipMissingSinceMs: number | undefined;
-  /** Frames of the connection's cipher received when we looked last, and for how long there have been no new ones. */
+  /** The number of noise frames received at the last check, and how long there have been no new ones. */
   heard: { readonly frames: number; readonly atMs: number; readonly silentMs: number };
-  /** Since when another connection wants its place. */
+  /** Since when another connection has been trying to replace this one. */
   challengedMs: number | undefined;
 }
 
@@ -77,15 +77,15 @@ export interface PeerTable {
   readonly strangerCount: number;
   get(key: PeerKey): Peer | undefined;
   ofValidator(validator: ValidatorIndex): Peer | undefined;
-  /** May `candidate` take its place? Undefined: yes, and whoever holds it now must go. */
+  /** Returns why `candidate` is refused. If undefined, it is admitted and replaces any peer that holds its slot. */
   judge(candidate: Candidate): HandshakeRefusal | undefined;
   /** Returns the peers that it displaces, already removed. */
   add(peer: Peer): readonly Peer[];
-  /** Does nothing when another connection has taken the peer's place. */
+  /** Does nothing if another connection has replaced the peer. */
   remove(peer: Peer): boolean;
 }
 
-/** Of the requests that a validator answers a full node, how many this one makes: what was sent apart may arrive together. */
+/** The fraction of a validator's request rate limit that a full node uses. The margin allows for requests that bunch up in transit. */
 const ASKED_SHARE = 0.8;
 
 /** A peer whose handshake has just succeeded. */
@@ -131,7 +131,7 @@ export function createPeer(options: {
   };
 }
 
-/** A challenge is forgotten when nobody came again for so many times `takeoverMs`. */
+/** A challenge expires if the challenger does not return within this multiple of `takeoverMs`. */
 const CHALLENGE_LASTS = 4;
 
 export function createPeerTable(options: {
@@ -150,7 +150,7 @@ export function createPeerTable(options: {
     return count;
   }
 
-  /** A registered builder has a place of its own, one for each account. */
+  /** Each registered builder account has one reserved slot. */
   function hasBuilderSlot({ identity: { builder } }: Candidate): boolean {
     if (builder === undefined || !options.isBuilder(builder)) return false;
     const accounts = new Set<AccountId>();
@@ -178,7 +178,7 @@ export function createPeerTable(options: {
     return holder.identity.session === session ? validateSameProcess(holder, candidate, validator) : validateOtherProcess(holder);
   }
 
-  /** Does the holder live? It is sent one ping, and those who want its place come again. */
+  /** Is the connected process alive? It is sent one ping, and the challenger has to retry. */
   function challenge(holder: Peer): "answered" | "silent" | "open" {
     // Whole milliseconds, as pings count them.
     const atMs = Math.trunc(options.nowMs());

@@ -27,7 +27,7 @@ export const PENALTY_WEIGHTS: Readonly<Record<PenaltyReason, number>> = {
 
 const RELAYED_FACTOR = 0.1;
 
-/** Reasons that lie in content somebody else may have made. */
+/** Penalty reasons about content that the peer may only have relayed. */
 const CONTENT_REASONS: ReadonlySet<PenaltyReason> = new Set<PenaltyReason>([
   "invalidSignature",
   "invalidCertificate",
@@ -44,7 +44,7 @@ export interface ScoreTable {
   penalize(penalty: {
     readonly peer: PeerKey;
     readonly reason: PenaltyReason;
-    /** A validator passed on what somebody else made. */
+    /** A validator relayed content that somebody else created. */
     readonly isRelayedByValidator: boolean;
     readonly nowMs: number;
   }): number;
@@ -64,7 +64,7 @@ export interface ScoreBounds {
 export function createScoreTable(bounds: ScoreBounds): ScoreTable {
   /** Least recently penalized first. */
   const scores = createBoundedMap<PeerKey, { readonly score: number; readonly atMs: number }>(bounds.scoresMax);
-  /** Banned until; oldest ban first. */
+  /** When each ban ends, oldest ban first. */
   const bans = createBoundedMap<PeerKey, number>(bounds.bansMax);
 
   function scoreOf(peer: PeerKey, nowMs: number): number {

@@ -1,4 +1,5 @@
-/** From a connection to a peer: runs the handshake on every connection, registers those that pass, closes the others in time. */
+/** Turns connections into peers: runs the handshake on every connection, registers those that pass, and closes the others within a
+ *  deadline. */
 
 import type { Connection, PeerId, Stream } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
@@ -28,7 +29,7 @@ export interface Sessions {
   onClose(connection: Connection): void;
   /** libp2p's handler of inbound handshake streams. Never rejects. */
   serve(stream: Stream, connection: Connection): Promise<void>;
-  /** Dials and shakes hands; `expected` is the validator that must answer, undefined: anybody. */
+  /** Dials and runs the handshake. `expected` is the validator that must respond; undefined accepts any peer. */
   dial(address: Multiaddr, expected: ValidatorIndex | undefined): Promise<DialResult>;
   /** The peer behind a connection, once its handshake is over; undefined when it has none. */
   peerOf(connection: Connection): Promise<Peer | undefined>;
@@ -43,7 +44,8 @@ interface Pending {
 
 const END_MS = 1_000;
 
-/** Refusals after which dialing again soon is of no use. Not `unexpectedValidator`: a newcomer answers as a full node until it has executed the cut too. */
+/** Refusals after which redialing soon is pointless. `unexpectedValidator` is not one: a new validator identifies as a full node until it
+ *  has executed the validator set selection too. */
 const HOPELESS: ReadonlySet<HandshakeRefusal> = new Set<HandshakeRefusal>([
   "wrongChain",
   "wrongValidatorSet",
@@ -56,12 +58,12 @@ export function createSessions(options: {
   readonly network: NetworkOptions;
   readonly host: Host;
   readonly session: Uint8Array;
-  /** The rule on duplicates, bans and room. */
+  /** Checks for duplicates, bans and capacity. */
   readonly judge: (candidate: Candidate) => HandshakeRefusal | undefined;
-  /** The same at that moment; what is let in is counted. */
+  /** The same check at registration time. It counts an admitted peer. */
   readonly admit: (candidate: Candidate) => HandshakeRefusal | undefined;
   readonly register: (connection: Connection, identity: ProvenIdentity) => Peer;
-  /** A second process proved a validator's key, from `address`; returns where the first one comes from. */
+  /** A second process at `address` proved a validator's key. Returns the address of the first. */
   readonly onTwoNodes: (validator: ValidatorIndex, address: string) => string | undefined;
   readonly onRefused: (peer: PeerKey, detail: string) => void;
   readonly penalize: (peer: PeerKey, reason: PenaltyReason) => void;
@@ -69,7 +71,7 @@ export function createSessions(options: {
   const { network, host } = options;
   const pending = new Map<string, Pending>();
   const registered = new WeakMap<Connection, Peer>();
-  /** Of refused connections: where the process comes from that has the place. */
+  /** For refused connections: the address of the process that is already connected with that key. */
   const holders = new WeakMap<Connection, string>();
   const ownNodeKey = ed25519KeyOf(host.peerId);
 

@@ -1,9 +1,10 @@
-/** Signs of life on connections without a link. Between a validator and a full node something comes each second: a status, or the request for one. */
+/** Liveness of connections without a direct link. A validator and a full node exchange something every second: a status, or a request for
+ *  one. */
 
 import type { Peer } from "./peer_table.ts";
 
-/** For how long no frame has come, as looked at on every tick. Of the time between two looks `pauseMsMax` counts: while our own process stood still,
- *  nobody was silent. */
+/** How long no frame has arrived, sampled on every tick. At most `pauseMsMax` counts per tick, so a stall of our own process is not
+ *  blamed on peers. */
 export function silentMs(
   peer: Pick<Peer, "heard">,
   { frames, nowMs, pauseMsMax }: { readonly frames: number; readonly nowMs: number; readonly pauseMsMax: number },

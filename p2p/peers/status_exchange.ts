@@ -86,13 +86,13 @@ export function createStatusExchange(options: {
     }
     const isOwn = hasOwnGap({ self, count: options.validatorCount(), views });
     isGoingAround = ownGap.update(isOwn, nowMs);
-    // A builder's gap is for its own transactions; validators help each other.
+    // A builder's missing links affect only its own transactions. Validators relay for each other.
     const needsHelp = self === undefined ? new Set<ValidatorIndex>() : peersWithGap(views);
     const isGap = self !== undefined && (isOwn || needsHelp.size > 0);
     gossip.update({ isWanted: handlers.wantsGossip(), isRelaying: anyGap.update(isGap, nowMs), needsHelp, nowMs });
   }
 
-  /** Full nodes ask. A peer that does not answer shows in the requests' own accounts. */
+  /** Full nodes poll for statuses. The request layer already accounts for a peer that does not respond. */
   async function poll(peer: Peer): Promise<void> {
     try {
       const response = await options.request(peer.key, { type: "status" }, { deadlineMs: limits.statusRepeatMs, signal: never });
@@ -113,7 +113,7 @@ export function createStatusExchange(options: {
     }
   }
 
-  /** Without any link, also whoever has proved a key: it may be a validator of today. */
+  /** Without any link, peers that proved a key are polled too, since they may be current validators. */
   function pollUnlinked(): void {
     const isAlone = ![...peers.all].some(({ link, identity }) => link?.isUp === true && identity.validator !== undefined);
     for (const peer of peers.all) {
@@ -129,7 +129,7 @@ export function createStatusExchange(options: {
     onLinkUp(peer) {
       peer.link?.queueStatus(ownStatus());
       peer.link?.queuePing();
-      // The others learn of the new link with the next look.
+      // Peers learn of the new link at the next status check.
       lookedMs = 0;
     },
     onStatus(peer, { status, links }) {

@@ -10,13 +10,13 @@ import { createDeadline, createMessageReader, endStream, writeMessage } from "./
 
 export const CLOCK_PROTOCOL = "/sealstone/clock/1";
 const CLOCK_BYTES = 8;
-/** A validator is asked so often; an answer that takes longer than the deadline says nothing of use. */
+/** How often each validator is asked. A response that misses the deadline is useless. */
 const INTERVAL_MS = 10_000;
 const DEADLINE_MS = 2_000;
 
 export interface Inquiries {
   readonly protocols: readonly string[];
-  /** The clock is right to half of the time that asking took. */
+  /** The clock offset is accurate to half the round-trip time. */
   answersOf(peer: Peer): Pick<PeerInfo, "clockAheadMs">;
   tick(nowMs: number): void;
   /** libp2p's handler of inbound streams. Never rejects. */
@@ -26,9 +26,9 @@ export interface Inquiries {
 interface Question<Answer> {
   readonly protocol: string;
   readonly responseBytes: number;
-  /** The answer holds as long as the process at the other end runs. */
+  /** The response stays valid as long as the peer's process runs. */
   readonly isLasting: boolean;
-  /** Undefined: it makes no sense. */
+  /** Returns undefined for a malformed response. */
   readonly read: (bytes: Uint8Array, tookMs: number) => Answer | undefined;
 }
 
@@ -94,7 +94,7 @@ export function createInquiries(options: {
   };
 }
 
-/** One question, and what came of it on each connection. */
+/** Sends one inquiry and keeps its result per connection. */
 function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Question<Answer>, nowMs: () => number) {
   const askings = new WeakMap<Connection, Asking<Answer>>();
 

@@ -1,4 +1,5 @@
-/** E29: parts of snapshots go out at one rate for all who ask, first come first served. A request waits for its turn before anything is read for it. */
+/** Serves snapshot parts at one rate shared by all peers, first come first served (E29). A request waits for its turn before anything is
+ *  read from disk. */
 
 import { PIECE_BYTES } from "../../types/sync/pieces.ts";
 import { NetworkError } from "../errors.ts";
@@ -6,21 +7,21 @@ import { NetworkError } from "../errors.ts";
 /** Resolves when it is the turn of `peer`, to how many of these parts it may be sent. Rejects with NetworkError "refused" while too many wait. */
 export type AwaitTurn = (peer: string, parts: number) => Promise<number>;
 
-/** Small requests count as so many, which bounds requests as well as bytes. */
+/** A smaller request counts as this many parts, which bounds requests as well as bytes. */
 const PARTS_MIN = 4;
-/** What was not asked for within so long can be made up for: a reader is not always on time for its turn. */
+/** Up to this much unused time can be made up for later, since a reader is not always on time for its turn. */
 const SAVED_MS_MAX = 250;
-/** Whatever the others ask for, the last who waits is served within four seconds, before its request is late. */
+/** Whatever others request, the last in the queue is served within four seconds, before its request counts as late. */
 const TURN_MS_MAX = 500;
 const READERS_MAX = 4;
 const WAITING_PER_READER_MAX = 2;
 
-/** Shares of the time: up to the first a validator serves at its whole rate, from the second on at `BUSY_RATE` of it. */
+/** Fractions of busy time. Up to the first a validator serves at its full rate, and from the second on at `BUSY_RATE` of it. */
 const [CALM_SHARE, BUSY_SHARE] = [0.2, 0.4];
-/** Not nothing: a chain under full load has to be able to replace a validator. */
+/** Above zero, because a chain under full load must still be able to replace a validator. */
 const BUSY_RATE = 1 / 8;
 
-/** Finality comes first: of its rate a validator gives less, the busier it is. */
+/** Finality comes first: the busier a validator is, the lower its serving rate. */
 export function rateWhenBusy(bytesPerSecond: number, busyShare: number): number {
   const room = Math.min(1, Math.max(0, (BUSY_SHARE - busyShare) / (BUSY_SHARE - CALM_SHARE)));
   return bytesPerSecond * BUSY_RATE ** (1 - room);

@@ -32,12 +32,12 @@ export interface Requests {
   ): Promise<SyncResponse>;
   /** libp2p's handler of inbound streams. Never rejects. */
   serve(stream: Stream, connection: Connection): Promise<void>;
-  /** Ends everything that is under way. */
+  /** Aborts all requests in flight. */
   stop(): void;
 }
 
 const END_MS = 1_000;
-/** What a line has carried within so long may be under way on it at once: nothing waits behind it for longer. */
+/** As many bytes may be in flight as the connection has carried within this time, so nothing queues behind them for longer. */
 const CARRIED_MS = 1_000;
 
 export function createRequests(options: {
@@ -55,7 +55,7 @@ export function createRequests(options: {
 }): Requests {
   const { self, limits, peers, penalize } = options;
   const underWay = new Set<Deadline>();
-  /** By the last answer with pages; 0: it was slow. */
+  /** Measured on the peer's last response with pages; 0 if that was slow. */
   const carriedBytes = new WeakMap<Peer, number>();
   let outCount = 0;
   let inCount = 0;
@@ -114,7 +114,7 @@ export function createRequests(options: {
     return (peer.link === undefined ? peer.askLimiter : peer.linkedAskLimiter).take(1, options.nowMs());
   }
 
-  /** The time that so many bytes may take. */
+  /** The time allowed for transferring this many bytes. */
   const earnedMs = (bytes: number): number => (bytes * 1_000) / limits.responseBytesPerSecondMin;
 
   async function exchange(
@@ -126,7 +126,7 @@ export function createRequests(options: {
     const protocol = CHAIN_REQUESTS.has(wanted.type) ? CHAIN_PROTOCOL : SYNC_PROTOCOL;
     const stream = await peer.connection.newStream(protocol, { signal, maxOutboundStreams: limits.requestsOutPerPeerMax + 1 });
     try {
-      // Twice, or half of it would be used up and announced anew on the way.
+      // Doubled, or a window update would be needed in the middle of the response.
       if (wanted.type === "parts") widenWindow(stream, Math.min(2 * (carriedBytes.get(peer) ?? 0), limits.streamWindowBytesMax));
       const count = (source: AsyncIterable<Uint8Array | Uint8ArrayList>) => counted(source, onReceived);
       const maxDataLength = Math.min(limits.responseBytesMax, answerBytesMax(wanted.type));
@@ -143,7 +143,7 @@ export function createRequests(options: {
       }
       throw error;
     } finally {
-      // Owned by itself: it never rejects and ends within its deadline.
+      // Not awaited: it never rejects and ends within its deadline.
       void endStream(stream, END_MS);
     }
   }
@@ -196,7 +196,7 @@ export function createRequests(options: {
     const { signal } = deadline;
     const question = pipe(stream, (source) => decode(source, { maxDataLength: syncRequestCodec.bytesMax }), firstMessage);
     const bytes = await orAborted(question, signal);
-    // Its connection ended between the stream and the question, as at a restart.
+    // The connection closed after the stream was opened but before the request arrived, as at a restart.
     if (bytes === undefined) throw new NetworkError({ code: "gone", detail: "nothing was asked", cause: undefined });
     const decoded = syncRequestCodec.decode(bytes);
     if (!decoded.ok) {
@@ -206,7 +206,7 @@ export function createRequests(options: {
     let wanted = decoded.value;
     if (wanted.type === "parts") {
       wanted = { ...wanted, names: wanted.names.slice(0, await orAborted(awaitTurn(peer.key, wanted.names.length), signal)) };
-      // E29: the rate for all stands in place of the peer's own, so it gets this request back.
+      // The shared rate replaces the peer's own limit, so this request is refunded (E29).
       requestLimiterOf(peer).take(-1, options.nowMs());
     }
     const response = await orAborted(options.onRequest(peer, wanted), signal);
@@ -217,12 +217,12 @@ export function createRequests(options: {
     if (response.type !== "parts") await checkSize(peer, encoded.length);
     await writeMessage(stream, encoded, { signal, onProgress: (bytes) => deadline.extend(earnedMs(bytes)) });
     noteMoved(encoded.length);
-    // Waits for what the connection still holds back, which on a slow line takes longer than the end of a stream may.
+    // Waits for the connection's buffered data, which on a slow connection takes longer than closing a stream normally may.
     await stream.close({ signal });
     await endStream(stream, END_MS);
   }
 
-  /** Full nodes get smaller answers, and only so many bytes a second. */
+  /** Full nodes get smaller responses, and a limited number of bytes per second. */
   async function checkSize(peer: Peer, bytes: number): Promise<void> {
     if (peer.identity.validator !== undefined) return;
     if (bytes > limits.strangerResponseBytesMax || !peer.byteLimiter.take(bytes, options.nowMs())) {
@@ -242,7 +242,7 @@ export function createRequests(options: {
 
 const requestLimiterOf = (peer: Peer) => (peer.link === undefined ? peer.requestLimiter : peer.builderRequestLimiter);
 
-/** Hands the source on and says how much came. */
+/** Passes the source through and reports how many bytes arrived. */
 async function* counted<Piece extends { readonly byteLength: number }>(
   source: AsyncIterable<Piece>,
   onReceived: (bytes: number) => void,
@@ -272,7 +272,7 @@ function toNetworkError(
   return new NetworkError({ code, detail: describeError(error), cause: error, receivedBytes });
 }
 
-/** Does the answer have the type that was asked for, and no more than that? Its truth is for the replica to judge. */
+/** Does the response have the requested type, and no more than was requested? The replica validates its content. */
 export function isAnswerTo(request: SyncRequest, response: SyncResponse): boolean {
   switch (request.type) {
     case "status":

@@ -10,7 +10,7 @@ import { NetworkError } from "../errors.ts";
 /** Aborts when the time is up, or when `cancel` is called with a reason; `clear` must be called when the work is done. */
 export interface Deadline {
   readonly signal: AbortSignal;
-  /** The work makes progress, which earns it so much more time. */
+  /** Extends the deadline, because the work is making progress. */
   extend(byMs: number): void;
   cancel(reason: NetworkError): void;
   clear(): void;
@@ -48,7 +48,7 @@ export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promi
     const onAbort = () => reject(signal.reason);
     if (signal.aborted) onAbort();
     else signal.addEventListener("abort", onAbort, { once: true });
-    // Also after an abort: a rejection that nobody takes ends the process.
+    // The handlers are attached even after an abort, since an unhandled rejection ends the process.
     work.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
   });
 }
@@ -74,11 +74,11 @@ export function isOversizeError(error: unknown): boolean {
   return error instanceof Error && (error.name === "InvalidDataLengthError" || error.name === "InvalidDataLengthLengthError");
 }
 
-/** With the 12 bytes that yamux adds, one frame of noise: a larger piece is encrypted in two or three. */
+/** Plus yamux's 12-byte header, this fills one noise frame. A larger piece would be encrypted as two or three. */
 const WRITE_PIECE_BYTES = 65_519 - 12;
 
-/** Writes one message in pieces, each once the stream has handed on the one before it, so that a slow reader costs no more than one piece.
- *  `onProgress` hears of the bytes that were handed on. */
+/** Writes one message in pieces, each after the previous one has left the stream's buffer, so a slow reader costs at most one piece.
+ *  `onProgress` is called with the bytes written. */
 export async function writeMessage(
   stream: Stream,
   message: Uint8Array | Uint8ArrayList,

@@ -1,16 +1,18 @@
-/** V8 collects young objects when their own space is full, and the bytes of buffers do not count towards that. Large answers leave few objects and, on their
- *  way through socket, noise and yamux, several times their size in buffers. Left alone, V8 would answer each 64 MiB of those with a collection of the whole
- *  heap, which takes fifty times as long as one of the young objects and frees no more. So that one is asked for in time. */
+/** Triggers minor garbage collections during large transfers. V8 collects the young generation when its space is full, and buffer bytes
+ *  do not count towards that. Large responses create few objects but several times their size in buffers, on their way through socket,
+ *  noise and yamux. Left alone, V8 would run a full collection for every 64 MiB of them, which takes fifty times as long as a minor one
+ *  and frees no more. */
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 type Collect = (options: { readonly type: "minor" }) => void;
 
-/** Four times as much stays below 64 MiB. Answers under way are no more than this, so they are seldom met twice, which would make them old. */
+/** Four times this stays below 64 MiB. Responses in flight are no larger, so they seldom survive two collections, which would promote
+ *  them to the old generation. */
 const COLLECTED_AFTER_BYTES = 8 * 1024 * 1024;
 
-/** The result is told the size of each answer that was sent or received. */
+/** Call the returned function with the size of each response sent or received. */
 export function createGarbageCount(collect: () => void = collectYoung): (bytes: number) => void {
   let sum = 0;
   return (bytes) => {
@@ -28,7 +30,8 @@ function collectYoung(): void {
   collector({ type: "minor" });
 }
 
-/** The flag is taken back: compiled code in the cache fits only the flags that it was made with. A runtime that ignores it collects as it likes. */
+/** The flag is reset afterwards, because cached compiled code is valid only for the flags it was made with. A runtime that ignores the
+ *  flag collects on its own schedule. */
 function exposedCollector(): Collect {
   setFlagsFromString("--expose-gc");
   const found = runInNewContext("globalThis.gc") as Collect | undefined;

@@ -32,7 +32,7 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
   closeLockChannelOnDeno();
   const settings: Libp2pOptions<HostServices> = {
     start: false,
-    // The library would take as long as for a hundred signatures to find the public key.
+    // Passes the public key too: the library would take as long as a hundred signatures to derive it.
     privateKey: privateKeyFromRaw(concatBytes([options.nodeSeed, ed25519PublicKeyOf(options.nodeSeed)])),
     ...(isLibraryLogWanted() ? {} : { logger: SILENT }),
     addresses: { listen: [...options.listen], announce: [...options.announce] },
@@ -97,7 +97,7 @@ async function webSocketTransports(options: NetworkOptions): Promise<NonNullable
   return [guardedWebSockets(options.limits)];
 }
 
-/** SHA-256 of topic and data, cut to 20 bytes: senders are not authenticated, so the id must bind the content. */
+/** SHA-256 of topic and data, truncated to 20 bytes. Senders are not authenticated, so the id must bind the content. */
 export function gossipMessageId(topic: string, data: Uint8Array): Uint8Array {
   return createHash("sha256").update(asciiBytes(topic)).update(data).digest().subarray(0, 20);
 }
@@ -145,7 +145,8 @@ function gossipService(options: NetworkOptions): ReturnType<typeof gossipsub> {
       maxIdontwantMessageIDs: 0,
       maxPeerInfos: 0,
     },
-    // Its score of an address counts every peer id of the last hour, and full nodes behind one address restart; our own bounds count connections.
+    // The IP colocation score counts every peer id of the last hour, which punishes restarting full nodes behind one address. Our own
+    // limits count connections.
     scoreParams: { IPColocationFactorWeight: 0 },
   });
 }

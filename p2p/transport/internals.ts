@@ -44,7 +44,7 @@ export function corkSocketPerTurn(connection: Connection, turnEnd: TurnEnd): boo
       turnEnd.release(release);
     }
     if (write.apply(socket, parameters)) return true;
-    // The cork has filled it, perhaps not the peer: a busy node, whose turns are long, must get more than one buffer out in each.
+    // Corking may have filled the buffer, not a slow peer. A busy node has long turns and must write more than one buffer in each.
     socket.uncork();
     socket.cork();
     return socket.writableLength === 0;
@@ -101,7 +101,7 @@ function guardWindowUpdates(stream: unknown): void {
   };
 }
 
-/** The peer may send so much without waiting for us. Returns false when the stream has no such window. */
+/** Lets the peer send this many bytes without waiting for a window update. Returns false if the stream has no such window. */
 export function widenWindow(stream: Stream, bytes: number): boolean {
   const found: unknown = stream;
   if (!isGuardable(found)) return false;
@@ -137,7 +137,7 @@ interface NoiseDecoder {
 }
 
 const NOISE_LENGTH_BYTES = 2;
-/** Cutting a frame takes time quadratic in the number of pieces, so a frame that comes byte by byte is joined now and then. */
+/** Extracting a frame takes time quadratic in its number of pieces, so the pieces of a frame that trickles in are joined periodically. */
 const PIECES_MAX = 1_024;
 
 /** Returns false when the connection has no such decoder. What waits in its buffer is less than a frame, whose length has 16 bits. */
@@ -177,7 +177,7 @@ function guardStreams(muxer: StreamMuxer): void {
   };
 }
 
-/** yamux says goodbye when it is aborted, which throws where the connection can no longer be written to. */
+/** yamux sends a GoAway frame when it is aborted, which throws if the connection is no longer writable. */
 function guardAbort(muxer: StreamMuxer): void {
   const abort = muxer.abort.bind(muxer);
   muxer.abort = (reason) => {

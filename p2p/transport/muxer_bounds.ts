@@ -14,7 +14,7 @@ interface BoundedMuxer {
   onData?(data: unknown): void;
 }
 
-/** The flag of a frame that opens a stream or asks for a pong. Either one costs us an answer. */
+/** The flag of a frame that opens a stream or asks for a pong. Either one makes us send a reply. */
 const SYN = 1;
 /** An honest peer fills its noise frames, of 64 KiB each. Joining very many small pieces takes quadratic time. */
 const FRAME_PIECES_MAX = 1_024;

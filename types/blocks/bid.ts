@@ -31,18 +31,18 @@ import { type KeyId, SEALING_SIZES } from "../sealing/sealing.ts";
 import { type SigningDomain, signingPrefixOf, TAGS } from "../votes/signing.ts";
 import type { BuilderShare } from "./builder.ts";
 
-/** All that a builder signs, beside chain, epoch and validator set. */
+/** Everything that a builder signs, besides chain, epoch and validator set. */
 export interface BidContent {
-  /** Of the block that it bids for, and of that block's parent. */
+  /** The height of the block bid for, and the hash of that block's parent. */
   readonly height: Height;
   readonly parentHash: BlockHash;
   /** A registered builder: its account, whose Ed25519 key signs. */
   readonly builder: AccountId;
-  /** Of several bids of a builder for one block the highest counts. */
+  /** Among a builder's bids for one block, the highest sequence counts. */
   readonly sequence: number;
-  /** What moves from the builder's bond to the proposer when the block is final, whatever it does, in the smallest unit of the fee asset. */
+  /** The guaranteed payment from the builder's bond to the proposer when the block is final, in the smallest unit of the fee asset. */
   readonly value: bigint;
-  /** What moves besides, as far as the block brings it. Undefined exactly in a bid for a block of rules 1. */
+  /** An additional payment that depends on the block's revenue. Undefined exactly in bids under rules 1. */
   readonly share?: BuilderShare | undefined;
   /** The last view whose leader may use the bid. */
   readonly expiryView: View;
@@ -50,12 +50,12 @@ export interface BidContent {
   readonly keyId: KeyId;
   /** U ‖ Ū ‖ e ‖ z ‖ c ‖ body, as the sealing suite makes it; empty: no bundle. */
   readonly bundle: Uint8Array;
-  /** Over the hashes of the tail: the open transactions that follow the sealed lane and the bundle. */
+  /** The root over the hashes of the tail: the open transactions that follow the sealed lane and the bundle. */
   readonly tailRoot: BodyRoot;
   readonly tailCount: number;
   /** Sum of the tail's encoded transactions, in bytes. */
   readonly tailBytes: number;
-  /** Operations of the tail together. */
+  /** The total number of operations in the tail. */
   readonly gas: number;
 }
 
@@ -64,7 +64,7 @@ export interface Bid extends BidContent {
   readonly signature: Uint8Array;
 }
 
-/** A bid on its way to a proposer, which needs to know what the tail's root is over. */
+/** A bid as sent to a proposer, with the transaction hashes behind its tail root. */
 export interface OfferedBid {
   readonly bid: Bid;
   readonly tailHashes: readonly TransactionHash[];
@@ -75,7 +75,7 @@ export interface BundleContent {
   readonly groups: readonly (readonly Uint8Array[])[];
 }
 
-/** What a header says whose proposer built the block itself. */
+/** The bid hash in the header of a block that its proposer built. */
 export const NO_BID = ZERO_HASH as string as BidHash;
 
 /** Length of a sealed bundle whose message is 256 << sizeClass bytes long. */
@@ -85,7 +85,7 @@ export const BUNDLE_BYTES_MAX = bundleBytesOf(SEALED_SIZE_CLASS_MAX);
 /** The most that the bid can take from its builder's bond. */
 export const promiseOf = ({ value, share }: Pick<Bid, "value" | "share">): bigint => value + (share?.amount ?? 0n);
 
-/** Does the bid open something when its block is final? */
+/** Does the bid have a bundle to decrypt once its block is final? */
 export const hasBundle = (bid: Pick<Bid, "bundle"> | undefined): boolean => bid !== undefined && bid.bundle.length > 0;
 
 const shareType = ssz.container({ amount: ssz.uint128, gain: ssz.uint128 }, "BuilderShare");
@@ -99,8 +99,8 @@ const contentFields = {
   value: ssz.uint128,
   expiryView: ssz.uint64,
   keyId: ssz.bytes(32),
-  /** The sealed bundle, and behind it amount and gain of the share, 16 bytes each, where there is one. A bundle has the length of a size class, so its end
-   *  is known, and bids of the first rules keep their encoding. */
+  /** The sealed bundle, followed by the share's amount and gain (16 bytes each) if there is a share. A bundle has the length of a size
+   *  class, so its end is known, and bids under rules 1 keep their encoding. */
   bundle: ssz.byteList(BUNDLE_BYTES_MAX + SHARE_BYTES),
   tailRoot: ssz.bytes(32),
   tailCount: ssz.uint32,
@@ -127,7 +127,7 @@ const contentToSsz = ({ share, ...content }: BidContent) => ({
 
 export const bidToSsz = (bid: Bid): BidSsz => ({ ...contentToSsz(bid), signature: bid.signature });
 
-/** Refuses bids that no rule could ever accept: they need no context to judge (B4). */
+/** Rejects bids that are invalid in any context (B4). */
 export function bidFromSsz(value: BidSsz): Bid | undefined {
   const isTailBounded = value.tailCount <= TAIL_TRANSACTIONS_MAX && value.tailBytes <= TAIL_BYTES_MAX && value.gas <= TAIL_OPERATIONS_MAX;
   const keyId = hashFromBytes<KeyId>(value.keyId);
@@ -162,13 +162,13 @@ function splitShare(field: Uint8Array): { readonly bundle: Uint8Array; readonly 
   return { bundle, share };
 }
 
-/** Every bundle is as long as the message of a size class, so its length tells little about its content. */
+/** Every bundle is padded to a size class, so its length reveals little about its content. */
 function isBundleLength(length: number): boolean {
   for (let sizeClass = 0; sizeClass <= SEALED_SIZE_CLASS_MAX; sizeClass++) if (length === bundleBytesOf(sizeClass)) return true;
   return false;
 }
 
-/** A bid by itself: what its hash is over. */
+/** The encoding of a bid alone, which is what its hash covers. */
 export const bidCodec: Codec<Bid> = defineCodec({
   name: "Bid",
   version: 1,
@@ -214,7 +214,7 @@ const labelType = ssz.container(
 );
 export const BUNDLE_LABEL_BYTES: number = TAGS.bundle.length + 32 * 4 + 8 * 2 + 16;
 
-/** The label of the bundle (L of the sealing suite): the bundle opens under this builder, block, number and value, and under no other. */
+/** The bundle's label (L of the sealing suite). The bundle decrypts only under this builder, block, sequence and value. */
 export function bundleLabelOf(
   chainId: ChainId,
   { keyId, builder, height, parentHash, sequence, value }: Pick<Bid, "keyId" | "builder" | "height" | "parentHash" | "sequence" | "value">,
@@ -234,7 +234,7 @@ export function bundleLabelOf(
   return label;
 }
 
-/** The content by itself; what is sealed is `encodeBundle` of it. */
+/** The unpadded content. What is sealed is the result of `encodeBundle`. */
 export const bundleContentCodec: Codec<BundleContent> = defineCodec({
   name: "BundleContent",
   version: 1,
@@ -251,7 +251,7 @@ export const bundleContentCodec: Codec<BundleContent> = defineCodec({
 
 const LENGTH_BYTES = 4;
 
-/** What a bundle of these groups takes as a message before padding, in bytes. */
+/** The size in bytes of a bundle of these groups, before padding. */
 export function bundleMessageBytes(groups: BundleContent["groups"]): number {
   let bytes = LENGTH_BYTES + 1;
   for (const group of groups) {

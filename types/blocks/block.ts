@@ -32,20 +32,20 @@ export {
   PLAIN_HEADERS,
 } from "./block_header.ts";
 
-/** Why a header may stand where it stands: the parent's QC (absent when the parent is genesis) and TCs of skipped views,
- *  ascending by view. At most INLINE_TIMEOUT_CERTIFICATES_MAX, the newest; the rest is fetched by range (R1). */
+/** What justifies a header: the parent's QC (absent if the parent is genesis) and the TCs of skipped views, ascending by view. Only the
+ *  newest INLINE_TIMEOUT_CERTIFICATES_MAX are included; the rest are fetched by range (R1). */
 export interface Justification {
   readonly parentCertificate: Certificate | undefined;
   readonly timeoutCertificates: readonly Certificate[];
 }
 
-/** What a header's roots are over. */
+/** The data that a header's roots commit to. */
 export interface ProposalContents {
   /** The sealed lane first, then the open one. */
   readonly transactionHashes: readonly TransactionHash[];
   /** The inclusion lists that the sealed lane was computed from, by validator; empty where the block needs none. */
   readonly lists: readonly InclusionList[];
-  /** The builder's, unless the proposer built the block itself. */
+  /** The builder's bid; absent if the proposer built the block. */
   readonly bid?: Bid | undefined;
 }
 

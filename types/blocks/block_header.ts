@@ -1,4 +1,4 @@
-/** The header of a block: what is hashed and voted on, and the forms in which it is written. */
+/** The block header, which is what is hashed and voted on, and its encodings. */
 
 import { assert } from "../assert.ts";
 import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
@@ -38,35 +38,35 @@ export interface BlockHeader {
   readonly executedHeight: Height;
   /** State root after `executedHeight`. */
   readonly executedRoot: StateRoot;
-  /** So many of the transactions, from the first on, are the sealed lane. */
+  /** How many of the leading transactions form the sealed lane. */
   readonly sealedCount: number;
-  /** Over the inclusion lists that the lane was computed from; ZERO_HASH where there are none. */
+  /** The root over the inclusion lists that the lane was computed from; ZERO_HASH if there are none. */
   readonly listsRoot: ListsRoot;
   /** The sealing key that was live at `executedHeight`; ZERO_HASH before there is one. A CC over the header proves it to a client. */
   readonly keyId: KeyId;
-  /** Names the bid of the builder that built everything but the sealed lane; ZERO_HASH: the proposer built it itself. */
+  /** The hash of the bid whose builder built everything but the sealed lane; ZERO_HASH if the proposer built the block. */
   readonly bidHash: BidHash;
   /** 1 when the bid brings a bundle: opened with the sealed lane, as its last position; else 0. */
   readonly bundleCount: number;
   /** R15: the rules that the block follows, never below its parent's. */
   readonly rules: ProtocolRules;
-  /** Of the closing block of an epoch and the tail blocks above it (E4, E5); undefined for all others. */
+  /** Set on an epoch's closing block and the tail blocks above it (E4, E5); otherwise undefined. */
   readonly end?: EpochEnd | undefined;
 }
 
 export interface EpochEnd {
   /** The validator set of the next epoch. */
   readonly nextSetHash: ValidatorSetHash;
-  /** The closing block that a tail block stands above; ZERO_HASH: this is the closing block. */
+  /** For a tail block, the hash of its closing block. ZERO_HASH in the closing block itself. */
   readonly closingHash: BlockHash;
 }
 
 /** E4: the last block of an epoch that can become final. */
 export const isClosing = ({ end }: Pick<BlockHeader, "end">): boolean => end?.closingHash === ZERO_HASH;
-/** E5: has no content, and helps the closing block to become final. */
+/** A tail block is empty, and only helps the closing block to become final (E5). */
 export const isTail = ({ end }: Pick<BlockHeader, "end">): boolean => end !== undefined && end.closingHash !== ZERO_HASH;
 
-/** Of a block of the first rules without a sealed lane and without a builder. */
+/** Header fields of a block under rules 1 with no sealed lane and no builder. */
 export const PLAIN_BLOCK = {
   sealedCount: 0,
   listsRoot: ZERO_HASH as string as ListsRoot,
@@ -103,7 +103,7 @@ const headerFields = {
 
 export const blockHeaderType = ssz.container(headerFields, "BlockHeader");
 
-/** Of an encoded header without its version, and what the end of an epoch adds. */
+/** The size of an encoded header without its version byte, and the bytes that an epoch end adds. */
 export const HEADER_BYTES = 8 * 6 + 2 + 4 * 3 + 32 * 6 + 1;
 export const END_BYTES = 2 * 32;
 
@@ -141,7 +141,7 @@ export function headerToSsz({ bundleCount, rules, ...header }: BlockHeader): Hea
   };
 }
 
-/** Refuses headers that no rule could ever accept: they need no context to judge. */
+/** Rejects headers that are invalid in any context. */
 export function headerFromSsz(value: HeaderSsz): BlockHeader | undefined {
   const isOrdered = value.parentView < value.view && value.executedHeight < value.height && value.height > 0;
   const isBounded =
@@ -174,7 +174,7 @@ export function headerFromSsz(value: HeaderSsz): BlockHeader | undefined {
   };
 }
 
-/** How a header stands in whatever holds it. */
+/** How a header is encoded inside another message. */
 export interface HeaderForm {
   readonly type: typeof blockHeaderType;
   readonly toSsz: (header: BlockHeader) => HeaderSsz;
@@ -188,7 +188,7 @@ interface EndSsz {
 
 export const PLAIN_HEADERS: HeaderForm = { type: blockHeaderType, toSsz: headerToSsz, fromSsz: headerFromSsz };
 
-/** E37: with room for the end of an epoch. Of an ordinary header the two fields are zero. */
+/** The form with fields for an epoch end (E37). They are zero in an ordinary header. */
 export const ENDING_HEADERS: HeaderForm = {
   type: ssz.container(
     { ...headerFields, nextSetHash: ssz.bytes(32), closingHash: ssz.bytes(32) },
@@ -209,7 +209,7 @@ export const ENDING_HEADERS: HeaderForm = {
   },
 };
 
-/** Of whatever holds one header: ordinary ones keep the form that every release reads. */
+/** The form for messages that hold a single epoch-end header. Ordinary headers keep the form that every release reads. */
 export const ENDED_HEADERS: HeaderForm = {
   ...ENDING_HEADERS,
   fromSsz(value) {

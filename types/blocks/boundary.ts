@@ -1,4 +1,5 @@
-/** E7: what proves that an epoch has ended, where, and who comes next. One follows from the other, so whoever trusts the first set can follow them all. */
+/** Proof that an epoch has ended, at which block, and which validator set comes next (E7). The proofs form a chain, so a client that
+ *  trusts the first set can follow them all. */
 
 import type { Brand } from "../brand.ts";
 import { type Codec, defineCodec, ssz } from "../codec.ts";
@@ -12,17 +13,18 @@ export interface BoundaryProof {
   readonly nextSet: ValidatorSet;
   /** CC of the closing block, or of `tail`. */
   readonly certificate: Certificate;
-  /** A tail block that names the closing block, if the certificate is of one. */
+  /** The tail block that the certificate certifies, if it is not the closing block's. It names the closing block. */
   readonly tail: BlockHeader | undefined;
 }
 
-/** E25: names the closing blocks of all epochs up to one, and so all their validator sets. */
+/** A hash over the closing blocks of all epochs up to some epoch, and thereby over their validator sets (E25). */
 export type BoundariesHash = Brand<string, "BoundariesHash">;
 
-/** E25: validators of long ago may have lost their keys since. An older end of an epoch, in ms, is believed only below a checkpoint. */
+/** The trusting period, in ms (E25). Former validators may have lost control of their keys, so an older epoch end is trusted only below a
+ *  checkpoint. */
 export const BOUNDARY_AGE_MS_MAX = 10 * 86_400_000;
 
-/** Proofs in one answer. */
+/** Proofs per response. */
 export const BOUNDARIES_MAX = 32;
 
 const SET_BYTES_MAX = validatorSetCodec.bytesMax;

@@ -1,5 +1,5 @@
-/** Builders as ordering and execution both see them: who may build at a height, and what a built block owes. Types only;
- *  the rules are the ledger's (L17 to L20). */
+/** Builder types shared by ordering and execution: who may build at a height, and what a built block owes. The rules are the ledger's
+ *  (L17 to L20). */
 
 import type { AccountId, Height } from "../ids.ts";
 
@@ -11,23 +11,24 @@ export interface BuilderEndpoint {
   readonly port: number;
 }
 
-/** A registered builder as the state has it when it is asked for; it does not follow later blocks. */
+/** A snapshot of a registered builder's record. It is not updated by later blocks. */
 export interface Builder {
   /** The most that its bids may promise together, in the smallest unit of the fee asset. */
   readonly bond: bigint;
   /** Takes the fees of the open lane of its blocks. */
   readonly feeRecipient: AccountId;
-  /** Undefined: it has published none. */
+  /** Undefined if the builder has published none. */
   readonly endpoint: BuilderEndpoint | undefined;
-  /** Where it unbonded; undefined: it stays. */
+  /** The height at which the builder unbonded; undefined if it has not. */
   readonly unbondingHeight?: Height | undefined;
-  /** Undefined: never boxed. Up to this height it builds nothing (L20). */
+  /** The builder is suspended up to this height (L20). Undefined if it never was. */
   readonly boxedUntil?: Height | undefined;
-  /** May a block of this height be built by it, as far as this state knows? */
+  /** May the builder build a block of this height, as far as this state knows? */
   readonly isActiveAt: (height: Height) => boolean;
 }
 
-/** What is owed out of what a block brings: `amount` if bundle and tail credit the builder's fee recipient with `gain`; if with less, as much less. */
+/** A payment out of a block's revenue: `amount` if bundle and tail credit the builder's fee recipient with `gain`, and correspondingly
+ *  less if they credit less. */
 export interface BuilderShare {
   readonly amount: bigint;
   /** At least `amount`. */
@@ -39,7 +40,7 @@ export interface BuiltBlock {
   readonly builder: AccountId;
   /** Moves from the builder's bond to the proposer, in the smallest unit of the fee asset. */
   readonly value: bigint;
-  /** What moves besides, behind the tail. Left out: nothing, as under rules 1. */
+  /** The additional payment, made after the tail has run. Omitted if there is none, as under rules 1. */
   readonly share?: BuilderShare | undefined;
   /** Account of the validator that proposed the block: its Ed25519 public key. */
   readonly proposer: AccountId;

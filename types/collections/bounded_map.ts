@@ -1,4 +1,4 @@
-/** The bounded map of the product: beyond its bound it forgets the entry that was set or read longest ago. */
+/** An LRU map: at its limit it evicts the entry that was set or read longest ago. */
 
 import { LRUCache } from "lru-cache";
 import { assert } from "../assert.ts";
@@ -6,13 +6,14 @@ import { assert } from "../assert.ts";
 export type BoundedMap<Key extends string | number, Value extends {}> = LRUCache<Key, Value>;
 
 export interface BoundedMapOptions<Value> {
-  /** Hears of every value that leaves, whatever the reason. */
+  /** Called for every value that is removed, whatever the reason. */
   readonly onForget?: (value: Value) => void;
-  /** A second bound. What is larger by itself is not kept. */
+  /** An additional limit in bytes. A value that exceeds it alone is not stored. */
   readonly bytes?: { readonly max: number; readonly of: (value: Value) => number };
 }
 
-/** Without `bytes` the entries are counted by size and not by number, or the room for all of them would be taken at once: 15 ms for 65,536. */
+/** Without `bytes`, entries are still limited by size instead of by count. Otherwise memory for all of them would be preallocated: 15 ms
+ *  for 65,536. */
 export function createBoundedMap<Key extends string | number, Value extends {}>(
   countMax: number,
   { onForget, bytes }: BoundedMapOptions<Value> = {},

@@ -13,7 +13,8 @@ const CAPACITY_MIN = 16;
 
 let multiplier = 0x9e3779b1 | 0;
 
-/** For lists that are made from now on: 32 random bits. Buckets are the top bits of a product with it (Dietzfelbinger et al., 1997). */
+/** Sets the 32 random bits used by lists created from now on. A bucket is the top bits of a product with them (Dietzfelbinger et al.,
+ *  1997). */
 export function useBucketSecret(secret: number): void {
   multiplier = secret | 1;
 }
@@ -21,7 +22,7 @@ export function useBucketSecret(secret: number): void {
 export class HashList<T extends string> {
   readonly #multiplier = multiplier;
   #words = new Int32Array(WORDS * CAPACITY_MIN);
-  /** By bucket its newest entry, and by entry the one before it in its bucket; counted from 1, so that 0 is none. */
+  /** The newest entry of each bucket, and each entry's predecessor in its bucket. Entries count from 1, so that 0 means none. */
   #newest = new Int32Array(2 * CAPACITY_MIN);
   #before = new Int32Array(CAPACITY_MIN);
   #size = 0;
@@ -30,7 +31,7 @@ export class HashList<T extends string> {
     return this.#size;
   }
 
-  /** -1: it is not here. */
+  /** Returns -1 if the hash is absent. */
   indexOf(hash: T): number {
     if (this.#size === 0 || hash.length !== WORDS * WORD_DIGITS) return -1;
     const first = hexWordAt(hash, 0);
@@ -45,7 +46,7 @@ export class HashList<T extends string> {
     return -1;
   }
 
-  /** As the last one. False: it is here already, and keeps its place. */
+  /** Appends the hash. Returns false if it is already present, in which case it keeps its index. */
   add(hash: T): boolean {
     assert(hash.length === WORDS * WORD_DIGITS, "a hash has 64 digits");
     if (this.indexOf(hash) >= 0) return false;
@@ -60,7 +61,7 @@ export class HashList<T extends string> {
     return (this.#words[WORDS * index + word] as number) >>> 0;
   }
 
-  /** Keeps its memory. */
+  /** Empties the list but keeps its allocated memory. */
   clear(): void {
     this.#newest.fill(0);
     this.#size = 0;

@@ -1,5 +1,5 @@
-/** A bounded memory of what was seen lately: the last `countMax` different values at least, and at most twice as many. In two generations, since hashes of
- *  transactions pass through by the thousand: keeping them in order of use would cost several times as much. */
+/** A bounded set of recently seen values: at least the last `countMax` distinct ones, and at most twice as many. It uses two generations,
+ *  since transaction hashes pass through by the thousand and LRU order would cost several times as much. */
 
 import { assert } from "../assert.ts";
 

@@ -1,9 +1,9 @@
-/** Y3: short arrays that come by the thousand are cut from slabs. An array of more than 64 bytes with memory of its own costs the allocator and the
- *  garbage collector more than hashing it does. Nothing is handed out twice; whoever keeps an array keeps its slab. */
+/** Allocates short, numerous arrays from slabs (Y3). An array of more than 64 bytes with its own buffer costs more to allocate and
+ *  collect than to hash. Memory is never reused, and a retained array retains its whole slab. */
 
 export const SLAB_BYTES = 8 * 1024;
 
-/** Returns a function that gives `length` zero bytes. What lives equally long should come from the same one. */
+/** Returns an allocator of zeroed arrays. Arrays with similar lifetimes should share an allocator. */
 export function createSlabs(): (length: number) => Uint8Array {
   let slab: ArrayBuffer | undefined;
   let used = 0;

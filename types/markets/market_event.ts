@@ -7,9 +7,9 @@ export const MARKET_EVENT_BYTES = 64;
 
 export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as const;
 
-/** Why an order left without being filled. time: its own time was over. silence: the height of `cancelAfter` had passed. unfilled: it took what it could, and
- *  does not rest. wouldTake: it was to rest only. band: what it met next was too far from the first price. room: the block had no more. money: too little
- *  for a quote. */
+/** Why an order was removed without being filled. time: it expired. silence: the height of `cancelAfter` had passed. unfilled: it took
+ *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was too far from the first. room: the block had no
+ *  capacity left. money: insufficient funds for a quote. */
 export const GONE_REASONS = {
   cancelled: 1,
   time: 2,
@@ -28,7 +28,7 @@ export type GoneReason = keyof typeof GONE_REASONS;
 export interface FillParty {
   readonly subaccount: number;
   readonly id: number;
-  /** In grains of the quote asset; below zero: it was paid. */
+  /** In grains of the quote asset. Negative for a rebate. */
   readonly fee: number;
   /** Lots of the order that are open afterwards. */
   readonly left: number;
@@ -39,7 +39,7 @@ export interface FillEvent {
   readonly market: number;
   readonly price: number;
   readonly size: number;
-  /** Who took; both where sealed orders met in the middle. */
+  /** The taker's side; "both" if sealed orders matched at the midpoint. */
   readonly taker: Side | "both";
   readonly buyer: FillParty;
   readonly seller: FillParty;
@@ -55,7 +55,7 @@ interface OrderEvent {
   readonly id: number;
 }
 
-/** The order stands in the book from here on. It replaces one of the same id, where there is one: a quote. */
+/** The order now rests in the book. It replaces any order with the same id, as quotes do. */
 export interface RestedEvent extends OrderEvent {
   readonly type: "rested";
   readonly place: number;
@@ -109,7 +109,7 @@ export const EVENT = {
 
 export const EVENT_TAKERS = { buy: 1, sell: 2, both: 3 } as const;
 
-/** All events of a block; undefined when the bytes are no events. */
+/** Decodes all events of a block; undefined if the bytes are malformed. */
 export function decodeMarketEvents(bytes: Uint8Array): readonly MarketEvent[] | undefined {
   if (bytes.length % MARKET_EVENT_BYTES !== 0) return undefined;
   const events: MarketEvent[] = [];

@@ -28,7 +28,7 @@ export type MarketOperationKind = keyof typeof MARKET_OPERATION_KINDS;
 export type OrderMode = "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly";
 
 interface OfSubaccount {
-  /** Number of the sender's subaccount; where the sender serves somebody, of the one it serves. */
+  /** The sender's subaccount number or, if the sender is an agent, the number of the subaccount that it serves. */
   readonly subaccount: number;
 }
 
@@ -40,9 +40,9 @@ interface OfMarket extends OfSubaccount {
 export type MarketOperation =
   | ({ readonly type: "subaccountOpen" | "subaccountClose" } & OfSubaccount)
   | ({ readonly type: "deposit" | "withdraw"; readonly asset: number; readonly grains: number } & OfSubaccount)
-  /** The owner lets a key that serves this subaccount trade. `market`: one, or ALL_MARKETS. */
+  /** The owner authorizes an agent key to trade for this subaccount. `market` is one market, or ALL_MARKETS. */
   | ({ readonly type: "agentSet"; readonly key: AccountId; readonly rights: AgentRights; readonly tillMs: number } & OfMarket)
-  /** The sender trades for this subaccount from now on; ZERO_HASH as owner: for its own ones. */
+  /** From now on the sender trades for this subaccount. With ZERO_HASH as owner it trades for its own again. */
   | ({ readonly type: "agentServe"; readonly owner: AccountId } & OfSubaccount)
   | ({
       readonly type: "place";
@@ -53,7 +53,7 @@ export type MarketOperation =
       readonly tillMs: number;
       readonly id: number;
     } & OfMarket)
-  /** `openSize`: only if so much is still open; 0: in any case. */
+  /** Cancels only if exactly `openSize` is still open; 0 cancels unconditionally. */
   | ({ readonly type: "cancel"; readonly id: number; readonly openSize: number } & OfMarket)
   /** `market`: one, or ALL_MARKETS. */
   | ({ readonly type: "cancelAll"; readonly sides: Side | "both" } & OfMarket)
@@ -93,7 +93,7 @@ export function hasAccountField(kind: number): boolean {
   return kind < subaccountOpen || kind > marketOpen || kind === agentSet || kind === agentServe;
 }
 
-/** Does every field have a value that its bytes can carry? Encoding does not ask: a side that is misspelt would become "buy". */
+/** Does every field fit its bytes? Encoding does not check: a misspelt side would become "buy". */
 export function isEncodable(operation: MarketOperation): boolean {
   const values: Readonly<Record<string, unknown>> = { ...operation };
   const fields = FIELDS[operation.type];
@@ -119,7 +119,7 @@ export function encodeMarketOperation(operation: MarketOperation): Operation {
   };
 }
 
-/** Undefined: another kind, or bytes that mean nothing. Flags do not count. */
+/** Returns undefined for another kind, or for invalid bytes. Flags are ignored. */
 export function decodeMarketOperation(operation: Operation): MarketOperation | undefined {
   const type = TYPES.get(operation.kind);
   if (type === undefined) return undefined;
@@ -147,7 +147,7 @@ function bytesOf({ kind, index, asset, account, amount, reference }: Operation):
 interface Field {
   canCarry(value: unknown): boolean;
   write(view: DataView, value: unknown): void;
-  /** Undefined: no value has these bytes. */
+  /** Returns undefined if the bytes encode no value. */
   read(view: DataView): unknown;
 }
 

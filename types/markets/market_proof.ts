@@ -15,7 +15,7 @@ export const HISTORY_DEPTH = 40;
 export const SUBACCOUNTS_DEPTH = 26;
 export const HOLDINGS_DEPTH = 28;
 export const ORDERS_DEPTH = 22;
-/** Places in the two containers. */
+/** Field positions in the two containers. */
 export const STATE_FIELDS = { markets: 6, history: 7 } as const;
 export const MARKET_FIELDS = { subaccounts: 2, holdings: 3, orders: 4 } as const;
 export const CONTAINER_DEPTH = 3;
@@ -26,7 +26,7 @@ const OPERATION_CODES_MAX = 1_024;
 
 export interface MarketEventProof {
   readonly height: Height;
-  /** Of its height, from 0. */
+  /** The event's zero-based index within its height. */
   readonly index: number;
   /** For `decodeMarketEvents`. */
   readonly event: Uint8Array;
@@ -62,7 +62,7 @@ export interface ProvenLeaf {
 export interface SubaccountProof {
   readonly subaccount: ProvenLeaf;
   readonly subaccountCount: number;
-  /** All of them, in the order in which they name each other. */
+  /** All holdings, in the order of their linked list. */
   readonly holdings: readonly ProvenLeaf[];
   readonly holdingCount: number;
   /** From the roots of the two tables. */

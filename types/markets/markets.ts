@@ -4,7 +4,7 @@
 import { asciiBytes, toHex } from "../bytes.ts";
 import type { AccountId } from "../ids.ts";
 
-/** Reserved account in which everything lies that the markets hold. It is no sender on a chain with markets. */
+/** The reserved account that holds all funds of the markets. It cannot send transactions on a chain with markets. */
 export const MARKETS_ACCOUNT: AccountId = toHex<AccountId>(asciiBytes("sealstone markets account 000001"));
 
 /** Stands for all markets where an operation names one. */
@@ -19,11 +19,11 @@ export type MarketState = keyof typeof MARKET_STATES;
 
 export type Side = "buy" | "sell";
 
-/** What trading costs whoever has traded `fromUnits` or more within 30 days, in millionths of the value. */
+/** The trading fees, in millionths of the value, for an account that has traded at least `fromUnits` within 30 days. */
 export interface FeeLevel {
   readonly fromUnits: number;
   readonly takerPpm: number;
-  /** Below zero: what the maker gets. */
+  /** Negative for a maker rebate. */
   readonly makerPpm: number;
 }
 
@@ -33,15 +33,15 @@ export interface MarketParameters {
   readonly venue: AccountId;
   /** For opening a subaccount, in the smallest unit of the chain's fee asset; never 0. */
   readonly subaccountFee: bigint;
-  /** The least value of a new order, in units of the asset that the price is in. */
+  /** The minimum value of a new order, in units of the quote asset. */
   readonly orderUnitsMin: number;
-  /** How far from the first price that it meets a taker may trade, in millionths. */
+  /** How far a taker may trade from the first price that it matches, in millionths. */
   readonly bandPpm: number;
   /** Ascending; the first begins at 0. */
   readonly feeLevels: readonly FeeLevel[];
 }
 
-/** What a venue that chooses nothing gets. */
+/** The defaults for a venue that sets no parameters. */
 export const DEFAULT_MARKET_FIGURES = {
   orderUnitsMin: 10,
   bandPpm: 100_000,
@@ -69,7 +69,7 @@ export interface Market {
   readonly market: number;
   readonly base: number;
   readonly quote: number;
-  /** Grains of `base` that a size of 1 is. */
+  /** Grains of `base` per unit of size. */
   readonly lot: number;
   /** Grains of `quote` that one lot at a price of 1 is worth. */
   readonly tickValue: number;
@@ -101,7 +101,7 @@ export interface SubaccountId {
 export interface Holding {
   readonly asset: number;
   readonly free: number;
-  /** What open orders may need. */
+  /** Reserved for open orders. */
   readonly reserved: number;
   /** Value traded in the current 30 days and in the 30 days before, where prices are quoted in this asset. */
   readonly volume: number;
@@ -109,7 +109,7 @@ export interface Holding {
 }
 
 export interface Subaccount extends SubaccountId {
-  /** How events name it. */
+  /** The slot by which events refer to the subaccount. */
   readonly slot: number;
   readonly holdings: readonly Holding[];
   readonly openOrders: number;
@@ -142,7 +142,7 @@ export interface OpenOrder {
   readonly size: number;
   /** 0: no end. */
   readonly tillMs: number;
-  /** Of two orders at one price, the lower one trades first. */
+  /** Time priority: of two orders at one price, the one with the lower number trades first. */
   readonly place: number;
 }
 
@@ -155,12 +155,12 @@ export interface MarketsReader {
   /** At most `depth` prices of each side. */
   book(query: { readonly market: number; readonly depth: number }): Book | undefined;
   subaccount(id: SubaccountId): Subaccount | undefined;
-  /** Whose subaccount events mean by this slot. One that is closed keeps its name until the next block. */
+  /** The subaccount that events mean by this slot. A closed one still resolves until the next block. */
   subaccountAt(slot: number): SubaccountId | undefined;
   holding(query: SubaccountId & { readonly asset: number }): Holding | undefined;
-  /** By id; of one market or, left out, of all. */
+  /** Ordered by id. Covers one market, or all if `market` is omitted. */
   openOrders(query: SubaccountId & { readonly market?: number | undefined }): readonly OpenOrder[];
-  /** Undefined: this account serves nobody. */
+  /** Undefined if this account is nobody's agent. */
   agent(key: AccountId): Agent | undefined;
 }
 

@@ -1,4 +1,5 @@
-/** X8: from which height on a node has markets, and which. Nodes tell each other, so that people see a difference before it counts. */
+/** From which height a node has markets, and with which parameters (X8). Nodes exchange this, so that operators see a mismatch before it
+ *  takes effect. */
 
 import { fromHex, toHex } from "../bytes.ts";
 
@@ -8,7 +9,7 @@ export interface MarketsPlan {
   readonly parametersHash: string;
 }
 
-/** What a peer says. none: it has no markets, now or later. olderRelease: it cannot be asked. */
+/** A peer's reported plan. none: it has no markets, now or later. olderRelease: its release lacks the inquiry. */
 export type ReportedMarketsPlan = MarketsPlan | "none" | "olderRelease";
 
 /** Height (8 bytes, little-endian), then the hash. All are zero for a node without markets. */
@@ -23,7 +24,7 @@ export function encodeMarketsPlan(plan: MarketsPlan | undefined): Uint8Array {
   return bytes;
 }
 
-/** Of MARKETS_PLAN_BYTES bytes. Undefined: no chain has such a height. */
+/** Decodes MARKETS_PLAN_BYTES bytes. Undefined if the height is out of range. */
 export function decodeMarketsPlan(bytes: Uint8Array): MarketsPlan | "none" | undefined {
   if (bytes.every((byte) => byte === 0)) return "none";
   const fromHeight = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true));

@@ -127,7 +127,7 @@ const orderChange = { ...position, market, side, price: ticks, size: lots, ...or
 
 export const fill = t.object({ ...position, market, price: ticks, size: lots, taker, buyer: party, seller: party });
 
-/** As proofs and the event stream have it. */
+/** A market event as it appears in proofs and the event stream. */
 export const marketEvent = t.union(
   "type",
   t.object({ type: t.literal("fill"), ...fill.shape }),

@@ -1,5 +1,5 @@
-/** What a validator's node tells the chain by itself: transaction kind 7, free, under its Ed25519 key. Evidence against another one (E21), or that it is
- *  back after an absence (E23). */
+/** Reports that a validator's node submits automatically: transaction kind 7, free, signed with its Ed25519 key. A report is evidence
+ *  against another validator (E21), or says that the validator is back after downtime (E23). */
 
 import { concatBytes } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
@@ -8,7 +8,7 @@ import { type Evidence, evidenceCodec } from "../votes/evidence.ts";
 import { TAGS } from "../votes/signing.ts";
 import { type ValidatorSet, validatorSetCodec } from "../votes/validator_set.ts";
 
-/** In one block. Each may cost two checks of BLS signatures while it is executed. */
+/** Reports per block. Each may cost two BLS signature checks during execution. */
 export const BLOCK_REPORTS_MAX = 4;
 
 /** Evidence with the set of its epoch, of which the state keeps only the hash. */
@@ -18,12 +18,12 @@ export interface Accusation {
   readonly set: ValidatorSet;
 }
 
-/** `absentMs` names the absence, so that nobody can use the report again for a later one. */
+/** `absentMs` identifies the absence, so that the report cannot be replayed for a later one. */
 export type ReportContent = Accusation | { readonly type: "back"; readonly absentMs: number };
 
 export interface Report {
   readonly chainId: ChainId;
-  /** Ed25519 public key of who reports. */
+  /** The reporter's Ed25519 public key. */
   readonly key: string;
   readonly content: ReportContent;
   /** Over `reportSigningBytes`. */

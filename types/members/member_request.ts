@@ -1,5 +1,5 @@
-/** What a member asks for (E13): transaction kind 5, under the owner's signature, with fee and nonce like any other. And the answer of a newcomer that is
- *  about to get a seat (E2): kind 6, under the key of that seat and free. The kind is the version of the codec. */
+/** Member requests (E13): transaction kind 5, signed by the owner, with fee and nonce like any other. Also the readiness proof of a
+ *  validator that is about to become active (E2): kind 6, free, signed with its validator key. The kind is the codec's version. */
 
 import { concatBytes, fromHex } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
@@ -7,21 +7,22 @@ import { type AccountId, type ChainId, Epoch, Height, type StoreId, type Validat
 import { signingPrefixOf, TAGS } from "../votes/signing.ts";
 import { ADDRESS_BYTES_MAX, decodeAddress, encodeAddress, type MemberKeys, memberKeysFields, STORE_ID_BYTES } from "./members.ts";
 
-/** Both signing keys agree to belong to the owner, with this store. */
+/** Signatures by both signing keys, showing that they belong to the owner and this store. */
 export interface KeyProof {
   readonly bls: Uint8Array;
   readonly ed25519: Uint8Array;
 }
 
-/** The keys that a member asks to sit with from the next epoch on. `store`: the one that may sign with them (E24). */
+/** The keys that a member wants to validate with from the next epoch on. `store` is the only store that may sign with them (E24). */
 export interface KeyChange {
   readonly keys: MemberKeys;
   readonly store: StoreId;
   readonly proof: KeyProof;
 }
 
-/** register: asks for a seat, or takes `leave` back. rotate: other keys or another store. approve: whose owner has a seat is for a member that asks for one,
- *  or wants one that has a seat to go. address, owner: count at once. bond, unbond: of the fee asset, where seats go by bonds (E14). */
+/** register: applies to become a validator, or cancels `leave`. rotate: changes keys or store. approve: an active validator's owner votes
+ *  to admit an applicant, or to expel an active validator. address, owner: take effect at once. bond, unbond: move the fee asset, on
+ *  chains that select validators by bond (E14). */
 export type MemberOperation =
   | ({ readonly type: "register"; readonly address: string } & KeyChange)
   | ({ readonly type: "rotate" } & KeyChange)
@@ -33,7 +34,7 @@ export type MemberOperation =
 
 export interface MemberRequest {
   readonly chainId: ChainId;
-  /** Owner of the member, who pays. */
+  /** The member's owner, who pays the fee. */
   readonly sender: AccountId;
   readonly nonce: number;
   readonly expiryHeight: Height;
@@ -165,25 +166,25 @@ export const signedMemberRequestCodec: Codec<SignedMemberRequest> = defineCodec(
   },
 });
 
-/** Under the owner's signature. */
+/** The bytes that the owner signs. */
 export function memberRequestSigningBytes(request: MemberRequest): Uint8Array {
   return concatBytes([TAGS.member, memberRequestCodec.encode(request)]);
 }
 
-/** Under both signatures of a `KeyProof`. */
+/** The bytes that both keys of a `KeyProof` sign. */
 export function keyProofBytes(proven: { readonly chainId: ChainId; readonly owner: AccountId; readonly store: StoreId }): Uint8Array {
   return concatBytes([TAGS.memberKey, fromHex(proven.chainId), fromHex(proven.owner), fromHex(proven.store)]);
 }
 
-/** E2: the validator behind this key is up, follows the chain, and knows the set in which it is to sit. */
+/** Shows that the validator with this key is up, follows the chain, and knows the set that it is about to join (E2). */
 export interface ReadinessProof {
   readonly chainId: ChainId;
   /** The epoch that would begin. */
   readonly epoch: Epoch;
   readonly nextSetHash: ValidatorSetHash;
-  /** Block time of the cut: the same set may be tried again, and is answered again. */
+  /** The block time of the validator set selection. The same set may be selected again, and then needs a new proof. */
   readonly cutMs: number;
-  /** Ed25519 public key of the seat. */
+  /** The validator's Ed25519 public key. */
   readonly key: string;
 }
 
@@ -228,7 +229,7 @@ export const signedReadinessProofCodec: Codec<SignedSeatAnswer> = defineCodec({
   }),
 });
 
-/** The time of the cut stands where other signed bytes have their view. */
+/** The selection time takes the position that the view has in other signed messages. */
 export function readinessProofSigningBytes({ chainId, epoch, nextSetHash, cutMs }: Omit<ReadinessProof, "key">): Uint8Array {
   return signingPrefixOf(TAGS.seatAnswer, { chainId, epoch, validatorSetHash: nextSetHash }, View.of(cutMs));
 }

@@ -1,33 +1,34 @@
-/** All that the state holds of members: they themselves, the sets that evidence is judged by (E21), and the keys that were convicted (E22). */
+/** The members' state: the members, the validator sets that evidence is checked against (E21), and the slashed keys (E22). */
 
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import type { AccountId, ValidatorSetHash } from "../ids.ts";
 import { type Member, membersCodec, type SigningKeys } from "./members.ts";
 
-/** Twice the epochs that the default figures allow while evidence counts. Of more, the oldest are forgotten; so are convictions. */
+/** Twice the number of epochs that fit into the evidence period with default parameters. Beyond it the oldest sets are dropped, and
+ *  likewise slash records. */
 export const LIABLE_SETS_MAX = 4_096;
 export const SLASH_RECORDS_MAX = 1_024;
 
-/** A validator set that still answers for what it has signed. */
+/** A validator set that can still be slashed for what it signed. */
 export interface LiableSet {
   readonly hash: ValidatorSetHash;
-  /** What was signed before the chain had members is nobody's to answer for. */
+  /** Signatures from before the chain had members are not slashable. */
   readonly firstView: number;
-  /** 0: it is the present one. */
+  /** 0 for the current set. */
   readonly endMs: number;
 }
 
 export interface SlashRecord extends SigningKeys {
   readonly member: AccountId;
-  /** Of the two signatures. */
+  /** The epoch of the two conflicting signatures. */
   readonly epoch: number;
   readonly view: number;
-  /** Of the block that holds the evidence. */
+  /** The height of the block that contains the evidence. */
   readonly height: number;
   readonly fine: bigint;
 }
 
-/** Sets and convictions stand oldest first. */
+/** Sets and slash records are ordered oldest first. */
 export interface MemberTable {
   readonly members: readonly Member[];
   readonly sets: readonly LiableSet[];

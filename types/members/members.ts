@@ -1,5 +1,5 @@
-/** Members of a chain whose validator set can change (E13): who may have a seat, with which keys, and what the others say of it. The table is part of the
- *  state; which members sit is decided with each epoch (E15). */
+/** Members of a chain whose validator set can change (E13): who may become a validator, with which keys, and the admission votes on each.
+ *  The table is part of the state. The active members are selected anew for each epoch (E15). */
 
 import { bytesEqual } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
@@ -11,36 +11,37 @@ export const STORE_ID_BYTES = 16;
 export const ANY_STORE = "0".repeat(2 * STORE_ID_BYTES) as StoreId;
 /** A multiaddr. */
 export const ADDRESS_BYTES_MAX = 128;
-/** Requests and answers in one block. Keys are checked while it is executed, some 2 ms each: so many slow a chain down by little, whoever pays for them. */
+/** Member requests and readiness proofs per block. Keys are checked during execution, at about 2 ms each, so this many slow the chain
+ *  only a little, whoever pays for them. */
 export const MEMBER_BLOCK_TRANSACTIONS_MAX = 8;
 
 /** Parameters that all validators share. Times in ms of block time. */
 export interface MembersParameters {
-  /** E1: an epoch lasts at least so long. */
+  /** The minimum duration of an epoch (E1). */
   readonly epochMsMin: number;
-  /** E2: so long the next set has to prove that it is ready. */
+  /** Time that the next set has to prove that it is ready (E2). */
   readonly answerMs: number;
-  /** E2, E23: who did not answer, or was absent, is passed over for so long. */
+  /** How long a member is skipped after a missing readiness proof or downtime (E2, E23). */
   readonly absentMs: number;
-  /** E14: so long a voice for or against a member counts. */
+  /** Lifetime of an admission vote (E14). */
   readonly voiceMs: number;
-  /** E15. */
+  /** The maximum number of active validators (E15). */
   readonly seatsMax: number;
-  /** E21: so long after its epoch evidence counts, and so long a bond answers for it. */
+  /** How long after its epoch evidence is accepted and a bond can be slashed for it (E21). */
   readonly evidenceMs: number;
-  /** E22: so long a convicted member cannot ask for its seat again. */
+  /** How long a slashed member is jailed and cannot apply again (E22). */
   readonly jailMs: number;
-  /** E22: of the bond. */
+  /** The percentage of the bond that is slashed (E22). */
   readonly finePercent: number;
-  /** E23: so long a validator may lose its turns. */
+  /** For how many heights a validator may miss its turns as leader before it counts as absent (E23). */
   readonly absenceHeights: number;
-  /** E14: whoever has bonded so much of the fee asset may sit. Left out: the validators vote on who does. */
+  /** The minimum bond, in the fee asset, for becoming a validator (E14). If omitted, the validators vote on admission instead. */
   readonly bondMin?: bigint | undefined;
   /** E41: the first height that follows epoch rules 2. Left out: the chain keeps epoch rules 1. The chain id does not cover it; the state root does. */
   readonly epochRules2FromHeight?: number | undefined;
 }
 
-/** What a consortium needs that has not thought about it. */
+/** Defaults suitable for a consortium. */
 export const DEFAULT_MEMBERS_PARAMETERS: MembersParameters = {
   epochMsMin: 600_000,
   answerMs: 30_000,
@@ -62,9 +63,9 @@ export interface MemberKeys {
   readonly sealingPublicKey: Uint8Array;
 }
 
-/** E14: the owner of a seat is for a member, or against it. */
+/** An active validator's vote for or against a member (E14). */
 export interface AdmissionVote {
-  /** The member that says so. */
+  /** The member that cast the vote. */
   readonly member: AccountId;
   readonly timeMs: TimestampMs;
 }
@@ -74,25 +75,25 @@ export const sharesKey = (left: SigningKeys, right: SigningKeys): boolean =>
 
 export type SigningKeys = Pick<MemberKeys, "blsPublicKey" | "ed25519PublicKey">;
 
-/** What a member has at stake, and how it has behaved. Times in ms of block time; 0: it has not happened. */
+/** A member's stake and its slashing and downtime record. Times are in ms of block time; 0 means never. */
 export interface Standing {
-  /** When it came into the table. */
+  /** When the member was added to the table. */
   readonly sinceMs: number;
-  /** E14: it has had a seat and was not expelled, so it needs no voices to come back. */
+  /** The member has been active and was not expelled, so it needs no admission votes to return (E14). */
   readonly isAdmitted: boolean;
   readonly bond: bigint;
-  /** E14: what the bond is worth, before the cap; 0: no seat. Without bonds 1. */
+  /** The voting weight that the bond gives, before the cap; 0 if it is not eligible, and 1 on chains without bonds (E14). */
   readonly weight: number;
-  /** On its way back to the owner, and still liable. */
+  /** The amount being unbonded, which can still be slashed. */
   readonly unbonding: bigint;
-  /** From when on that is paid; 0 while a seat rests on it. */
+  /** When the unbonding amount becomes payable; 0 while it still backs an active validator. */
   readonly payableMs: number;
-  /** E22: until it sits again with other keys. */
+  /** When the member was slashed. It stays set until the member is active again with new keys (E22). */
   readonly convictedMs: number;
-  /** E23: turns lost in a row, counted as far as they matter, and the height at which the first one showed. */
+  /** Consecutive missed turns as leader, counted only as far as needed, and the height at which the first was seen (E23). */
   readonly lostTurns: number;
   readonly lostHeight: number;
-  /** E23: until it is back. */
+  /** When the member was marked absent. It stays set until the member is back (E23). */
   readonly absentMs: number;
 }
 
@@ -101,22 +102,22 @@ export const FIRST_STANDING: Standing = {
   ...{ convictedMs: 0, lostTurns: 0, lostHeight: 0, absentMs: 0 },
 };
 
-/** E22: convicted, and its owner has not asked for the seat since. */
+/** The member was slashed, and its owner has not applied again since (E22). */
 export const isBarred = ({ convictedMs, requestedMs }: Member): boolean => convictedMs > 0 && requestedMs <= convictedMs;
 
 export interface Member extends Standing {
-  /** The account that registered it: names it for good. */
+  /** The account that registered the member, which is its permanent id. */
   readonly id: AccountId;
-  /** The account that speaks for it. */
+  /** The account that controls the member. */
   readonly owner: AccountId;
-  /** What it asks to sit with; until the next epoch its seat may have other keys and another store. */
+  /** The requested keys. Until the next epoch the active validator may still use other keys and another store. */
   readonly keys: MemberKeys;
   readonly store: StoreId;
-  /** Where it can be reached; empty: not told. */
+  /** The member's network address; empty if it has published none. */
   readonly address: string;
-  /** Of what the next cut may grant. */
+  /** The time of the request that the next validator set selection may grant. */
   readonly requestedMs: TimestampMs;
-  /** Since when it wants to go; 0: it does not. */
+  /** When the member asked to leave; 0 if it has not. */
   readonly leavingMs: TimestampMs;
   readonly isSeated: boolean;
   /** Ascending by member. */
@@ -169,7 +170,7 @@ const admissionVotesFromSsz = (values: readonly AdmissionVoteSsz[]): readonly Ad
 const PRINTABLE = /^[!-~]*$/;
 
 export const encodeAddress = (address: string): Uint8Array => Uint8Array.from(address, (character) => character.charCodeAt(0));
-/** Undefined: it holds what is no printable ASCII. */
+/** Returns undefined unless the bytes are printable ASCII. */
 export function decodeAddress(bytes: Uint8Array): string | undefined {
   const address = String.fromCharCode(...bytes);
   return PRINTABLE.test(address) ? address : undefined;

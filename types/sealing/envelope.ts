@@ -17,7 +17,7 @@ import { type KeyId, SEALING_SIZES, type SealingSuite } from "./sealing.ts";
 /** The clear fields: the label binds the sealed part to each of them. */
 export interface EnvelopeFields {
   readonly chainId: ChainId;
-  /** A number of SEALING_SUITES. */
+  /** A suite id from SEALING_SUITES. */
   readonly suite: number;
   readonly keyId: KeyId;
   /** Who pays, whose nonce is used, and in whose name the content acts. */
@@ -46,7 +46,8 @@ export interface SealedContent {
   readonly operations: readonly Operation[];
 }
 
-/** How an inclusion list names a sealed transaction: all that its place in the lane depends on, so that it is judged without its bytes. */
+/** An inclusion list's description of a sealed transaction. It has everything that the lane's order depends on, so it can be ranked
+ *  without its bytes. */
 export interface ListEntry {
   readonly id: TransactionHash;
   readonly expiryHeight: Height;
@@ -60,7 +61,7 @@ export const SEALED_OPERATIONS_MAX = 1_023;
 /** The highest fee class: a fee is below 2^53. */
 export const FEE_CLASS_MAX = 53;
 
-/** Where the fields stand in an encoding. Integers are little-endian; `sealedOffset` is always `sealed` − 1. */
+/** Field offsets in an encoding. Integers are little-endian; `sealedOffset` is always `sealed` − 1. */
 export const ENVELOPE_AT = {
   version: 0,
   chainId: 1,
@@ -78,7 +79,7 @@ export const ENVELOPE_AT = {
   sealed: 227,
 } as const;
 
-/** What an encoded envelope is longer than its sealed part. */
+/** The bytes that an envelope adds to its sealed part. */
 export const ENVELOPE_OVERHEAD: number = ENVELOPE_AT.sealed;
 export const LABEL_BYTES = 142;
 
@@ -113,7 +114,8 @@ const fieldsToSsz = (fields: EnvelopeFields) => ({
   sender: hashToBytes(fields.sender),
 });
 
-/** Refuses a sealed part that is not as long as its size class says. Suite, key, gas limit and hash are judged at ingress, with reasons. */
+/** Rejects a sealed part whose length does not match its size class. Suite, key, gas limit and hash are checked at ingress, which can
+ *  report a reason. */
 export const sealedEnvelopeCodec: Codec<SealedEnvelope> = defineCodec({
   name: "SealedEnvelope",
   version: 2,
@@ -236,7 +238,7 @@ assert(
 );
 assert(SEALED_OPERATIONS_MAX <= TRANSACTION_OPERATIONS_MAX, "a sealed content holds no more than a transaction may");
 
-/** Do both say the same of the same transaction? */
+/** Do both entries describe the same transaction identically? */
 export function isSameEntry(left: ListEntry, right: ListEntry): boolean {
   return (
     left.id === right.id &&

@@ -41,8 +41,8 @@ export function listEntriesMax(validatorCount: number): number {
 /** Envelopes that all lists of one view may name together, in bytes, each counted as often as it is named. */
 const LISTS_ENVELOPES_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Envelopes that one list names, in bytes, in a set of this size: no more than a lane holds. Honest makers keep to it, so that a leader can
- *  hold what lists name and its own pool refuses. */
+/** The total size of the envelopes that one list may name, for a set of this size: at most one lane's worth. Honest validators respect
+ *  it, so that a leader can hold listed transactions that its own pool refuses. */
 export function listBytesMax(validatorCount: number): number {
   assert(validatorCount > 0, "a set has validators");
   return Math.min(SEALED_LANE_BYTES_MAX, Math.floor(LISTS_ENVELOPES_BYTES_MAX / validatorCount));
@@ -132,7 +132,7 @@ function entriesFromSsz(values: readonly EntrySsz[]): ListEntry[] | undefined {
   return entries;
 }
 
-/** Does no id come twice? Two descriptions of one id are two of it as well. */
+/** Are all ids distinct? Two different descriptions of one id also count as a duplicate. */
 export function areIdsDistinct(entries: readonly ListEntry[]): boolean {
   return new Set(entries.map(({ id }) => id)).size === entries.length;
 }
@@ -172,10 +172,10 @@ const LISTS_FIXED_BYTES = 8 * 2 + 4 * 2;
 /** The compact form of lists is no longer than this. */
 export const LISTS_BYTES_MAX: number = LISTS_FIXED_BYTES + VALIDATORS_MAX * INDEXED_LIST_BYTES + LISTS_ENTRIES_MAX * (LIST_ENTRY_BYTES + 2);
 
-/** The one text of an entry's description. */
+/** A canonical string for an entry's description. */
 const keyOf = (entry: ListEntry): string => `${entry.id}/${entry.expiryHeight}/${entry.feeClass}/${entry.sizeClass}`;
 
-/** Asserts what the form cannot say otherwise: one epoch, one view, validators ascending. */
+/** Asserts what the compact form requires: one epoch, one view, validators ascending. */
 export function listsToSsz(lists: readonly InclusionList[]): ListsSsz {
   const [first] = lists;
   const indexOf = new Map<string, number>();

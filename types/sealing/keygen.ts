@@ -11,13 +11,13 @@ import { TRANSACTION_BYTES_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { bytesOfDomain, type SigningDomain, TAGS } from "../votes/signing.ts";
 import { type KeyDeal, type KeyId, SEALING_SIZES, type ShareDisclosure } from "./sealing.ts";
 
-/** Shows that `dealer` dealt us a share that does not fit its commitments. */
+/** Proves that `dealer` dealt us a share that does not match its commitments. */
 export interface KeyComplaint {
   readonly dealer: ValidatorIndex;
   readonly disclosure: ShareDisclosure;
 }
 
-/** What a dealer dealt to one validator that did not answer, for everybody to read. */
+/** The share dealt to a validator that did not answer, published in the clear. */
 export interface RevealedShare {
   readonly recipient: ValidatorIndex;
   /** F(recipient + 1), 32 bytes. */
@@ -36,7 +36,7 @@ export type KeygenBody =
 export interface KeygenMessage {
   readonly chainId: ChainId;
   readonly epoch: Epoch;
-  /** ZERO_HASH: a fresh key. Otherwise the key whose shares are dealt anew. */
+  /** The key being reshared; ZERO_HASH for a fresh key. */
   readonly previousKeyId: KeyId;
   /** Rounds of a session count from 0. */
   readonly round: number;
@@ -49,15 +49,16 @@ export interface SignedKeygenMessage {
   readonly message: KeygenMessage;
   /** Ed25519 over `keygenSigningBytes`, 64 bytes. */
   readonly signature: Uint8Array;
-  /** Of a handover (E17), and of no other message. */
+  /** Present only in the messages of a handover (E17). */
   readonly author?: HandoverAuthor;
 }
 
-/** Messages of a handover travel as kind 9, and say what their signature is checked with: a block parses alike for all, however far they have executed. */
+/** Handover messages are transaction kind 9, and carry what is needed to verify their signature. So every node parses a block the same
+ *  way, however far it has executed. */
 export interface HandoverAuthor {
   /** Ed25519 public key, hex. */
   readonly key: string;
-  /** Names the next set and the try; it stands for the set in what is signed. */
+  /** Identifies the next set and the attempt. It replaces the validator set hash in the signed bytes. */
   readonly session: ValidatorSetHash;
 }
 
@@ -83,8 +84,8 @@ const complaintType = ssz.container(
   "KeyComplaint",
 );
 
-/** The kind is told by what is inside: a deal, complaints, or neither (an ack). A reveal has the form of complaints without a proof, which prove
- *  nothing: whoever knows no reveals reads a complaint that counts for nothing, and parses the same blocks. */
+/** The content determines the kind: a deal, complaints, or neither (an ack). A reveal is encoded as complaints without proofs. A release
+ *  that has no reveals reads it as a groundless complaint, and so parses the same blocks. */
 const keygenMessageType = ssz.container(
   {
     chainId: ssz.bytes(32),
@@ -118,7 +119,7 @@ function messageToSsz({ body, ...message }: KeygenMessage): MessageSsz {
 
 const NO_PROOF = new Uint8Array(SEALING_SIZES.proof);
 
-/** What a body complains of, for whoever knows no reveals. */
+/** A body's complaints, as a release without reveals reads them. */
 export function complaintsOf(body: KeygenBody): readonly KeyComplaint[] {
   if (body.kind === "complaint") return body.complaints;
   if (body.kind !== "reveal") return [];

@@ -43,14 +43,15 @@ export interface SeedsMessage {
   readonly openings: readonly PositionedOpening[];
 }
 
-/** The sender lacks the openings of these positions: answered with `seeds`, and with shares where the receiver has no opening either. */
+/** Requests the openings of these positions. The receiver responds with `seeds`, and with its shares where it has no opening either. */
 export interface OpeningRequest {
   readonly type: "openingRequest";
   readonly blockHash: BlockHash;
   readonly positions: readonly number[];
 }
 
-/** Shares of these positions combine to a wrong seed: prove yours. `isSeparate`: one proof for each position instead of one for all. */
+/** Requests proofs of the receiver's shares, because these positions combined to a wrong seed. `isSeparate` asks for one proof per
+ *  position instead of one for all. */
 export interface ProofRequest {
   readonly type: "proofRequest";
   readonly blockHash: BlockHash;
@@ -74,7 +75,7 @@ export type DecodedSealingMessage =
   | { readonly ok: true; readonly message: SealingMessage }
   | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
 
-/** A frame's type byte and the message's own kind byte stand before an encoding. */
+/** A frame's type byte and the message's kind byte precede the encoding. */
 const MESSAGE_BYTES_MAX = FRAME_BYTES_MAX - 2;
 const SHARE_BYTES = SEALING_SIZES.point;
 
@@ -87,7 +88,7 @@ export const openingBytesOf = (opening: Opening): number =>
   opening.type === "seed" ? 2 + SEALING_SIZES.seed : 10 + opening.shares.length * PROVEN_SHARE_BYTES;
 /** Openings of one `seeds` message by `openingBytesOf`, summed; the rest of a frame is left to headers. */
 export const SEEDS_BYTES_MAX = MESSAGE_BYTES_MAX - 1_024;
-/** All positions of a block failed at the largest number of validators. */
+/** The worst case: every position of a block failed, with the largest validator set. */
 export const BLOCK_OPENINGS_BYTES_MAX = 1 + 16 + BLOCK_OPENINGS_MAX * (10 + FAILED_SHARES_MAX * PROVEN_SHARE_BYTES);
 
 const positionsType = ssz.numbers(ssz.uint16, BLOCK_OPENINGS_MAX);
@@ -175,7 +176,7 @@ function openingsFromSsz({ positions, seeds, failed }: OpeningLists): readonly P
     position,
     opening: { type: "seed", seed: seeds.slice(index * length, (index + 1) * length) },
   }));
-  // Each part must be ascending by itself, else sorting would hide a second spelling.
+  // Each part must be ascending on its own, or sorting would accept a second encoding of the same value.
   if (positions.length > 0 && !arePositions(positions)) return undefined;
   if (failed.length > 0 && !arePositions(failed.map(({ position }) => position))) return undefined;
   for (const { position, shares } of failed) {
@@ -317,7 +318,7 @@ export function encodeSealingMessage(message: SealingMessage): Uint8Array {
   }
 }
 
-/** Never throws; a peer chooses the bytes. */
+/** Never throws, since peers control the bytes. */
 export function decodeSealingMessage(given: Uint8Array): DecodedSealingMessage {
   if (given.length === 0) return { ok: false, reason: "empty" };
   const bytes = given.subarray(1);

@@ -1,6 +1,6 @@
-/** The vocabulary of threshold sealing: keys, shares, openings, and the interface of a sealing suite, so that the mempool seals,
- *  checks and opens without knowing which library does the group arithmetic. Implementations live in `crypto/sealing/`; the
- *  simulator brings a fast double. Byte strings are fixed in length by SEALING_SIZES. */
+/** Types of the encrypted mempool's threshold encryption (sealing): keys, shares, openings, and the suite interface, which hides the
+ *  library that does the group arithmetic. Implementations live in `crypto/sealing/`; the simulator has a fast test double. SEALING_SIZES
+ *  fixes the lengths of byte strings. */
 
 import type { Brand } from "../brand.ts";
 import type { ValidatorIndex } from "../ids.ts";
@@ -11,13 +11,13 @@ export type KeyId = Brand<string, "KeyId">;
 /** Suites by their number on the wire. */
 export const SEALING_SUITES = { none: 0, tdh2Ristretto255: 1 } as const;
 
-/** Lengths in bytes. `overhead`: what a sealed part is longer than its message (U, Ū, e, z, c and the AEAD tag). */
+/** Lengths in bytes. `overhead` is what sealing adds to a message (U, Ū, e, z, c and the AEAD tag). */
 export const SEALING_SIZES = { scalar: 32, point: 32, seed: 32, proof: 64, dealProof: 96, tag: 16, overhead: 176 } as const;
 
 /** The public side of a sealing key. Share key i belongs to validator i, whose evaluation point is i + 1. */
 export interface SealingKey {
   readonly keyId: KeyId;
-  /** Shares that open, t = n − f. */
+  /** Shares needed to decrypt, t = n − f. */
   readonly threshold: number;
   /** Y, 32 bytes. */
   readonly publicKey: Uint8Array;
@@ -36,8 +36,8 @@ export interface ProvenShare extends Share {
   readonly proof: Uint8Array;
 }
 
-/** What a sealed transaction turned out to be. A seed proves itself: it gives back U. Without one, t proven shares show that nobody
- *  can have a seed (the ciphertext was made wrongly on purpose). */
+/** The outcome of opening a sealed transaction. A seed is self-verifying: it reproduces U. Otherwise t proven shares show that no seed
+ *  exists, because the ciphertext was deliberately malformed. */
 export type Opening =
   | { readonly type: "seed"; readonly seed: Uint8Array }
   | { readonly type: "failed"; readonly shares: readonly ProvenShare[] };
@@ -46,7 +46,7 @@ export type Opening =
  *  exist to open it, and the operators of the validators decided to go on without (SL6). */
 export type OpenFailure = "badSeed" | "badBody" | "returned";
 
-/** What stands in the place of an opening that nobody can have. A failure that is proven has shares. */
+/** The placeholder for an opening that cannot be computed. Unlike a proven failure, it has no shares. */
 export const RETURNED: Opening = { type: "failed", shares: [] };
 
 export type OpenResult = { readonly ok: true; readonly message: Uint8Array } | { readonly ok: false; readonly reason: OpenFailure };
@@ -88,10 +88,12 @@ export interface SealingSuite {
   check(given: { readonly publicKey: Uint8Array; readonly label: Uint8Array; readonly sealed: Uint8Array }): boolean;
   /** D_i = x_i·U of a sealed part that passed `check`. */
   shareOf(secretShare: Uint8Array, sealed: Uint8Array): Uint8Array;
-  /** The seed from exactly `threshold` shares of different validators; undefined when a share is no point. It may be wrong: `isSeedOf` tells. */
+  /** Combines exactly `threshold` shares of different validators into a seed; undefined if a share is not a valid point. The seed may be
+   *  wrong: check it with `isSeedOf`. */
   combine(given: { readonly shares: readonly Share[]; readonly label: Uint8Array; readonly sealed: Uint8Array }): Uint8Array | undefined;
-  /** The seed proves itself: sealing with it again gives this U and this c. Two multiplications, one of them of the base. c has to be checked
-   *  as well: whoever sealed knows a σ that fits U, whatever c says, and could otherwise show it to some after others found FAILED. */
+  /** Verifies a seed: re-encrypting with it must give this U and this c. Costs two multiplications, one of them of the base point. c must
+   *  be checked too: the sender knows a σ that fits U whatever c says, and could otherwise show it to some validators after others found
+   *  FAILED. */
   isSeedOf(given: {
     readonly publicKey: Uint8Array;
     readonly label: Uint8Array;
@@ -138,7 +140,7 @@ export interface SealingSuite {
     readonly recipients: number;
     readonly context: Uint8Array;
   }): boolean;
-  /** The recipient's share if it fits the commitments; undefined: complain. */
+  /** The recipient's share if it matches the commitments. If undefined, the recipient should complain. */
   receiveShare(given: {
     readonly deal: KeyDeal;
     readonly recipient: ValidatorIndex;
@@ -155,8 +157,8 @@ export interface SealingSuite {
     readonly secretKey: Uint8Array;
     readonly context: Uint8Array;
   }): ShareDisclosure;
-  /** Judges a complaint: "dealerCheated" when the disclosed share does not fit the commitments, "groundless" when it does, "invalid" when the
-   *  disclosure proves nothing. */
+  /** Validates a complaint: "dealerCheated" if the disclosed share does not match the commitments, "groundless" if it does, and "invalid"
+   *  if the disclosure proves nothing. */
   validateDisclosure(given: {
     readonly deal: KeyDeal;
     readonly recipient: ValidatorIndex;

@@ -1,10 +1,10 @@
-/** A part of a snapshot: its bytes, or a way to them where a copy of the whole state at once would be too much. */
+/** A part of a snapshot: its bytes, or a lazy source of them if copying the whole state at once would take too much memory. */
 
 export type Chunk = Uint8Array | DeferredChunk;
 
 export interface DeferredChunk {
   readonly length: number;
-  /** The same bytes at any time. `target` has this length, and begins at a multiple of 8 in its buffer. */
+  /** Always writes the same bytes. `target` must have this length and start at a multiple of 8 in its buffer. */
   copyTo(target: Uint8Array): void;
 }
 
@@ -15,7 +15,7 @@ export function bytesOfChunk(chunk: Chunk): Uint8Array {
   return bytes;
 }
 
-/** For one group of chunks after the other, in the same memory: the bytes of a group are valid until the next call. */
+/** Reads groups of chunks into one reused buffer. A group's bytes are valid until the next call. */
 export function createChunkReader(): (chunks: readonly Chunk[]) => readonly Uint8Array[] {
   let memory = new Uint8Array(0);
   const roomOf = (chunk: Chunk): number => ("copyTo" in chunk ? 8 * Math.ceil(chunk.length / 8) : 0);

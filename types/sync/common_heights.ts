@@ -1,5 +1,6 @@
-/** E26: common heights are those at which every node takes a snapshot, so that a newcomer can load one from many of them. A header proves the state at
- *  one of them to anybody. So none is passed over: while a parent names an executed height below it, its child names at most that one. */
+/** Common heights are those at which every node takes a snapshot, so that a new node can load one from many peers (E26). A header must
+ *  prove the state at each of them, so none is skipped: if a parent's executed height is below a common height, its child's is at most
+ *  that height. */
 
 import { Height } from "../ids.ts";
 

@@ -1,5 +1,6 @@
-/** The answer that brings pages of a snapshot, written and read without copying them. Each copy of a hundred megabytes costs a newcomer more in collected garbage than
- *  checking the pages does. The bytes are those of `syncResponseCodec`: an SSZ container of a type and six lists, of which only the last holds anything. */
+/** Zero-copy encoding and decoding of the response that carries snapshot pages. Copying a hundred megabytes costs a syncing node more in
+ *  garbage collection than verifying the pages does. The bytes are those of `syncResponseCodec`: an SSZ container of a type and six
+ *  lists, of which only the last is non-empty. */
 
 import { plainBytes } from "../bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../limits.ts";
@@ -11,7 +12,7 @@ const LISTS = 6;
 const FIXED_BYTES = 1 + LISTS * OFFSET_BYTES;
 const LIST_START = 1 + FIXED_BYTES;
 
-/** What stands before these parts in the answer. */
+/** The bytes that precede these parts in the response. */
 export function headOfParts(parts: readonly Uint8Array[], version: number): Uint8Array {
   const head = new Uint8Array(LIST_START + parts.length * OFFSET_BYTES);
   const view = new DataView(head.buffer);
@@ -25,7 +26,8 @@ export function headOfParts(parts: readonly Uint8Array[], version: number): Uint
   return head;
 }
 
-/** Views of `given`. Undefined: it is no canonical answer of this version with 1 to PARTS_ASKED_MAX parts; the codec says what it is. */
+/** Returns views of `given`. Undefined unless it is a canonical response of this version with 1 to PARTS_ASKED_MAX parts; the caller then
+ *  uses the codec. */
 export function partsIn(given: Uint8Array, version: number): readonly Uint8Array[] | undefined {
   if (given.length < LIST_START + OFFSET_BYTES || given[0] !== version || REQUEST_TYPES[given[1] as number] !== "parts") return undefined;
   const view = new DataView(given.buffer, given.byteOffset, given.length);

@@ -1,4 +1,4 @@
-/** Bytes that are too large for one item of an answer travel in several. */
+/** Splits bytes that are too large for one item of a response into several. */
 
 export const PIECE_BYTES = 64 * 1024;
 

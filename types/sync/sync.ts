@@ -35,7 +35,7 @@ import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToS
 import { headOfParts, partsIn } from "./parts_response.ts";
 import { REQUEST_TYPES, type SyncRequest } from "./sync_request.ts";
 
-/** Where a peer stands; exchanged on connect, on change of height at intervals, and on request. */
+/** A peer's chain status. It is exchanged on connect, periodically when the height changes, and on request. */
 export interface PeerStatus {
   readonly epoch: Epoch;
   readonly view: View;
@@ -49,37 +49,37 @@ export type SyncResponse =
   | { readonly type: "status"; readonly status: PeerStatus }
   /** Ascending, each the parent of the next. The certificate is there when the request named no last block, or when they end with another one. */
   | { readonly type: "headers"; readonly headers: readonly BlockHeader[]; readonly certificate: Certificate | undefined }
-  /** The first of the named blocks, as many as fit, and openings of each; the last of them may be continued. A block that its server has not
-   *  opened comes without. */
+  /** As many of the requested blocks as fit, from the first on, with their openings. The last block's openings may be incomplete, and a
+   *  block that the server has not opened comes without any. */
   | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly Opening[])[] }
   | {
       readonly type: "finalBlocks";
       readonly blocks: readonly Block[];
-      /** What the sealed lane of each block turned out to be; empty where it has none. As many as blocks. */
+      /** The openings of each block's sealed lane, one list per block; empty if it has no lane. */
       readonly openings: readonly (readonly Opening[])[];
-      /** One CC may make more blocks final than a range holds: the headers from the last block up to the one that the CC is of. */
+      /** The headers from the last block up to the one that the CC certifies, since one CC may finalize more blocks than a range holds. */
       readonly trailingHeaders: readonly BlockHeader[];
       readonly commitCertificate: Certificate | undefined;
     }
   | { readonly type: "block"; readonly block: Block | undefined }
   | { readonly type: "timeoutCertificates"; readonly certificates: readonly Certificate[] }
   | { readonly type: "transactions"; readonly transactions: readonly Uint8Array[] }
-  /** Of consecutive epochs, at most BOUNDARIES_MAX. */
+  /** Proofs of consecutive epochs, at most BOUNDARIES_MAX. */
   | { readonly type: "boundaries"; readonly proofs: readonly BoundaryProof[] }
-  /** Headers from the first one that names the snapshot's height and root up to the one that the CC is of; none: there is no such snapshot. `manifest` in
-   *  pieces, before them the name of the state of key generation. */
+  /** The headers run from the first that names the snapshot's height and root up to the one that the CC certifies; none means that there
+   *  is no such snapshot. `manifest` comes in pieces, preceded by the name of the DKG state. */
   | {
       readonly type: "snapshot";
       readonly headers: readonly BlockHeader[];
       readonly certificate: Certificate | undefined;
       readonly manifest: readonly Uint8Array[];
     }
-  /** The first of the named parts, as many as are there. */
+  /** The requested parts, from the first on, as far as the server has them. */
   | { readonly type: "parts"; readonly parts: readonly Uint8Array[] }
-  /** In pieces. */
+  /** The DKG state, in pieces. */
   | { readonly type: "keygen"; readonly pieces: readonly Uint8Array[] };
 
-/** Does the answer say "I have nothing of that"? */
+/** Does the response say that the peer has none of what was requested? */
 export function isEmptyResponse(response: SyncResponse): boolean {
   switch (response.type) {
     case "status":
@@ -272,17 +272,17 @@ assert(
   "a response holds any block and an opening at least",
 );
 
-/** What answers without blocks and transactions take, at most. */
+/** The maximum size of a response without blocks or transactions. */
 const BARE_ANSWER_BYTES = 1 + 25 + 64 + PAGE_HEADERS_MAX * blockHeaderCodec.bytesMax + RANGE_CERTIFICATES_MAX * CERTIFICATE_BYTES;
 
-/** An encoded answer to a request of this type takes no more. */
+/** The maximum size of an encoded response to a request of this type. */
 export function answerBytesMax(type: SyncRequest["type"]): number {
   return type === "status" || type === "headers" || type === "timeoutCertificates" ? BARE_ANSWER_BYTES : RESPONSE_BYTES_MAX;
 }
 
 const RESPONSE_SSZ_BYTES_MAX = RANGE_OVERHEAD_BYTES + RANGE_BYTES_MAX;
 
-/** Knows the ends of epochs. */
+/** The response format that can carry epoch-end headers. */
 const endingResponseCodec: Codec<SyncResponse> = defineCodec({
   name: "SyncResponse",
   bytesMax: RESPONSE_SSZ_BYTES_MAX,
@@ -319,13 +319,13 @@ export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
   },
 });
 
-/** The bytes of the codec in pieces, among which are the pages themselves. */
+/** The codec's bytes as a list of pieces, which include the pages themselves without copying. */
 export function encodeResponseInPlace(response: SyncResponse): readonly Uint8Array[] {
   if (response.type !== "parts") return [syncResponseCodec.encode(response)];
   return [headOfParts(response.parts, syncResponseCodec.version), ...response.parts];
 }
 
-/** For a caller that never writes to `bytes` again: the same as the codec reads, but pages are views of them. */
+/** Decodes like the codec, but pages are views of `bytes`, so the caller must never write to them again. */
 export function decodeResponseInPlace(bytes: Uint8Array): ReturnType<typeof syncResponseCodec.decode> {
   const parts = partsIn(bytes, syncResponseCodec.version);
   return parts === undefined ? syncResponseCodec.decode(bytes) : { ok: true, value: { type: "parts", parts } };

@@ -1,4 +1,4 @@
-/** Requests between nodes as bytes. What they ask for: sync.ts. */
+/** The encoding of requests between nodes. The responses are in sync.ts. */
 
 import type { ChunkName } from "../application.ts";
 import { fromHex, toHex } from "../bytes.ts";
@@ -6,10 +6,10 @@ import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../cod
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../ids.ts";
 import { BLOCK_OPENINGS_MAX, BODY_REQUEST_TRANSACTIONS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../limits.ts";
 
-/** 64 KiB each, as a rule. */
+/** Parts per request. A part is usually 64 KiB. */
 export const PARTS_ASKED_MAX = 64;
 
-/** Requests and answers are numbered alike. */
+/** Requests and responses share their type numbers. */
 export const REQUEST_TYPES: readonly SyncRequest["type"][] = [
   "status",
   "finalBlocks",
@@ -111,8 +111,8 @@ export type SyncRequest =
   /** Headers that end with `last` and go down to `fromHeight` at the lowest. Without `last` they end with the block of a CC that makes
    *  `fromHeight` final, the highest that fits a page or else the nearest. */
   | { readonly type: "headers"; readonly fromHeight: Height; readonly last: BlockHash | undefined }
-  /** Blocks of consecutive heights from `fromHeight` on, with what they had to open. `openingsFrom` above 0: of the one block named only openings,
-   *  from that position on. */
+  /** Blocks of consecutive heights from `fromHeight` on, with their openings. If `openingsFrom` is above 0, only the openings of the
+   *  single named block, from that position on. */
   | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
   /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
   | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }
@@ -122,11 +122,11 @@ export type SyncRequest =
   | { readonly type: "timeoutCertificates"; readonly fromView: View; readonly toView: View }
   /** Transactions of a proposed block by hash. */
   | { readonly type: "transactions"; readonly hashes: readonly TransactionHash[] }
-  /** E11: how epochs ended, from this one on. */
+  /** Boundary proofs from this epoch on (E11). */
   | { readonly type: "boundaries"; readonly fromEpoch: Epoch }
   /** The newest snapshot of a common height from `fromHeight` on, with what proves its root (E26). */
   | { readonly type: "snapshot"; readonly fromHeight: Height }
   /** Parts of snapshots by name: chunks of the application's state. */
   | { readonly type: "parts"; readonly names: readonly ChunkName[] }
-  /** The state of key generation by its SHA-256. */
+  /** The DKG state, by its SHA-256. */
   | { readonly type: "keygen"; readonly name: ChunkName };

@@ -10,7 +10,7 @@ import type { Codec, Decoded } from "../codec.ts";
 import { TRANSACTION_BYTES_MAX } from "../limits.ts";
 
 export const BATCH_TRANSACTIONS_MAX = 1_024;
-/** Of all transactions together. A larger one travels alone. */
+/** The total size of a batch's transactions. A larger transaction is sent alone. */
 export const BATCH_BODY_BYTES_MAX = 64 * 1024;
 
 const VERSION = 1;
@@ -25,7 +25,7 @@ function sizeOf(transactions: readonly Uint8Array[]): number {
   return bytes;
 }
 
-/** Behind `before` bytes that are left free for whoever frames it. */
+/** Encodes a batch after `before` bytes that are left free for the caller's framing. */
 export function encodeBatch(transactions: readonly Uint8Array[], before: number): Uint8Array {
   assert(transactions.length > 0 && transactions.length <= BATCH_TRANSACTIONS_MAX, "a batch has 1 to BATCH_TRANSACTIONS_MAX transactions");
   const bytes = new Uint8Array(before + sizeOf(transactions));
@@ -41,7 +41,7 @@ export function encodeBatch(transactions: readonly Uint8Array[], before: number)
   return bytes;
 }
 
-/** Never throws; a peer chooses the bytes. */
+/** Never throws, since peers control the bytes. */
 function decodeBatch(given: Uint8Array): Decoded<readonly Uint8Array[]> {
   const bytes = plainBytes(given);
   if (bytes.length === 0) return { ok: false, reason: "empty" };

@@ -14,10 +14,10 @@ const KIND_NAMES = new Map<number, string>(Object.entries(OPERATION_KINDS).map((
 const NOBODY = ZERO_HASH as string as AccountId;
 
 export interface ShownOperation {
-  /** Of its first slot. */
+  /** The position of the operation's first slot. */
   readonly position: number;
   readonly fields: Infer<typeof operationFields>;
-  /** Whom it names. */
+  /** The accounts that the operation names. */
   readonly accounts: readonly AccountId[];
 }
 

@@ -177,10 +177,11 @@ export function buildTransaction(options: {
 /** Reserved account that collects fees; no key is known for it (its bytes are text, not a point chosen by anyone). */
 export const FEE_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone fee account 0000000001"));
 
-/** Reserved account in which the bonds of all builders lie, in the fee asset. It is no sender on a chain that takes builders. */
+/** The reserved account that holds all builders' bonds, in the fee asset. It cannot send transactions on a chain with builders. */
 export const BUILDER_BOND_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone bond account 000000001"));
 /** Holds the bonds of all members (E14). Nobody sends from it. */
 export const MEMBER_BOND_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone bond account 000000002"));
 
-/** Reserved account in which the deposits for accounts and assets lie, in the fee asset. It is no sender on a chain that takes deposits. */
+/** The reserved account that holds the deposits for accounts and assets, in the fee asset. It cannot send transactions on a chain with
+ *  deposits. */
 export const STORAGE_DEPOSIT_ACCOUNT: AccountId = hashFromBytes<AccountId>(asciiBytes("sealstone deposits 0000000000001"));

@@ -29,7 +29,7 @@ export const transactionBatchCodec: Codec<readonly Uint8Array[]> = {
   },
 };
 
-/** Where each transaction begins, and where the last one ends; undefined: this is no list of transactions. */
+/** The offset of each transaction, and the end of the last one; undefined if the list is malformed. */
 function boundsOf(list: Uint8Array): readonly number[] | undefined {
   if (list.length < OFFSET_BYTES) return undefined;
   const view = new DataView(list.buffer, list.byteOffset, list.byteLength);

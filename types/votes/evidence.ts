@@ -16,7 +16,7 @@ export type Evidence =
   | { readonly type: "doubleVote"; readonly first: SignedVote; readonly second: SignedVote }
   | { readonly type: "doubleProposal"; readonly first: SignedHeader; readonly second: SignedHeader };
 
-/** Whom it accuses, and of when, if it holds. */
+/** The validator, epoch and view that the evidence accuses, assuming that it is valid. */
 export function offenceOf({ type, first }: Evidence): { readonly epoch: Epoch; readonly view: View; readonly validator: ValidatorIndex } {
   const { epoch, view } = type === "doubleVote" ? first.ballot : first.header;
   return { epoch, view, validator: type === "doubleVote" ? first.validator : first.header.proposer };

@@ -1,5 +1,5 @@
-/** What one validator holds of another's signatures, told when a link between them comes up (R16). Whoever is told checks each signature:
- *  it can be withheld, never made up. */
+/** The signatures of a validator that a peer holds, reported when their link comes up (R16). The receiver verifies each one, so a peer
+ *  can withhold signatures but not forge them. */
 
 import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type BlockHash, Epoch, View } from "../ids.ts";
@@ -24,15 +24,17 @@ export interface SignedProposalHash {
 }
 
 export interface HeldSignatures {
-  /** Left out: the first of the chain. What is held of one epoch says nothing of another. */
+  /** Omitted for the chain's first epoch. Signatures of one epoch say nothing about another. */
   readonly epoch?: Epoch | undefined;
   readonly votes: readonly SignedVote[];
   readonly proposals: readonly SignedProposalHash[];
-  /** Those that bear the other's signature, and those that prove where the teller stands: its last CC, and what admitted it to its view. */
+  /** Certificates that contain the receiver's signature, and those that prove the sender's position: its last CC, and the certificate
+   *  that admitted it to its view. */
   readonly certificates: readonly Certificate[];
 }
 
-/** The newest of each kind that are told: any single one that the other's records lack is enough to stop it. */
+/** How many of the newest signatures of each kind are reported. A single one that the receiver's records lack is enough to stop it from
+ *  signing. */
 export const HELD_SIGNATURES_MAX = 16;
 const VOTES_MAX = 3 * HELD_SIGNATURES_MAX;
 const CERTIFICATES_MAX = 3 * HELD_SIGNATURES_MAX + 3;

@@ -51,7 +51,7 @@ export interface SigningDomain {
   readonly validatorSetHash: ValidatorSetHash;
 }
 
-/** Of the epoch that these validators sign for. */
+/** The signing domain of this validator set's epoch. */
 export const domainOf = (chainId: ChainId, { set, hash }: ValidatorSetContext): SigningDomain => ({
   chainId,
   epoch: set.epoch,
@@ -71,7 +71,7 @@ function putUint64(bytes: Uint8Array, offset: number, value: number): void {
 
 const PREFIX_BYTES = 16 + 32 + 8 + 32 + 8;
 
-/** Chain id ‖ epoch ‖ validator-set hash by domain: every vote of an epoch carries the same. */
+/** Caches chain id ‖ epoch ‖ validator-set hash per domain, since all votes of an epoch share it. */
 const domainBytes = new WeakMap<SigningDomain, Uint8Array>();
 
 export function bytesOfDomain(domain: SigningDomain): Uint8Array {
@@ -84,7 +84,7 @@ export function bytesOfDomain(domain: SigningDomain): Uint8Array {
   return bytes;
 }
 
-/** Y3: they are signed or verified, and forgotten. */
+/** These messages are short-lived: signed or verified, then dropped (Y3). */
 const messageOfLength = createSlabs();
 
 /** A message that begins with tag, domain and view and has room for `more` bytes. */
@@ -96,7 +96,7 @@ function prefixed(kind: Uint8Array, domain: SigningDomain, fields: { readonly vi
   return bytes;
 }
 
-/** What signed bytes of a format of their own begin with: tag, domain and view. */
+/** The prefix of signed messages that have their own format: tag, domain and view. */
 export function signingPrefixOf(kind: Uint8Array, domain: SigningDomain, view: View): Uint8Array {
   return prefixed(kind, domain, { view, more: 0 });
 }

@@ -1,14 +1,14 @@
-/** Why a validator signs nothing any more (R17). It is durable: only an operator who has looked ends it. */
+/** Why a validator has stopped signing (R17). The stop is durable, and only an operator can lift it. */
 
 import type { View } from "../ids.ts";
 import type { VoteKind } from "./vote.ts";
 
 export interface SigningStop {
-  /** What our key has signed and our records lack. store: the store itself was found to be an old copy, or gone. */
+  /** The kind of message that our key signed and our records lack. `store`: the store itself turned out to be an old copy, or missing. */
   readonly kind: VoteKind | "proposal" | "store";
-  /** Of that signature; 0 for `store`. */
+  /** The view of that signature; 0 for `store`. */
   readonly view: View;
 }
 
-/** A change of it, as it is saved. */
+/** A persisted change of the signing stop. */
 export type StopChange = { readonly type: "stopped"; readonly stop: SigningStop } | { readonly type: "resumed" };

@@ -18,7 +18,7 @@ export interface Validator {
   readonly sealingPublicKey: Uint8Array;
   /** Voting weight, 1 to WEIGHT_MAX. */
   readonly weight: number;
-  /** Whose seat it is, in every set but that of genesis. */
+  /** The member and store behind this validator. Set in every validator set but that of genesis. */
   readonly seat?: Seat | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface Seat {
   readonly store: StoreId;
 }
 
-/** Whose seat it is: in the set of genesis, that of the account of its key. */
+/** The member and store behind a validator. In the genesis set the member is the account of the validator's key. */
 export const validatorIndexOf = ({ seat, ed25519PublicKey }: Validator): Seat =>
   seat ?? { member: ed25519PublicKey as string as AccountId, store: ANY_STORE };
 
@@ -38,7 +38,7 @@ export interface ValidatorSet {
   readonly validators: readonly Validator[];
 }
 
-/** A validator set with what consensus asks of it all the time. Built once per epoch by `crypto/` (which hashes it). */
+/** A validator set with the derived values that consensus needs constantly. Built once per epoch by `crypto/`, which hashes it. */
 export interface ValidatorSetContext {
   readonly set: ValidatorSet;
   readonly hash: ValidatorSetHash;

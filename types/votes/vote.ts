@@ -5,7 +5,7 @@ import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../cod
 import { type BlockHash, Epoch, Height, ValidatorIndex, View, ZERO_HASH } from "../ids.ts";
 import { SIGNERS_BYTES, VALIDATORS_MAX } from "../limits.ts";
 
-/** vote: first phase. commit: second phase. timeout: leave the view empty-handed. */
+/** vote: first phase. commit: second phase. timeout: leave the view without a block. */
 export type VoteKind = "vote" | "commit" | "timeout";
 
 /** What is voted on. For a timeout, `height` is 0 and `blockHash` is ZERO_HASH. */

@@ -1,5 +1,5 @@
-/** Starts at 90 % of what it gains, two points more for each block lost lately, and bids again with everything that comes in, a point more each time,
- *  up to 99 %. */
+/** Starts at 90 % of the gain, plus two points for each recently lost block. Rebids whenever something new arrives, one point higher each
+ *  time, up to 99 %. */
 
 import { type Strategy, shareOf } from "../strategy.ts";
 

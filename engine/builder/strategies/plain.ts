@@ -1,4 +1,4 @@
-/** Bids 80 % of what it gains, and again when the gain has grown by a hundredth: whatever comes in while the block waits should not wait for the next. */
+/** Bids 80 % of the gain, and rebids when the gain has grown by 1 %, so that late arrivals need not wait for the next block. */
 
 import { type Strategy, shareOf } from "../strategy.ts";
 

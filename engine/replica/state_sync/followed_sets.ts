@@ -1,5 +1,6 @@
-/** E25: which validator set signs at which height, from the set in our own state on. Each boundary proof is certified by the set before it, so none can be
- *  skipped. Every peer shows its own proofs, so that a second end of an epoch is noticed whoever speaks first. Neither asks nor blames anybody. */
+/** Tracks which validator set signs at which height, starting from the set in our own state (E25). Each boundary proof is certified by
+ *  the previous set, so none can be skipped. Every peer supplies its own proofs, so that conflicting ends of an epoch are detected
+ *  whichever arrives first. It sends no requests and blames no peer. */
 
 import { isCertificateValid } from "../../../consensus/certificate_check.ts";
 import { extendBoundariesHash, nextSetOf } from "../../../crypto/boundary.ts";
@@ -15,7 +16,7 @@ import type { Checkpoint, ReachedSet, TwoEnds } from "./interface.ts";
 
 /** The validator sets from ours on, as far as they are proved. */
 export interface Succession {
-  /** How each epoch ended but the newest, ascending. */
+  /** The boundary proof of every epoch but the newest, ascending. */
   readonly ends: readonly BoundaryProof[];
   /** The set that certifies the block of this height. Heights below our own chain's end get our own set. */
   validatorsAt(height: Height): ValidatorSetContext;
@@ -23,19 +24,20 @@ export interface Succession {
   isCertificateValid(certificate: Certificate): boolean;
 }
 
-/** foreign: the proofs are certified, and are not those that the checkpoint names. */
+/** `foreign`: the proofs are certified, but differ from those that the checkpoint names. */
 export type Followed = "right" | "wrong" | "foreign" | TwoEnds;
 
 export interface FollowedSets {
   /** The newest epoch whose set this peer has proved. */
   provenBy(peer: PeerKey): Epoch;
-  /** Proofs of consecutive epochs, from `provenBy(peer)` on. */
+  /** Verifies a peer's proofs of consecutive epochs, starting at `provenBy(peer)`. */
   follow(peer: PeerKey, proofs: readonly BoundaryProof[]): Followed;
   /** Has anybody proved that this epoch is over? */
   hasEnded(epoch: Epoch): boolean;
-  /** What this peer's snapshot is checked against. Undefined: it has not proved the sets up to the checkpoint's. */
+  /** The validator sets that this peer's snapshot is checked against. Undefined until the peer has proved the sets up to the
+   *  checkpoint's. */
   successionOf(peer: PeerKey): Succession | undefined;
-  /** Our own chain has reached a later epoch: earlier sets count for nothing any more. */
+  /** Discards earlier sets after our own chain has reached a later epoch. */
   startFrom(own: ReachedSet): void;
   forget(peer: PeerKey): void;
 }
@@ -60,9 +62,10 @@ export function createFollowedSets(options: SetsOptions): FollowedSets {
   const { chainId, bls, checkpoint } = options;
   let { own } = options;
   const ownEpoch = (): Epoch => own.validators.set.epoch;
-  /** By peer: the ends that it has proved, from our epoch on. */
+  /** The epoch ends that each peer has proved, from our epoch on. */
   const paths = new Map<PeerKey, End[]>();
-  /** The ends from the trusted epoch on, whoever proved them. Below it retired keys may have signed anything, so there no peer speaks for another. */
+  /** The epoch ends from the trusted epoch on, whoever proved them. Before that epoch retired keys may have signed anything, so one
+   *  peer's proofs do not count for another. */
   const common = new Map<Epoch, End>();
   const trustedEpoch = (): number => Math.max(ownEpoch(), checkpoint?.epoch ?? 0);
 

@@ -1,5 +1,5 @@
-/** Beginning with a snapshot of others (E30): the boundary of a machine of its own beside the replica. Pure and synchronous as that one; a driver gives it the
- *  time, what peers say, and answers, and performs its effects. */
+/** The interface of state sync (E30), a state machine that runs beside the replica and is likewise pure and synchronous. A driver feeds
+ *  it the time, peers' statuses and responses, and performs its effects. */
 
 import type { ChunkName } from "../../../types/application.ts";
 import type { BoundariesHash, BoundaryProof } from "../../../types/blocks/boundary.ts";
@@ -20,30 +20,30 @@ export interface ReachedSet {
 export interface OwnChain extends ReachedSet {
   /** The last executed block. */
   readonly finalHeight: Height;
-  /** As in the replica's status. */
+  /** Same meaning as in the replica's status. */
   readonly checkpointPages: number;
   /** The wall clock. */
   readonly timeMs: number;
 }
 
 export type StateSyncInput =
-  /** At intervals. */
+  /** Sent periodically. */
   | { readonly type: "tick"; readonly own: OwnChain }
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
   | { readonly type: "peerGone"; readonly peer: PeerKey }
   | Extract<ReplicaInput, { readonly type: "response" | "requestFailed" }>
-  /** Of the parts that were looked for, those that are here. */
+  /** The result of `find`: the parts that are already on disk. */
   | { readonly type: "found"; readonly names: ReadonlySet<string> }
-  /** What a `keep` of so many bytes brought is on disk. */
+  /** A `keep` of this many bytes has been written to disk. */
   | { readonly type: "kept"; readonly bytes: number };
 
 export type StateSyncEffect =
   | Extract<ReplicaEffect, { readonly type: "request" | "penalize" }>
-  /** What an earlier attempt has left; answered by `found`. */
+  /** Looks for parts that an earlier attempt left on disk. Answered by `found`. */
   | { readonly type: "find"; readonly names: readonly string[] }
-  /** What one answer brought, checked: parts under their names, or encoded blocks under their hashes. Answered by `kept`. */
+  /** Stores the verified content of one response: parts under their names, or encoded blocks under their hashes. Answered by `kept`. */
   | { readonly type: "keep"; readonly parts: readonly KeptPart[]; readonly bytes: number }
-  /** Everything is there. The node begins anew with it. */
+  /** The snapshot is complete, and the node restarts from it. */
   | { readonly type: "adopt"; readonly history: LoadedHistory };
 
 export interface KeptPart {
@@ -51,12 +51,12 @@ export interface KeptPart {
   readonly bytes: Uint8Array;
 }
 
-/** E25: a final block that an operator has from somebody whom he trusts. */
+/** A final block that the operator obtained from a trusted source (E25). */
 export interface Checkpoint {
   readonly height: Height;
   readonly hash: BlockHash;
-  /** The epoch of the next block, and the boundaries that lead to it; both or neither. No header names its validator set, so without them retired keys
-   *  can put other sets in the place of the true ones. */
+  /** The epoch of the next block and the boundaries that lead to it; both or neither. Headers do not name their validator set, so without
+   *  these, retired keys could substitute false sets. */
   readonly epoch?: Epoch | undefined;
   readonly boundariesHash?: BoundariesHash | undefined;
 }
@@ -75,27 +75,28 @@ export interface LoadedHistory {
   readonly blocks: readonly BlockHash[];
   /** A CC that proves the last of them. */
   readonly certificate: Certificate;
-  /** How the epochs ended that the node has not seen, up to the snapshot. */
+  /** The boundary proofs of the epochs that the node missed, up to the snapshot. */
   readonly boundaries: readonly BoundaryProof[];
   /** Our own epoch when all this was checked. */
   readonly fromEpoch: Epoch;
 }
 
-/** E25: the driver asks this last, when its replica has stopped. Blocks may have overtaken the snapshot, or have ended the epoch that it was checked from. */
+/** The driver's last check, made after its replica has stopped (E25). Blocks may have overtaken the snapshot, or ended the epoch that it
+ *  was verified from. */
 export const isAdoptable = (history: LoadedHistory, own: Pick<OwnChain, "finalHeight" | "validators">): boolean =>
   own.finalHeight < history.snapshot.height && own.validators.set.epoch === history.fromEpoch;
 
-/** One epoch has two ends, and both are certified: a third of its validators have signed for both. */
+/** Two conflicting ends of one epoch are certified, so a third of its validators signed both. */
 export interface TwoEnds {
   readonly epoch: Epoch;
   readonly blocks: readonly [BlockHash, BlockHash];
 }
 
-/** E25: why nothing is loaded before an operator has acted. checkpointNeeded: the validators have changed too long ago to be believed without one.
- *  otherChain: what peers have shown so far is certified, and is not on the chain of the checkpoint. */
+/** Why nothing is loaded until the operator acts (E25). `checkpointNeeded`: the validator set changed too long ago to be trusted without
+ *  a checkpoint. `otherChain`: what peers have sent is certified, but is not on the checkpoint's chain. */
 export type Obstacle = "checkpointNeeded" | "otherChain" | TwoEnds;
 
-/** For people. `parts`: of the state, and blocks. */
+/** Progress for status output. `parts` counts state parts and blocks. */
 export type StateSyncProgress =
   | { readonly phase: "following" }
   | { readonly phase: "seeking" }
@@ -105,8 +106,8 @@ export type StateSyncProgress =
 export interface StateSync {
   step(input: StateSyncInput, nowMs: number): readonly StateSyncEffect[];
   readonly progress: StateSyncProgress;
-  /** Is this still what the joiner would adopt? More may have been proved since its `adopt`. */
+  /** Would state sync still adopt this history? More may have been proved since its `adopt` effect. */
   standsBy(history: LoadedHistory): boolean;
-  /** The replica is not to fetch blocks now: a snapshot far above them is proved, and is being loaded. */
+  /** The replica should not fetch blocks now, because a proven snapshot far ahead of them is being loaded. */
   readonly holdsBlocks: boolean;
 }

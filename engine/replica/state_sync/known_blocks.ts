@@ -1,5 +1,6 @@
-/** E25: the blocks that are known by hash before a snapshot is loaded, and what its headers have to agree with. A certificate of an ended epoch proves nothing
- *  by itself, since its keys may be in other hands: hashes have to lead down to the snapshot from the checkpoint or from the newest closing block. */
+/** The blocks that are known by hash before a snapshot is loaded, and that its headers must agree with (E25). A certificate of an ended
+ *  epoch proves nothing by itself, since its keys may have changed hands. A hash chain must lead down to the snapshot from the checkpoint
+ *  or from the newest closing block. */
 
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { isClosing, isTail } from "../../../types/blocks/block.ts";
@@ -18,7 +19,7 @@ export interface KnownBlocks {
   fits(entry: HashedHeader): boolean;
 }
 
-/** Undefined: the offer itself contradicts the checkpoint or the end of an epoch. `finalHeight`: where our own chain ends. */
+/** Returns undefined if the offer itself contradicts the checkpoint or an epoch's end. `finalHeight` is the height of our own chain. */
 export function knownBlocksOf(
   offer: Offer,
   given: { readonly succession: Succession; readonly checkpoint: Checkpoint | undefined; readonly finalHeight: Height },

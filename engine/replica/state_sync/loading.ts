@@ -1,5 +1,5 @@
-/** What is still to be loaded of one snapshot, in portions for one request each, and the judgement of what comes. Each part is checked by itself, so it does
- *  not matter who sends it, and nothing that came is asked for again. */
+/** Tracks what is still missing of one snapshot, splits it into requests, and validates the responses. Each part is verified on its own,
+ *  so any peer may send it, and nothing received is requested again. */
 
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -17,24 +17,25 @@ import type { KeptPart, LoadedHistory } from "./interface.ts";
 import type { KnownBlocks } from "./known_blocks.ts";
 import type { Offer } from "./offers.ts";
 
-/** 64 KiB each, as a rule. */
+/** Parts per request. A part is usually 64 KiB. */
 export const PORTION_PARTS = 16;
-/** Of bodies. A full node may ask four times a second, so small blocks come in as few requests as can name them. */
+/** Bytes of block bodies per request. A full node may send four requests a second, so small blocks are packed into as few requests as
+ *  possible. */
 const PORTION_BLOCK_BYTES = 2 * 1024 * 1024;
 
-/** wrong: its sender lies. foreign: the snapshot is not on the chain of the checkpoint and of the proved ends of epochs. */
+/** `wrong`: the sender sent invalid data. `foreign`: the snapshot is not on the chain of the checkpoint and the proven epoch ends. */
 export type Accepted = readonly KeptPart[] | "wrong" | "foreign";
 
 export interface Loading {
-  /** The next portion of pages that nobody was asked for; undefined: there is none now. */
+  /** The next request for pages that are not yet requested; undefined if there are none now. */
   nextPages(): SyncRequest | undefined;
-  /** The same of all else. `withoutBlocks`: for a peer that gives no blocks at the moment. */
+  /** The same for everything but pages. `withoutBlocks` is for a peer that currently serves no blocks. */
   next(wanted?: { readonly withoutBlocks: boolean }): SyncRequest | undefined;
   /** An answer to one of them. What is missing of it comes again. */
   accept(request: SyncRequest, response: SyncResponse): Accepted;
   /** Nobody answered. */
   putBack(request: SyncRequest): void;
-  /** Names that became known and may be here from an earlier attempt; each once. */
+  /** Newly known part names that an earlier attempt may have left on disk. Each is returned once. */
   takeUnsought(): readonly string[];
   noteFound(names: ReadonlySet<string>): void;
   /** Hashes lead from the highest known block down to the header that names the snapshot. */
@@ -44,26 +45,27 @@ export interface Loading {
   readonly counts: { readonly partsLoaded: number; readonly parts: number };
 }
 
-/** `ends`: of all epochs from ours up to that of the offer's certificate. Where the state names the part about epochs, the caller has checked and kept it. */
+/** `ends` covers all epochs from ours up to that of the offer's certificate. If the state names an epochs part, the caller has already
+ *  verified and stored it. */
 export function createLoading(
   { snapshot, plan, certificate, last, lastHeight }: Offer,
   { known, ends }: { readonly known: KnownBlocks; readonly ends: readonly BoundaryProof[] },
 ): Loading {
   const firstHeight = Height.of(Math.max(1, snapshot.height - STATE_SYNC_BLOCKS + 1));
-  /** Headers come from the highest of what is known by hash, down to the lowest that is needed. */
+  /** Headers are fetched from the highest block known by hash down to the lowest one needed. */
   let next = known.highest.hash;
   let lowest = Number.POSITIVE_INFINITY;
   const targetHeight = Math.min(firstHeight, known.lowestHeight ?? firstHeight);
   const descending: HashedHeader[] = [];
-  /** By name: its place in the plan. */
+  /** Each part's index in the plan, by name. */
   const parts = new Map(plan.names.map((name, index) => [name as string, index]));
-  /** Those of them that are not here, in that order. */
+  /** The parts that are still missing, in plan order. */
   const missingParts = new Set(parts.keys());
   const blocks = new Map<string, HashedHeader>();
   const missing = new Set<string>([...parts.keys(), snapshot.keygenName]);
   const asked = new Set<string>();
   let unsought: readonly string[] = [...missing];
-  /** What is looked for, or will be, may be here. */
+  /** Parts that may be on disk already, because their lookup is pending or still to come. */
   const uncertain = new Set(unsought);
   if (plan.epochs !== undefined) missing.delete(snapshot.keygenName);
   let sought: readonly string[] | undefined;
@@ -82,7 +84,7 @@ export function createLoading(
     return taken;
   }
 
-  /** In a row of heights. */
+  /** Takes blocks of consecutive heights. */
   function takeBlocks(): HashedHeader["blockHash"][] {
     const taken: HashedHeader["blockHash"][] = [];
     let bytes = 0;
@@ -126,7 +128,7 @@ export function createLoading(
 
   function accept(request: SyncRequest, response: SyncResponse): Accepted {
     putBack(request);
-    // Who was late was asked for what another peer has shown since.
+    // A late response may contain headers that another peer has delivered since.
     if (request.type === "headers" && response.type === "headers") return request.last === next ? acceptHeaders(response) : [];
     if (request.type === "parts" && response.type === "parts") {
       const named = response.parts.map((bytes, index) => ({ name: request.names[index] as string, bytes }));

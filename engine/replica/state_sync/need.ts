@@ -1,12 +1,14 @@
-/** E30: when a snapshot is better than blocks. What peers claim only makes us ask for one. Adopting it drops our own history, so it is loaded only where its
- *  certificate proves that we are far behind, where enough validators say that they have pruned our next block, or where that block has not come for long. */
+/** Decides when to use state sync instead of block sync (E30). Peers' claims only make us ask for a snapshot. Adopting one drops our own
+ *  history, so it is loaded only if its certificate proves that we are far behind, enough validators say that they pruned our next block,
+ *  or that block has not arrived for a long time. */
 
 import type { Height } from "../../../types/ids.ts";
 import type { PeerStatus } from "../../../types/sync/sync.ts";
 import type { OwnChain } from "./interface.ts";
 
 export interface NeedOptions {
-  /** A chain so many heights ahead makes a snapshot better than blocks; undefined, for an archive: only blocks that nobody has any more do. */
+  /** State sync is preferred when the chain is this many heights ahead. Undefined for an archive node, which uses it only if no peer has
+   *  the blocks any more. */
   readonly leadMin: number | undefined;
   readonly commonHeightsApart: number;
   readonly requestDeadlineMs: number;
@@ -27,7 +29,7 @@ export interface Need {
   isFar(height: Height): boolean;
 }
 
-/** In request deadlines. The short wait is for peers that have the block and are not connected yet. */
+/** In multiples of the request deadline. The short wait allows peers that have the block to connect. */
 const WAIT_DEADLINES = { short: 1, long: 12 } as const;
 
 export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: NeedOptions): Need {
@@ -44,7 +46,7 @@ export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: N
       const validators = pruned.filter(({ isOfValidator }) => isOfValidator).length;
       const isBelieved = own.finalHeight === 0 || 3 * validators > own.validators.set.validators.length;
       const isUndisputed = isBelieved && pruned.length === ahead.length;
-      // The one peer that has the blocks could let them trickle. Only an archive takes them at any pace.
+      // The only peer that has the blocks could send them arbitrarily slowly. Only an archive node accepts any pace.
       const hasProgressed = own.finalHeight !== seen?.finalHeight || own.checkpointPages !== seen.checkpointPages;
       if (pruned.length === 0 || (hasProgressed && !isUndisputed && (isArchive || !isBelieved))) waitingSinceMs = undefined;
       if (pruned.length > 0) waitingSinceMs ??= nowMs;

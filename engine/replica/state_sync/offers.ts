@@ -1,5 +1,6 @@
-/** E27: snapshots that peers offer, judged by what a quorum has certified. A CC over a header proves the state root that it names. The state of key generation is
- *  under no root: there more than a third of the validators have to say the same, so that an honest one is among them. */
+/** Validates peers' snapshot offers against what a quorum has certified (E27). A commit certificate over a header proves the state root
+ *  that it names. If no root covers the DKG state, more than a third of the validators must report the same one, so that one of them is
+ *  honest. */
 
 import type { Application, ChunkName, SnapshotPlan } from "../../../types/application.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
@@ -30,7 +31,7 @@ export interface OfferRules {
 
 type Offered = Extract<SyncResponse, { readonly type: "snapshot" }>;
 
-/** Undefined: it proves nothing. */
+/** Returns undefined if the offer proves nothing. */
 export function validateOffer({ headers, certificate, manifest: pieces }: Offered, rules: OfferRules): Offer | undefined {
   const [naming] = headers;
   const [keygen, ...manifestPieces] = pieces;
@@ -53,11 +54,11 @@ export function validateOffer({ headers, certificate, manifest: pieces }: Offere
   };
 }
 
-/** Who vouches for which state of key generation. Only the last word of each validator is kept. */
+/** Tracks which validator vouches for which DKG state. Only each validator's latest claim is kept. */
 export function createVouchers(wanted: number): { add(offer: Offer, validator: ValidatorIndex | undefined): boolean } {
   const vouched = new Map<ValidatorIndex, string>();
   return {
-    /** True when enough do. */
+    /** Returns true once enough validators vouch for it. */
     add({ snapshot: { height, keygenName } }, validator) {
       const name = `${height} ${keygenName}`;
       if (validator !== undefined) vouched.set(validator, name);

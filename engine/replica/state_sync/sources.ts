@@ -1,4 +1,4 @@
-/** E30: the peers that a snapshot may come from, and the requests that are open with them. What is known of a peer goes when the peer does. */
+/** The peers that a snapshot may come from, and their open requests (E30). A peer's record is dropped when it disconnects. */
 
 import type { Height } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
@@ -6,7 +6,7 @@ import type { PeerStatus } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 
 const PEERS_ASKED_MAX = 8;
-/** E29: so many requests for pages may wait for their turn there. One for anything else goes beside them: a turn that is not taken is lost. */
+/** Page requests that may be queued at one peer (E29). One request of another kind may run beside them, since an unused turn is lost. */
 export const REQUESTS_PER_PEER = 2;
 
 export type RequestKind = "pages" | "other";
@@ -16,14 +16,15 @@ export const kindOf = ({ type }: SyncRequest): RequestKind => (type === "parts" 
 export interface Source {
   readonly peer: PeerKey;
   status: PeerStatus;
-  /** It is asked nothing before this time. For a peer that has lied it never comes. */
+  /** No request is sent to the peer before this time. A peer that sent invalid data is paused for ever. */
   pausedUntilMs: number;
   offersFromMs: number;
-  /** E29: blocks count against what a full node may fetch, and pages do not: those go on while it gives no blocks. */
+  /** No blocks are requested before this time. Blocks count against a full node's quota and pages do not, so page requests continue
+   *  (E29). */
   blocksFromMs: number;
-  /** It lacked a part of the snapshot that is being loaded, so it may have a newer one. */
+  /** The peer lacked a part of the snapshot being loaded, so it may have a newer one. */
   isLacking: boolean;
-  /** The number of the last request of each kind to it. */
+  /** The id of the last request of each kind sent to the peer. */
   readonly turns: Record<RequestKind, number>;
 }
 
@@ -41,8 +42,8 @@ export function pauseUntil(source: Source, untilMs: number): void {
   source.pausedUntilMs = Math.max(source.pausedUntilMs, untilMs);
 }
 
-/** Peers ahead of us that may be asked now, those with the fewest open requests of this kind first. Equals take turns, so that a peer which answers
- *  little and late does not get the rest of its own portion again. */
+/** Peers ahead of us that may be asked now, those with the fewest open requests of this kind first. Ties rotate, so that a peer with
+ *  slow, partial responses is not asked for the remainder again. */
 export function freeSources(
   sources: Iterable<Source>,
   open: Iterable<{ readonly source: Source; readonly request: SyncRequest }>,

@@ -27,24 +27,24 @@ import { createVouchers, type Offer, type OfferRules, validateOffer } from "./of
 import { createSource, freeSources, kindOf, pauseUntil, REQUESTS_PER_PEER, type RequestKind, type Source } from "./sources.ts";
 
 export interface StateSyncOptions extends Pick<OfferRules, "planOf">, Pick<SetsOptions, "chainId" | "bls">, NeedOptions {
-  /** So many validators have to agree on the state of key generation, where no state root covers it: one more than may lie. */
+  /** Validators that must agree on the DKG state when no state root covers it: one more than may be Byzantine. */
   readonly vouchersWanted: number;
   readonly validatorOf: (peer: PeerKey) => ValidatorIndex | undefined;
-  /** At the start. */
+  /** Our own chain at the start. */
   readonly own: OwnChain;
-  /** "genesis": the ends of all epochs are believed, however old. */
+  /** With "genesis", the ends of all epochs are trusted, however old. */
   readonly checkpoint: Checkpoint | "genesis" | undefined;
-  /** Its requests have numbers from here on, so that they do not mix with the replica's. */
+  /** Request ids start here, so that they do not collide with the replica's. */
   readonly firstRequestId: number;
 }
 
-/** Nothing is asked for while so much waits for the disk. */
+/** No requests are sent while this many bytes wait to be written to disk. */
 export const UNKEPT_BYTES_MAX = 32 * 1024 * 1024;
-/** Who had nothing is asked again after this. */
+/** A peer that had nothing is asked again after this delay. */
 const PAUSE_MS = 1_000;
-/** So many requests in a row that brought nothing: the snapshot is gone, or its peers are. */
+/** After this many fruitless requests in a row, the snapshot or its peers are considered gone. */
 const VAIN_MAX = 24;
-/** Whose snapshot could not be loaded, is not asked for another one for so long. */
+/** A peer whose snapshot could not be loaded is not asked for another for this long. */
 const VAIN_OFFER_MS = 10_000;
 
 /** The snapshot that is being loaded. */
@@ -61,11 +61,11 @@ interface Chosen {
 interface Asked {
   readonly source: Source;
   readonly request: SyncRequest;
-  /** The snapshot that the request is for a part of. */
+  /** The snapshot that the requested part belongs to. */
   readonly chosen?: Chosen;
-  /** The offer that waits for its part about epochs. */
+  /** The offer that is waiting for its epochs part. */
   readonly offered?: SyncResponse;
-  /** After this, others are asked for the same; what still comes counts. */
+  /** After this time other peers are asked for the same data. A late response still counts. */
   lateFromMs: number;
 }
 
@@ -101,7 +101,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     effects.push({ type: "penalize", sender: { type: "relay", peer: source.peer }, reason: "wrongResponse" });
   }
 
-  /** A quorum has certified what it showed, and it is of another chain: retired keys in wrong hands, or a wrong checkpoint. */
+  /** Rejects a peer whose data is certified but belongs to another chain: either retired keys were misused, or the checkpoint is wrong. */
   function refuse(source: Source): void {
     if (checkpoint !== undefined && checkpoint.height > own.finalHeight) obstacle = "otherChain";
     blame(source);
@@ -113,7 +113,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     effects.push({ type: "keep", parts, bytes });
   }
 
-  /** The ends of epochs come first, also while a snapshot is loaded: they say who signs for it. */
+  /** Boundary proofs come first, even while a snapshot is loading, since they determine who signs for it. */
   function askOther(source: Source): void {
     if (source.status.epoch > sets.provenBy(source.peer)) return askBoundaries(source);
     if (source.offersFromMs <= nowMs && (chosen === undefined || source.isLacking)) {
@@ -131,12 +131,13 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     if (unsought.length > 0) effects.push({ type: "find", names: unsought });
     const { history } = loading;
     if (history !== undefined) {
-      // A forger may be faster than the proof that its epoch is over. No more proofs are asked for, so this lasts one deadline at most.
+      // A forged offer may arrive before the proof that its epoch is over. No further proofs are requested, so the wait lasts at most
+      // one deadline.
       const isProofAwaited = [...open.values()].some(
         ({ request, lateFromMs }) => request.type === "boundaries" && Number.isFinite(lateFromMs),
       );
       if (current.isHandedOver || isProofAwaited) return;
-      // E31: from here on the node is one that is behind.
+      // From here on the node catches up like any node that is behind (E31).
       current.isHandedOver = true;
       effects.push({ type: "adopt", history: { ...history, fromEpoch: own.validators.set.epoch } });
       return;
@@ -153,7 +154,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
 
   function acceptBoundaries(response: SyncResponse, { source, request }: Asked): void {
     if (response.type !== "boundaries" || request.type !== "boundaries") return blame(source);
-    // Our own chain has passed a boundary meanwhile, or the peer has come again.
+    // Our own chain has passed a boundary meanwhile, or the peer has reconnected.
     if (request.fromEpoch !== sets.provenBy(source.peer) || sources.get(source.peer) !== source) return;
     if (response.proofs.length === 0) return pause(source);
     const followed = sets.follow(source.peer, response.proofs);
@@ -170,7 +171,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     return options.checkpoint !== "genesis" && ends.some(isOld);
   }
 
-  /** `part`: about epochs, once the peer has sent it. The offer is checked again then, since more may be known. */
+  /** `part` is the epochs part, once the peer has sent it. The offer is then validated again, since more may be known. */
   function acceptOffer(response: SyncResponse, source: Source, part?: Uint8Array): void {
     if (response.type !== "snapshot" || typeof obstacle === "object") return;
     const height = response.headers[0]?.executedHeight ?? Height.ZERO;
@@ -189,7 +190,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     const { plan, snapshot, certificate } = offer;
     const isOfEndedEpoch = sets.hasEnded(certificate.ballot.epoch);
     if (plan.epochs === undefined) {
-      // Validators vouch for what the state does not name, as long as none of them can have retired.
+      // Validators may vouch for what the state does not commit to, but only while none of them can have retired.
       if (succession.ends.length > 0 || !vouchers.add(offer, options.validatorOf(source.peer))) return;
     } else {
       if (part === undefined) return ask(source, { type: "keygen", name: snapshot.keygenName }, { offered: response });
@@ -209,7 +210,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     its?.loading.putBack(request);
     if (its === undefined || its !== chosen || ++its.vain < VAIN_MAX) return;
     its.by.offersFromMs = nowMs + VAIN_OFFER_MS;
-    // Another snapshot: what came of this one is here, and only the rest of that one is asked for.
+    // Switch to another snapshot. Parts already loaded stay on disk, so only the rest is requested.
     chosen = undefined;
   }
 
@@ -222,7 +223,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     }
     const isHeaders = response.type === "headers" && response.headers.length > 0;
     if (accepted.length === 0 && !isHeaders) {
-      // The only peer that still has this snapshot could let it trickle.
+      // The only peer that still has this snapshot could send it arbitrarily slowly.
       asked.source.isLacking = true;
       return fail(asked);
     }
@@ -238,7 +239,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
       const part = concatBytes(response.type === "keygen" ? response.pieces : []);
       return part.length === 0 ? pause(source) : acceptOffer(offered, source, part);
     }
-    // An answer about a snapshot that was given up says nothing about its sender.
+    // A response for an abandoned snapshot says nothing about its sender.
     if (chosen !== undefined && asked.chosen === chosen) acceptPart(response, asked, chosen);
   }
 
@@ -246,13 +247,13 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     const before = own;
     own = now;
     need.update(own, claims(), nowMs);
-    // A peer may let its answer trickle.
+    // A peer may send its response arbitrarily slowly.
     for (const asked of open.values()) {
       if (asked.lateFromMs > nowMs) continue;
       asked.lateFromMs = Number.POSITIVE_INFINITY;
       fail(asked);
     }
-    // Blocks come after all, or have overtaken the snapshot.
+    // Stop if blocks are arriving after all, or have overtaken the snapshot.
     const isWanted = reachedHeight() > own.finalHeight && (need.isFar(reachedHeight()) || need.areBlocksGone);
     if (own.finalHeight > before.finalHeight && !isWanted) chosen = undefined;
     if (own.validators.set.epoch <= before.validators.set.epoch) return;

@@ -1,4 +1,5 @@
-/** E25: where the boundary proofs in a node's own store lead. They were verified before they were stored, so no signature is checked here. */
+/** Follows the boundary proofs in the node's own store (E25). They were verified before they were stored, so no signature is checked
+ *  here. */
 
 import { extendBoundariesHash, NO_BOUNDARIES, nextSetOf } from "../../../crypto/boundary.ts";
 import { assert } from "../../../types/assert.ts";

@@ -1,9 +1,9 @@
-/** The sealing key from one validator set to the next: the key generation that gave the present set its shares, and the one that deals to the next set. To
- *  the replica both are one `Keygen`. Until a key is first handed over it is the first generation and nothing else, also in its encoding. It never decides
- *  which set comes next, nor when, nor whether too many former holders know the key (E44).
- *
- *  E17 holders deal their shares to the next set; Y and the key's id stay. E18 every newcomer has to answer, and what was dealt to the silent is revealed
- *  (KG7), whatever rules the chain has. E19 a phase that takes too long ends the try; after two with too few dealers the next set makes a fresh key. */
+/** Hands the sealing key from one validator set to the next. It wraps two distributed key generations (DKG) in one `Keygen`: the one that
+ *  gave the current set its shares, and the one that deals to the next set. Until the first handover it behaves and encodes exactly like
+ *  the first DKG. The caller decides which set is next, when, and whether too many former holders know the key (E44).
+ *  E17 Holders reshare to the next set; the public key Y and the key id stay the same.
+ *  E18 Every new validator must answer, and the shares of those who do not answer are revealed (KG7), under any protocol rules.
+ *  E19 A phase that times out ends the attempt. After two attempts with too few dealers, the next set generates a fresh key. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -29,7 +29,7 @@ import type {
 
 /** `domain` and `validators` are those of the first epoch. */
 export interface CustodyOptions extends Pick<KeygenOptions, "suite" | "verify" | "domain" | "validators" | "windowMs"> {
-  /** Our validator keys, whether they have a seat or not; undefined for an observer. */
+  /** Our validator keys, whether or not we are in the active set; undefined for an observer. */
   readonly own: (Pick<KeygenSelf, "sealingSecretKey" | "sign"> & { readonly ed25519PublicKey: string }) | undefined;
   readonly createKeygen: (options: KeygenOptions) => Keygen;
 }
@@ -38,7 +38,7 @@ export function createCustody(options: CustodyOptions): Keygen & { readonly cust
   return new KeyCustody(options);
 }
 
-/** E19. */
+/** Failed resharing attempts after which the next set generates a fresh key (E19). */
 const RESHARING_TRIES = 2;
 
 interface Handover {
@@ -49,11 +49,11 @@ interface Handover {
 
 class KeyCustody implements Keygen, Custody {
   readonly #options: CustodyOptions;
-  /** Knows the authors of the first generation's messages, in any state. */
+  /** The first DKG. It can resolve the authors of its messages in any state. */
   readonly #first: Keygen;
   #present: Keygen;
   #taken: CustodyState["taken"];
-  /** The key as it was taken over. */
+  /** The key as the current set took it over. */
   #live: LiveSealingKey | undefined;
   #handover: Handover | undefined;
   #failures = 0;
@@ -107,7 +107,7 @@ class KeyCustody implements Keygen, Custody {
 
   apply(block: KeygenBlock): readonly KeygenVerdict[] {
     const handover = this.#handover;
-    // The present shares have only what is ordered left to open: not even KG8 takes them away.
+    // The current shares only have to open what is already ordered, so not even KG8 suspends them.
     if (handover?.keygen.live !== undefined) return block.messages.map(() => "wrongPhase");
     const { live } = this.#present;
     const verdicts = this.#present.apply(block);
@@ -137,7 +137,7 @@ class KeyCustody implements Keygen, Custody {
     const { epoch, validators } = next.set;
     const resharing = isFresh === true ? undefined : this.#resharing();
     const known = this.#handover;
-    // The first key may become live, or go out of use (KG8), while a try is under way.
+    // The first key may become live, or be suspended (KG8), during an attempt.
     if (known?.terms.setHash === next.hash && known.terms.resharing?.origin.keyId === resharing?.origin.keyId) {
       if (known.keygen.live !== undefined) return { type: "settled" };
       return timeMs < known.sinceMs + this.#options.windowMs + patienceMs ? { type: "working" } : this.#fail(known);
@@ -157,7 +157,7 @@ class KeyCustody implements Keygen, Custody {
     return { previousKey: live.key, origin: live.handed?.origin ?? live.key, holders: this.#holders };
   }
 
-  /** E19. Only what the dealers failed in counts towards a fresh key. */
+  /** Ends a failed attempt. Only failures of the dealers count towards a fresh key (E19). */
   #fail({ terms, keygen }: Handover): HandoverOutcome {
     const { phase, missing } = keygen.status;
     this.abandon();
@@ -238,7 +238,7 @@ function areTermsFit({ suite }: CustodyOptions, { validators, resharing }: Hando
   return validators.length > 0 && validators.every(({ sealingPublicKey }) => suite.isPublicKey(sealingPublicKey));
 }
 
-/** E17: the id names the generation that made Y. */
+/** The key id still names the DKG that generated Y (E17). */
 function takenKeyOf({ live }: Keygen, { terms, closingHeight }: NonNullable<CustodyState["taken"]>): LiveSealingKey {
   assert(live !== undefined, "what was taken over is a key");
   const origin = terms.resharing?.origin ?? live.key;
@@ -252,7 +252,7 @@ function firstGeneration(options: CustodyOptions): Keygen {
   return options.createKeygen({ ...options, threshold: thresholdOf(validators), resharing: undefined, self });
 }
 
-/** `secretShare`: ours of the key that is dealt anew. */
+/** `secretShare` is our share of the key being reshared. */
 function laterGeneration(options: CustodyOptions, terms: HandoverTerms, secretShare: Uint8Array | undefined): Keygen {
   const { own, domain } = options;
   const { epoch, setHash, height, validators, newcomers, resharing } = terms;
@@ -268,7 +268,7 @@ function laterGeneration(options: CustodyOptions, terms: HandoverTerms, secretSh
   });
 }
 
-/** An owner may have named a sealing key that is not ours: then nothing that is dealt can be read, and we do not answer. */
+/** A member's owner may have registered a sealing key that is not ours. Then we cannot decrypt any deal, and do not answer. */
 function ownPlace({ own, suite }: CustodyOptions, validators: readonly KeygenValidator[]): ValidatorIndex | undefined {
   if (own === undefined) return undefined;
   const sealingKey = suite.publicKeyOf(own.sealingSecretKey);

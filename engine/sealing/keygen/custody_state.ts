@@ -1,4 +1,5 @@
-/** Who holds the sealing key and to whom it is being handed, as the state names it and snapshots carry it (E27). Holds no secret. */
+/** Who holds the sealing key and whom it is being handed to, as committed to by the state and carried in snapshots (E27). Holds no
+ *  secret. */
 
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../../../types/codec.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
@@ -6,17 +7,18 @@ import { KEYGEN_STATE_BYTES_MAX, VALIDATORS_MAX } from "../../../types/limits.ts
 import { type KeyId, SEALING_SIZES, type SealingKey } from "../../../types/sealing/sealing.ts";
 import type { KeygenResharing, KeygenValidator } from "./interface.ts";
 
-/** Keys that were replaced by fresh ones (E19) and are remembered. */
+/** How many keys are remembered after fresh ones replaced them (E19). */
 export const RETIRED_KEYS_MAX = 64;
 
-/** What is fixed when a handover begins. */
+/** The parameters that are fixed when a handover begins. */
 export interface HandoverTerms {
-  /** Of the set that receives. */
+  /** The epoch of the receiving set. */
   readonly epoch: Epoch;
   readonly setHash: ValidatorSetHash;
   readonly validators: readonly KeygenValidator[];
   readonly newcomers: readonly ValidatorIndex[];
-  /** Where it began. It makes each try a session of its own, with other polynomials: what two tries reveal does not add up. */
+  /** The height at which the handover began. It gives each attempt its own session and polynomials, so shares revealed in two attempts
+   *  cannot be combined. */
   readonly height: Height;
   /** Undefined: the set makes a fresh key. `origin`: the key as it was first made. */
   readonly resharing: (KeygenResharing & { readonly origin: SealingKey }) | undefined;
@@ -25,13 +27,13 @@ export interface HandoverTerms {
 export type RetiredKey = Pick<SealingKey, "keyId" | "publicKey">;
 
 export interface CustodyState {
-  /** The key generation that gave the present set its shares. */
+  /** The encoded DKG that gave the current set its shares. */
   readonly present: Uint8Array;
-  /** Undefined: the present set is the first. */
+  /** Undefined while the current set is the first one. */
   readonly taken: { readonly terms: HandoverTerms; readonly closingHeight: Height } | undefined;
   /** `sinceMs`: block time at which its phase began. */
   readonly handover: { readonly terms: HandoverTerms; readonly sinceMs: TimestampMs; readonly state: Uint8Array } | undefined;
-  /** E19: tries of this epoch that had too few dealers. */
+  /** Attempts in this epoch that had too few dealers (E19). */
   readonly failures: number;
   readonly retired: readonly RetiredKey[];
 }
@@ -57,7 +59,7 @@ const termsType = ssz.container(
   "HandoverTerms",
 );
 
-/** Versions 1 and 2 are states of a key generation by itself: what stands in this place until a key is first handed over. */
+/** Versions 1 and 2 encode a bare DKG state, which is what is stored until the first handover. */
 export const custodyStateCodec: Codec<CustodyState> = defineCodec({
   name: "CustodyState",
   version: 3,

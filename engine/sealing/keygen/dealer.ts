@@ -1,5 +1,5 @@
-/** Dealer mode: a sealing key that one party made and knows whole. For tests only; whoever holds the seed reads every sealed
- *  transaction. It is refused unless the caller says that this is a test. */
+/** Trusted-dealer mode, for tests only: one party generates the sealing key, and anyone with the seed can read every sealed transaction.
+ *  It is refused unless the caller declares that this is a test. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { keyIdOf } from "../../../crypto/sealing/key_id.ts";

@@ -1,5 +1,5 @@
-/** What the key generation offers to the replica: a state machine that is fed with final blocks only, in order, so that every validator
- *  (and every observer) has the same state. Created by `createKeygen` (keygen.ts). It knows no clock and draws nothing. */
+/** The replica's interface to the distributed key generation (DKG). The state machine takes only final blocks, in order, so every
+ *  validator and observer has the same state. Created by `createKeygen` (keygen.ts). It uses no clock and no randomness. */
 
 import type { SignatureCheck } from "../../../types/application.ts";
 import type { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
@@ -10,8 +10,8 @@ import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 
-/** Messages of one block that are looked at; the rest of the block is passed over. A voter should refuse a proposal with more, so
- *  that no final block has more and a message that was ordered in time counts. */
+/** DKG messages processed per block; the rest are ignored. Voters should reject a proposal with more, so that every message that was
+ *  ordered in time counts. */
 export const KEYGEN_BLOCK_MESSAGES_MAX = 512;
 
 export interface KeygenValidator {
@@ -20,19 +20,19 @@ export interface KeygenValidator {
   readonly sealingPublicKey: Uint8Array;
 }
 
-/** The previous key and who holds its shares, by index of its share keys. The deals of a resharing come from the holders. */
+/** The previous key and its holders, indexed like its share keys. In a resharing the holders are the dealers. */
 export interface KeygenResharing {
   readonly previousKey: SealingKey;
   readonly holders: readonly { readonly ed25519PublicKey: string }[];
 }
 
-/** Our own part. Without it the machine follows to the same key and has nothing due. */
+/** Our own role in the DKG. Without it the machine computes the same key but never has a message to send. */
 export interface KeygenSelf {
   /** Our index among the validators; undefined for a holder that leaves. */
   readonly index: ValidatorIndex | undefined;
-  /** Belongs to our sealing public key; the seeds of our deals are derived from it. */
+  /** The secret key of our sealing public key. The seeds of our deals are derived from it. */
   readonly sealingSecretKey: Uint8Array;
-  /** Ed25519 by our validator key, 64 bytes; must give the same signature for the same message. */
+  /** Signs with our Ed25519 validator key, 64 bytes. Must be deterministic. */
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** Resharing only: our index among the holders and our share of the previous key. */
   readonly holder: { readonly index: ValidatorIndex; readonly secretShare: Uint8Array } | undefined;
@@ -44,19 +44,20 @@ export interface KeygenOptions {
   readonly domain: SigningDomain;
   /** Those who will hold shares of the new key, by validator index. */
   readonly validators: readonly KeygenValidator[];
-  /** Shares that will open: n − f. */
+  /** Shares needed to decrypt: n − f. */
   readonly threshold: number;
-  /** How long each phase waits for those who are slow, in ms of block time. */
+  /** How long each phase waits for slow validators, in ms of block time. */
   readonly windowMs: number;
   /** undefined: a fresh key. */
   readonly resharing: KeygenResharing | undefined;
-  /** The key goes to a later set (E17): messages name their authors, and answering does not end without these validators (E18). */
+  /** Set when the key goes to a later validator set (E17). Messages then name their authors, and the answering phase cannot end without
+   *  these validators (E18). */
   readonly handover?: { readonly newcomers: readonly ValidatorIndex[] };
   readonly self: KeygenSelf | undefined;
 }
 
-/** What became of a message. Everything but `counted` leaves the round as it was, except that `badDeal` bars the dealer
- *  or `badReveal` bars the dealer, and `groundless` uses up the complainer's answer (complaints in front of the groundless one stand). */
+/** The result of processing a message. Only `counted` changes the round, with these exceptions: `badDeal` and `badReveal` bar the dealer,
+ *  and `groundless` uses up the complainer's answer (complaints before the groundless one stand). */
 export type KeygenVerdict =
   | "counted"
   | "wrongSession"
@@ -78,7 +79,7 @@ export type KeygenPhase = "dealing" | "answering" | "revealing" | "live";
 export interface KeygenBlock {
   readonly height: Height;
   readonly timeMs: TimestampMs;
-  /** R15: what the messages are judged by. */
+  /** The protocol rules that the messages are validated under (R15). */
   readonly rules: ProtocolRules;
   /** In chain order. */
   readonly messages: readonly SignedKeygenMessage[];
@@ -86,15 +87,15 @@ export interface KeygenBlock {
 
 export interface LiveSealingKey {
   readonly key: SealingKey;
-  /** KG7: no dealer left a validator without its share, so any f may withhold. Not known of a key that was made under rules 1. */
+  /** Every validator is known to have its share, so any f may withhold theirs (KG7). Not guaranteed for a key generated under rules 1. */
   readonly isWhole: boolean;
   /** The first height at which it is live: the one after the block that completed it. */
   readonly activationHeight: Height;
-  /** E17: the set of this epoch has taken it over. `origin`: the key as it was first made, whose parts hash to its id. */
+  /** Set once the validator set of `epoch` has taken the key over (E17). `origin` is the key as first generated, which hashes to its id. */
   readonly handed?: { readonly epoch: Epoch; readonly origin: SealingKey };
 }
 
-/** For people and metrics. */
+/** DKG progress, for status output and metrics. */
 export interface KeygenStatus {
   readonly phase: KeygenPhase;
   readonly round: number;
@@ -103,51 +104,52 @@ export interface KeygenStatus {
   readonly dealsNeeded: number;
   readonly answers: number;
   readonly answersNeeded: number;
-  /** Whose message the phase still waits for: of a resharing's deals and reveals holders, else validators. */
+  /** Whose messages the phase is waiting for: holder indices for the deals and reveals of a resharing, validator indices otherwise. */
   readonly missing: readonly ValidatorIndex[];
   /** Dealers that were caught cheating in this session. */
   readonly barred: readonly ValidatorIndex[];
   /** Validators that did not answer in time: their shares are public. */
   readonly revealed: readonly ValidatorIndex[];
-  /** Of a live key: see `LiveSealingKey`. */
+  /** See `LiveSealingKey.isWhole`. */
   readonly isWhole: boolean;
   /** `lost`: the key was made under rules 1, and a dealer that counts gave us no share while we were away. */
   readonly ownShare: "none" | "held" | "lost";
-  /** E17: how far the next set is with its shares. */
+  /** Progress of the handover to the next set (E17). */
   readonly handover?: KeygenStatus;
 }
 
 export interface Keygen {
-  /** Takes the next final block, also one without messages: its time moves the phases. Returns a verdict per message. */
+  /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a verdict per message. */
   apply(block: KeygenBlock): readonly KeygenVerdict[];
-  /** Would the message count if it came in the next block? Without its signature and the content of its deal or complaints: for pools. */
+  /** Would the message count in the next block? A cheap check for mempools: it skips the signature and the content of deals and
+   *  complaints. */
   check(message: SignedKeygenMessage): KeygenVerdict;
-  /** The signature that has to be checked before a message is taken or passed on; undefined for an unknown validator or session. */
+  /** The signature to verify before a message is accepted or relayed; undefined for an unknown validator or session. */
   signatureCheckOf(message: SignedKeygenMessage): SignatureCheck | undefined;
   /** Our message that is not final yet, with its encoding: the same bytes each time until it is final or the phase is over. */
   due(): { readonly message: SignedKeygenMessage; readonly bytes: Uint8Array } | undefined;
   readonly live: LiveSealingKey | undefined;
-  /** x_i, once the key is live. undefined: no part of ours, or `lost`. */
+  /** Our secret share x_i, once the key is live. Undefined if we take no part or our share is `lost`. */
   readonly secretShare: Uint8Array | undefined;
   readonly status: KeygenStatus;
-  /** The state common to all, canonical and bounded: same chain, same bytes. Does not hold anything of `self`. */
+  /** Encodes the replicated state, canonical and bounded: the same chain gives the same bytes. Contains nothing from `self`. */
   encode(): Uint8Array;
-  /** Replaces the state. False, and nothing changed, when the bytes are no state of this session. Asks for whoever gave them to be
-   *  trusted or checked: a made-up state that is consistent in itself is taken. */
+  /** Replaces the state. Returns false and changes nothing if the bytes are not a state of this session. The caller must trust or verify
+   *  the source: a forged but self-consistent state is accepted. */
   restore(bytes: Uint8Array): boolean;
-  /** Of what `createCustody` makes: the key can go from set to set. */
+  /** Present on the result of `createCustody`, whose key can be handed from set to set. */
   readonly custody?: Custody;
 }
 
 export interface HandoverRequest {
   readonly next: ValidatorSetContext;
   readonly newcomers: readonly ValidatorIndex[];
-  /** Of the block that was applied last. */
+  /** The height of the last applied block. */
   readonly height: Height;
   readonly timeMs: TimestampMs;
   /** How long a phase may last beyond its window, in ms of block time. */
   readonly patienceMs: number;
-  /** E44: the next set makes a key of its own, and the present one is not dealt to it. */
+  /** The next set generates its own key instead of receiving shares of the current one (E44). */
   readonly isFresh?: boolean;
 }
 
@@ -158,30 +160,30 @@ export interface Sharing {
   readonly revealed: readonly ValidatorIndex[];
 }
 
-/** `absent`: the newcomers that it failed for, by their places in the next set; none if it failed for others. */
+/** `absent` lists the new validators that caused the failure, by their indices in the next set; it is empty for any other cause. */
 export type HandoverOutcome =
   | { readonly type: "working" }
   | { readonly type: "settled" }
   | { readonly type: "failed"; readonly absent: readonly ValidatorIndex[] };
 
-/** What the change of epochs asks of the sealing key (E17 to E19). */
+/** The operations on the sealing key that an epoch change needs (E17 to E19). */
 export interface Custody extends Pick<Keygen, "restore"> {
-  /** After each block, until it is settled or has failed: begins to deal to this set, or goes on. */
+  /** Starts or continues the handover to this set. Called after each block until it has settled or failed. */
   handOver(request: HandoverRequest): HandoverOutcome;
-  /** Of the key in use; undefined while there is none. */
+  /** The sharing of the key in use; undefined while there is no key. */
   readonly sharing: Sharing | undefined;
-  /** What the handover under way deals of that key; undefined without a handover, and for one that makes a fresh key. */
+  /** The sharing of that key that the running handover deals; undefined without a handover, or if it generates a fresh key. */
   readonly nextSharing: Sharing | undefined;
   /** E43: the validators of the next set that have not done their part in the handover under way, by their indices there. */
   readonly laggards: readonly ValidatorIndex[];
-  /** No set waits for shares any more. */
+  /** Cancels the handover, since no set is waiting for shares any more. */
   abandon(): void;
-  /** The closing block: the settled shares are the present ones. */
+  /** Called at the closing block: the settled shares become the current ones. */
   takeOver(closingHeight: Height): void;
-  /** E3: does a header that names this executed height name no key? So it is from q up to the closing block. */
+  /** Whether a header with this executed height names no sealing key (E3). True from q up to the closing block. */
   isPausedAt(executedHeight: Height): boolean;
-  /** Y of a key that a fresh one has replaced. */
+  /** The public key Y of a key that a fresh one has replaced. */
   retiredKey(keyId: KeyId): Uint8Array | undefined;
-  /** As `encode`, but the same object while nothing happens. Not to be written to. */
+  /** Like `encode`, but returns the same object until the state changes. Do not modify it. */
   readonly encoded: Uint8Array;
 }

@@ -7,9 +7,9 @@ import { toHex } from "../../../types/bytes.ts";
 import type { KeygenValidator, Sharing } from "./interface.ts";
 
 export interface KeyHolder {
-  /** Its Ed25519 public key and its sealing public key, 64 bytes as hex. Other keys make another holder; another store does not. */
+  /** The holder's Ed25519 and sealing public keys, 64 bytes as hex. New keys make a new holder; a new data directory does not. */
   readonly id: string;
-  /** It has left the validator set once, or a share of it was revealed (KG7). */
+  /** The holder has left the validator set at some point, or one of its shares was revealed (KG7). */
   readonly isExposed: boolean;
 }
 
@@ -17,7 +17,7 @@ export interface KeyHolder {
 export interface KeyHolders {
   /** Ascending by id. */
   readonly holders: readonly KeyHolder[];
-  /** Holders of the smallest sharing, which the fewest shares open; 0 without a sharing. */
+  /** The size of the smallest sharing, which has the lowest threshold; 0 without a sharing. */
   readonly sharingSizeMin: number;
 }
 

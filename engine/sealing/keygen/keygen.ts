@@ -1,20 +1,22 @@
-/** Key generation without a dealer, on chain, and resharing of a key to other holders. A state machine that reads nothing but final blocks, in
- *  order: every validator and observer comes to the same state. It never learns x, and never asks who relayed a message or who checked it.
- *
- *  KG1 what counts depends on the chain alone: known validator, this session, round and phase, one deal and one answer each, the first in chain order,
- *     signature right (checked here too: a leader may order what nobody checked), deal good, complaint judged. Phases move at the end of a block, by its time.
- *  KG2 dealing ends when every dealer that is not barred has dealt, or when enough have and the window since the first deal has passed.
- *  KG3 answering ends when every validator has answered, or when n − f have and the window has passed. Without n − f holders the key could open nothing.
- *  KG4 a dealer that signs a bad deal, or against whom a complaint is proven, is barred for the session. A complaint that proves nothing ends the
- *     reading of its message and harms nobody.
- *  KG5 the key is made of the first deals in chain order whose dealers are not barred, as many as are needed, and is live from the next height.
- *     With fewer, a new round begins. Each lost round bars a dealer, so there are at most as many rounds as dealers.
- *  KG6 a resharing counts a deal only when it deals the holder's own share (A_0 = Y_i); Y stays.
- *  From rules 2 on, no key becomes live that lacks an honest validator's share (it is `whole`):
- *  KG7 validators that did not answer may have been cheated, so dealers reveal what they dealt to them: at most f shares, which are public from then on. Deals
- *     whose dealers do not reveal in time leave the key; a wrong reveal bars the dealer. Those who were away find their shares in the chain.
- *  KG8 a live key that was made under rules 1 may not be whole. The first block with rules 2 puts it out of use, and its deals are answered and revealed
- *     again: it comes back as it was, or a new one takes its place. */
+/** On-chain distributed key generation (DKG), and resharing of a key to other holders. The state machine reads only final blocks, in
+ *  order, so every validator and observer reaches the same state. It never learns the secret x, and ignores who relayed or checked a
+ *  message.
+ *  KG1 Validity depends on the chain alone: a known validator; this session, round and phase; the author's first deal or answer in chain
+ *  order; a valid signature (checked here too, since a leader may order unchecked messages); a valid deal or complaint. Phases advance at
+ *  the end of a block, by its timestamp.
+ *  KG2 Dealing ends when every dealer that is not barred has dealt, or when enough have and the window since the first deal has passed.
+ *  KG3 Answering ends when every validator has answered, or when n − f have and the window has passed. With fewer holders the key could
+ *  decrypt nothing.
+ *  KG4 A signed invalid deal or a proven complaint bars the dealer for the session. A groundless complaint ends the processing of its
+ *  message and bars nobody.
+ *  KG5 The key is built from as many deals as needed: the first in chain order whose dealers are not barred. It is live from the next
+ *  height. With too few deals a new round begins. Each lost round bars a dealer, so there are at most as many rounds as dealers.
+ *  KG6 In a resharing a deal counts only if it shares the holder's own share (A_0 = Y_i). The public key Y stays.
+ *  From rules 2 on, a key becomes live only if every honest validator has its share (the key is `whole`):
+ *  KG7 Validators that did not answer may have been cheated, so dealers publish what they dealt to them: at most f shares. A deal that is
+ *  not revealed in time is left out, and a wrong reveal bars the dealer. Validators that were offline find their shares in the chain.
+ *  KG8 A key generated under rules 1 may not be whole. The first block under rules 2 suspends it, and its deals are answered and revealed
+ *  again. Then it comes back unchanged, or a new key replaces it. */
 
 import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
 import { assert } from "../../../types/assert.ts";
@@ -52,7 +54,7 @@ class ChainKeygen implements Keygen {
   #state: KeygenState = INITIAL_STATE;
   #live: LiveSealingKey | undefined;
   #height: Height | undefined;
-  /** Of a live state, made when first asked for. */
+  /** Our share of the live key, computed on first use. */
   #ownShare: { readonly share: Uint8Array | undefined } | undefined;
   #encoded: { readonly state: KeygenState; readonly bytes: Uint8Array } | undefined;
 
@@ -131,7 +133,7 @@ class ChainKeygen implements Keygen {
     return verdicts;
   }
 
-  /** KG1, cheap part. */
+  /** The cheap checks of KG1. */
   check({ message, author }: SignedKeygenMessage): KeygenVerdict {
     const { phase, round, deals, barred, answered } = this.#state;
     const { validator, body } = message;
@@ -166,7 +168,7 @@ class ChainKeygen implements Keygen {
     return (PHASE_OF[body.kind] === "answering" ? validatorKeys : dealerKeys)[validator];
   }
 
-  /** KG1. */
+  /** Validates a message in full and applies it (KG1). */
   #take(signed: SignedKeygenMessage, timeMs: TimestampMs): KeygenVerdict {
     const verdict = this.check(signed);
     if (verdict !== "counted") return verdict;
@@ -186,7 +188,7 @@ class ChainKeygen implements Keygen {
     }
   }
 
-  /** KG4, KG6. */
+  /** Accepts a valid deal, or bars its dealer (KG4, KG6). */
   #takeDeal(dealer: ValidatorIndex, deal: KeyDeal, timeMs: TimestampMs): KeygenVerdict {
     const state = this.#state;
     if (!this.#session.isDealGood({ round: state.round, validator: dealer }, deal)) {
@@ -198,7 +200,7 @@ class ChainKeygen implements Keygen {
     return "counted";
   }
 
-  /** KG7. */
+  /** Accepts correctly revealed shares, or bars their dealer (KG7). */
   #takeReveal(dealer: ValidatorIndex, shares: readonly RevealedShare[]): KeygenVerdict {
     const state = this.#state;
     const { silent } = state;
@@ -214,7 +216,7 @@ class ChainKeygen implements Keygen {
     return "badReveal";
   }
 
-  /** KG4. */
+  /** Records an answer and bars the dealers that its complaints prove wrong (KG4). */
   #takeAnswer(recipient: ValidatorIndex, complaints: readonly KeyComplaint[]): KeygenVerdict {
     let { barred } = this.#state;
     let verdict: KeygenVerdict = "counted";
@@ -255,7 +257,7 @@ class ChainKeygen implements Keygen {
         return;
       }
       case "answering": {
-        // E18: no newcomer is among the silent.
+        // Answering cannot end until every new validator has answered (E18).
         if (options.handover?.newcomers.some((index) => !state.answered.includes(index)) === true) return;
         const count = state.answered.length;
         const isComplete = count === validatorKeys.length;
@@ -274,7 +276,7 @@ class ChainKeygen implements Keygen {
     }
   }
 
-  /** KG7: who did not answer may have got nothing. */
+  /** Ends the answering phase. A validator that did not answer may have received no valid share (KG7). */
   #closeAnswers(block: EndOfBlock): void {
     const state = this.#state;
     const { validatorKeys, dealsNeeded } = this.#session;
@@ -283,7 +285,7 @@ class ChainKeygen implements Keygen {
     else this.#state = { ...state, phase: "revealing", windowFromMs: block.timeMs, silent };
   }
 
-  /** KG5, of the deals that nothing is missing of. */
+  /** Builds the key from the deals that have no reveal outstanding (KG5). */
   #settle({ height, rules }: EndOfBlock, dealsMin: number): void {
     const state = this.#state;
     const missing = unrevealedDeals(state);
@@ -301,7 +303,7 @@ class ChainKeygen implements Keygen {
     this.#live = liveKeyOf(this.#session, this.#state);
   }
 
-  /** KG8. Answers carry a round of their own, so that none that was given before counts. */
+  /** Reopens the answering phase for an old key (KG8). The round number is new, so earlier answers do not count. */
   #lookAgain(state: KeygenState, windowFromMs: TimestampMs): void {
     this.#state = { ...state, phase: "answering", round: state.round + 1, windowFromMs, activationHeight: Height.ZERO };
     this.#live = undefined;
@@ -314,7 +316,7 @@ type EndOfBlock = Omit<KeygenBlock, "messages">;
 /** The phase in which a message counts. */
 const PHASE_OF = { deal: "dealing", ack: "answering", complaint: "answering", reveal: "revealing" } as const;
 
-/** What the first release reads: rules 1 know no reveals. */
+/** Reads a message as the first release does, since rules 1 have no reveals. */
 function withoutReveal(signed: SignedKeygenMessage): SignedKeygenMessage {
   const { body } = signed.message;
   if (body.kind !== "reveal") return signed;

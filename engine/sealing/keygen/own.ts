@@ -1,5 +1,5 @@
-/** Our own part in a key generation: what we have to say at a given common state, and the share that is ours in the end. Everything is
- *  derived from our secret keys and the state, so that a restart says the same bytes again; nothing has to be stored. */
+/** Our own role in a DKG: the message to send in a given state, and our final share. Both are derived from our secret keys and the state,
+ *  so nothing is stored and a restarted node sends the same bytes. */
 
 import { assert } from "../../../types/assert.ts";
 import { compareBytes, toHex } from "../../../types/bytes.ts";
@@ -24,7 +24,7 @@ export interface DueMessage {
 
 export interface OwnPart {
   due(state: KeygenState): DueMessage | undefined;
-  /** x_i of a live state; undefined when we have no part or a deal that counts gave us nothing. */
+  /** Our share x_i of a live key; undefined if we take no part, or a counted deal gave us no valid share. */
   secretShareOf(state: KeygenState): Uint8Array | undefined;
 }
 
@@ -34,7 +34,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
   const { sealingSecretKey } = self;
   const dealerIndex = session.previousKey === undefined ? self.index : self.holder?.index;
   const received = new WeakMap<KeyDeal, { readonly share: Uint8Array | undefined }>();
-  /** The last message that was made; a phase asks for the same one until it is final. */
+  /** Caches the last message, which is requested repeatedly until it is final. */
   let made: { readonly round: number; readonly phase: KeygenState["phase"]; readonly due: DueMessage } | undefined;
 
   const contextOf = (dealtRound: number, dealer: ValidatorIndex): Uint8Array => session.contextOf({ round: dealtRound, validator: dealer });
@@ -49,7 +49,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
     return known.share;
   }
 
-  /** What our deal of a round is made of: the same at any later time. */
+  /** The deterministic inputs of our deal for a round. */
   function dealtFrom(dealtRound: number, dealer: ValidatorIndex): Parameters<SealingSuite["deal"]>[0] {
     const constant = session.previousKey === undefined ? undefined : self.holder?.secretShare;
     return { seed: sealingSecretKey, constant, threshold, recipients: session.recipients, context: contextOf(dealtRound, dealer) };
@@ -60,7 +60,8 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
     return { kind: "reveal", shares: silent.map((recipient) => ({ recipient, share: suite.dealtShareOf({ ...dealt, recipient }) })) };
   }
 
-  /** Names every deal of the round that gave us nothing, also of dealers that others caught meanwhile: the bytes stay the same. */
+  /** Complains about every deal of the round that gave us no valid share. Dealers barred in the meantime are included, so that the bytes
+   *  stay the same. */
   function answerBody({ dealtRound, deals }: KeygenState, recipient: ValidatorIndex): KeygenBody {
     const bad = deals
       .filter((entry) => receive(dealtRound, entry, recipient) === undefined)
@@ -83,7 +84,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
     return { message: named, bytes: handoverMessageCodec.encode(named) };
   }
 
-  /** Who we are in the message that the state waits for. */
+  /** Our author index in the message that this phase expects. */
   function authorOf(state: KeygenState): ValidatorIndex | undefined {
     const { phase, deals, barred, answered } = state;
     switch (phase) {
@@ -131,7 +132,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
   };
 }
 
-/** A wrong secret would make every deal look bad, and our complaints worthless: better not to start. */
+/** Refuses to start with a wrong secret key, which would make every deal look invalid and our complaints groundless. */
 function assertKeysFit({ options, previousKey, recipients }: KeygenSession, self: KeygenSelf): void {
   const { suite } = options;
   if (self.index !== undefined) {

@@ -1,5 +1,5 @@
-/** What is fixed for a session of key generation: who deals, who receives, how many are needed, and the context that binds a deal to its
- *  session, round and dealer. Nothing here changes while blocks come in. */
+/** The fixed parameters of a DKG session: dealers, recipients, thresholds, and the context that binds a deal to its session, round and
+ *  dealer. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -21,19 +21,19 @@ export interface KeygenSession {
   readonly previousKey: SealingKey | undefined;
   /** ZERO_HASH: a fresh key. */
   readonly previousKeyId: KeyId;
-  /** Ed25519 keys: of those who deal (the holders of the previous key in a resharing), and of those who receive. */
+  /** Ed25519 keys of the dealers (in a resharing, the holders of the previous key) and of the recipients. */
   readonly dealerKeys: readonly Uint8Array[];
   readonly validatorKeys: readonly Uint8Array[];
-  /** Sealing public keys of those who receive. */
+  /** Sealing public keys of the recipients. */
   readonly recipients: readonly Uint8Array[];
   /** Deals that make a key: the threshold of the previous key in a resharing, else n − f. */
   readonly dealsNeeded: number;
-  /** Deals that are enough when other dealers do not reveal: of a fresh key f + 1, one of which is an honest dealer's. */
+  /** Deals that suffice when other dealers do not reveal. For a fresh key this is f + 1, so that one dealer is honest. */
   readonly revealsNeeded: number;
   contextOf(dealt: DealtFields): Uint8Array;
   /** Does the deal have the right form, prove itself under its context, and in a resharing deal the dealer's own share? */
   isDealGood(dealt: DealtFields, deal: KeyDeal): boolean;
-  /** Are these the shares that the deal gives to the silent, in their order? */
+  /** Are these the shares that the deal gives to the validators that did not answer, in the same order? */
   isRevealGood(deal: KeyDeal, silent: readonly ValidatorIndex[], shares: readonly Uint8Array[]): boolean;
 }
 
@@ -81,7 +81,7 @@ export function createKeygenSession(options: KeygenOptions): KeygenSession {
   };
 }
 
-/** Indices of a list of `count` that `isMissing` names. */
+/** The indices below `count` for which `isMissing` is true. */
 export function indicesOf(count: number, isMissing: (index: ValidatorIndex) => boolean): ValidatorIndex[] {
   return Array.from({ length: count }, (_, index) => index as ValidatorIndex).filter(isMissing);
 }

@@ -1,6 +1,6 @@
-/** The state of a key generation that all who follow the chain share, and its canonical encoding for snapshots. It holds the deals
- *  themselves, so that a validator that was away, or begins from a snapshot, still finds its share. It never holds a secret, nor the key,
- *  which follows from the deals. Bounded: at most one deal per dealer of one round. */
+/** The replicated DKG state and its canonical encoding for snapshots. It contains the deals, so that a validator that was offline or used
+ *  state sync can still find its share. It holds no secret, and not the key, which is derived from the deals. Bounded: at most one deal
+ *  per dealer, all of one round. */
 
 import { compareBytes } from "../../../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../../../types/codec.ts";
@@ -14,18 +14,19 @@ import type { KeygenSession } from "./session.ts";
 export interface DealEntry {
   readonly dealer: ValidatorIndex;
   readonly deal: KeyDeal;
-  /** Shares of the silent, in their order, once the dealer has shown them. */
+  /** The shares of the validators in `silent`, in that order, once the dealer has revealed them. */
   readonly revealed: readonly Uint8Array[];
 }
 
 export interface KeygenState {
   readonly phase: KeygenPhase;
   readonly round: number;
-  /** The round in which `deals` were dealt: an earlier one while the key that they made is looked at again (KG8), and after. */
+  /** The round in which `deals` were dealt. It is an earlier round during and after the recheck of an old key (KG8). */
   readonly dealtRound: number;
-  /** Block time from which the phase's window runs: dealing, of the first deal; else of the block that began the phase; live, 0. */
+  /** The block time at which the phase's window started: that of the first deal while dealing, 0 when live, and otherwise that of the
+   *  block that began the phase. */
   readonly windowFromMs: TimestampMs;
-  /** In chain order: of this round, those of dealers that were caught since included; once live, exactly the deals that make the key. */
+  /** This round's deals in chain order, including those of dealers barred since. Once live, exactly the deals that make up the key. */
   readonly deals: readonly DealEntry[];
   /** Dealers that cheated in any round; ascending. Their deals do not count any more. */
   readonly barred: readonly ValidatorIndex[];
@@ -35,7 +36,7 @@ export interface KeygenState {
   readonly silent: readonly ValidatorIndex[];
   /** 0 before the key is live. */
   readonly activationHeight: Height;
-  /** Of a live key: see `LiveSealingKey`. */
+  /** See `LiveSealingKey.isWhole`. */
   readonly isWhole: boolean;
 }
 
@@ -57,12 +58,12 @@ export function uncaughtDeals({ deals, barred }: KeygenState): readonly DealEntr
   return deals.filter(({ dealer }) => !barred.includes(dealer));
 }
 
-/** Deals that may still count, and whose dealers have not shown what they dealt to the silent. */
+/** Deals that may still count, and whose dealers have not yet revealed the shares of the validators that did not answer. */
 export function unrevealedDeals(state: KeygenState): readonly DealEntry[] {
   return uncaughtDeals(state).filter(({ revealed }) => revealed.length < state.silent.length);
 }
 
-/** With one more member, ascending. */
+/** Adds an index, keeping ascending order. */
 export function withIndex(indices: readonly ValidatorIndex[], index: ValidatorIndex): readonly ValidatorIndex[] {
   return indices.includes(index) ? indices : [...indices, index].sort((left, right) => left - right);
 }
@@ -71,7 +72,7 @@ export function encodeState(session: KeygenSession, state: KeygenState): Uint8Ar
   return codecFor(state).encode({ session: session.id, state });
 }
 
-/** undefined when the bytes are no state of this session. */
+/** Returns undefined if the bytes are not a state of this session. */
 export function decodeState(session: KeygenSession, bytes: Uint8Array): KeygenState | undefined {
   const codec = bytes[0] === firstCodec.version ? firstCodec : stateCodec;
   const decoded = codec.decode(bytes);
@@ -105,7 +106,7 @@ const commonToSsz = ({ session, state }: SessionState) => ({
   answered: [...state.answered],
 });
 
-/** States that rules 1 can come to: what a store of the first release holds, and what that release reads. */
+/** Encodes the states reachable under rules 1, in the format that the first release stores and reads. */
 const firstCodec: Codec<SessionState> = defineCodec({
   name: "KeygenState",
   version: 1,
@@ -169,7 +170,7 @@ function stateFromSsz({ session, ...value }: ReturnType<typeof stateType.default
   return { session, state };
 }
 
-/** One encoding for each state. */
+/** Picks the codec, so that each state has exactly one encoding. */
 function codecFor({ phase, round, dealtRound, isWhole }: KeygenState): Codec<SessionState> {
   return phase !== "revealing" && round === dealtRound && !isWhole ? firstCodec : stateCodec;
 }
@@ -187,8 +188,8 @@ function areIndicesWithin({ dealerKeys, validatorKeys }: KeygenSession, { deals,
   );
 }
 
-/** Only what the machine itself could have come to: a lost round bars a dealer, and one more looks at an old key again; a window runs when something waits
- *  for it; whoever did not answer is silent, and everybody knows its shares of a live key. */
+/** Accepts only reachable states. Each lost round bars a dealer, and one extra round rechecks an old key. A window runs only while
+ *  something waits for it. Validators that did not answer are in `silent`, and their shares of a live key are public. */
 function isPhaseConsistent(session: KeygenSession, state: KeygenState): boolean {
   const { phase, round, dealtRound, windowFromMs, deals, barred, answered, silent, activationHeight, isWhole } = state;
   if (round > barred.length + 1 || dealtRound > round || round > dealtRound + 1) return false;

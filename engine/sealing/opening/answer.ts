@@ -1,11 +1,11 @@
-/** What peers and people are told: openings in messages that fit a frame, within an allowance per peer, and the state of each block. */
+/** Responses and status: splits openings into messages that fit a frame, rate-limits requests per peer, and reports each block's state. */
 
 import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
 import { openingBytesOf, type PositionedOpening, SEEDS_BYTES_MAX, type SeedsMessage } from "../../../types/sealing/opening_message.ts";
 import type { OpeningStatus } from "./interface.ts";
 import { type Allowance, type BlockState, isComplete, isGathering, missingOf, type Shop } from "./state.ts";
 
-/** Each peer may ask about every position this often within openMs; below ALLOWANCE_MIN positions the lane counts as that long. */
+/** How often a peer may request each position within openMs. A shorter lane counts as ALLOWANCE_MIN positions. */
 const ALLOWANCE_ROUNDS = 4;
 const ALLOWANCE_MIN = 4;
 
@@ -61,7 +61,7 @@ export function statusOf(shop: Shop, state: BlockState): OpeningStatus {
   };
 }
 
-/** Where we combine: whose share is lacking. Elsewhere: the opener. */
+/** The validators we wait for: those whose share is missing where we combine, and the opener elsewhere. */
 function waitingFor(shop: Shop, state: BlockState): readonly ValidatorIndex[] {
   const awaited = new Set<ValidatorIndex>();
   for (const position of missingOf(state)) {

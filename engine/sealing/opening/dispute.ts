@@ -1,7 +1,6 @@
-/** Disputes: which share made a combination wrong? Everybody is asked for a proof over the wrong positions at once; whoever proves is
- *  cleared, whoever cannot is caught. Where proven shares give no seed either, each is proven by itself, so that the failure can be shown.
- *
- *  Our own share is proven like any other: a damaged secret of ours must not make the others look guilty. */
+/** Disputes find the share that made a combination fail. All validators are asked for one proof over the failed positions; a valid proof
+ *  clears its sender, and an invalid one exposes it. If proven shares still give no seed, each is proven separately, so that the failure
+ *  can be shown to others. Our own share is proven too, so that a corrupted local secret cannot make others look faulty. */
 
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
@@ -9,10 +8,10 @@ import type { PositionedShare, ProofBatch, ProofRequest, ProofsMessage } from ".
 import { type BlockState, keyOfPositions, type PositionState, type Shop } from "./state.ts";
 import { catchSender, deduce, queueCombination, settleFailure } from "./work.ts";
 
-/** Proof requests of one peer that may wait among the jobs. */
+/** Proof requests of one peer that may wait in the job queue. */
 const WAITING_PROOFS_MAX = 8;
 
-/** At the end of a step: asks for proofs of what went wrong during it. */
+/** Requests proofs for the combinations that failed during this step. Called at its end. */
 export function flushDisputes(shop: Shop, state: BlockState): void {
   const wrong = state.wrong;
   const unsealable = state.unsealable;
@@ -38,12 +37,12 @@ function askProofs(shop: Shop, state: BlockState, given: { readonly positions: r
   for (const batch of prove(shop, state, request)) runVerify(shop, state, self, batch);
 }
 
-/** Asked-for proofs of lists that are still open, to be sent again. */
+/** The proof requests whose positions are still unresolved, for resending. */
 export function openRequests(state: BlockState): readonly ProofRequest[] {
   return state.requests.filter(({ positions }) => positions.some((index) => state.positions[index]?.opening === undefined));
 }
 
-/** Proofs that were not asked for, or came before, have no effect. */
+/** Unrequested and duplicate proofs are ignored. */
 export function takeProofs(shop: Shop, state: BlockState, from: ValidatorIndex, { batches }: ProofsMessage): void {
   for (const batch of batches) {
     const asked = state.asked.get(keyOfPositions(batch.shares.map(({ position }) => position)));
@@ -70,7 +69,7 @@ export function runVerify(shop: Shop, state: BlockState, from: ValidatorIndex, {
     const held = concerned[index]?.shares.get(from);
     return held !== undefined && !bytesEqual(held.share, share);
   });
-  // First, since what it sent unproven elsewhere goes too.
+  // This comes first, since it also discards the sender's unproven shares at other positions.
   if (isChanged) catchSender(shop, state, from);
   else shop.distrusted.delete(from);
   const single = shares.length === 1 ? proof : undefined;
@@ -101,7 +100,7 @@ function takeProven(
   queueCombination(shop, state, position);
 }
 
-/** Takes on a peer's request when its share of our work is not used up; the answer follows when the job's turn comes. */
+/** Queues a peer's proof request unless the peer has used up its work allowance. The response is sent when the job runs. */
 export function takeProofRequest(shop: Shop, state: BlockState, from: ValidatorIndex, request: ProofRequest): void {
   const waiting = state.answering.get(from) ?? 0;
   if (state.ownShares === undefined || state.secretShare === undefined || waiting >= WAITING_PROOFS_MAX) return;

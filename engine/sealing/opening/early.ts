@@ -1,5 +1,5 @@
-/** Shares and seeds that overtook their block: kept a little while, within limits for each sender, so that no peer can push out what
- *  another one sent. What gives way is repeated by its sender or asked for in the fall-back. */
+/** Buffers shares and seeds that arrive before their block. Limits are per sender, so no peer can evict another's messages. An evicted
+ *  message is resent by its sender or requested in the fallback. */
 
 import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
 import { openingBytesOf, type SeedsMessage, type SharesMessage } from "../../../types/sealing/opening_message.ts";

@@ -1,5 +1,5 @@
-/** What the opening of sealed lanes offers and asks for: inputs, effects, limits. `createOpenings` in `openings.ts` implements it.
- *  Every method returns what should happen, in order: an effect is carried out only when those before it are done. */
+/** Inputs, effects and limits for opening (threshold-decrypting) sealed lanes. `createOpenings` in `openings.ts` implements it. Every
+ *  method returns effects in order: each may be carried out only after the earlier ones have completed. */
 
 import type { BlockHash, Height, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { OpeningMessage } from "../../../types/sealing/opening_message.ts";
@@ -9,7 +9,7 @@ import type { Opening, OpenResult, SealingKey, SealingSuite } from "../../../typ
 export interface SealedItem {
   readonly label: Uint8Array;
   readonly sealed: Uint8Array;
-  /** Our own share under the block's key where it was computed ahead (by a worker); it is trusted and, like any other, leaves only after
+  /** Our decryption share under the block's key, if a worker precomputed it. It is trusted, and like any share is sent only after
    *  `release`. */
   readonly share?: Uint8Array;
 }
@@ -19,7 +19,7 @@ export interface HeldBlock {
   readonly height: Height;
   readonly view: View;
   readonly key: SealingKey;
-  /** Those that the block will execute, in the order of the lane: all of it, a part from its front, or none at the end of an epoch. */
+  /** The transactions that the block will execute, in lane order: the whole lane, a prefix, or none at the end of an epoch. */
   readonly items: readonly SealedItem[];
 }
 
@@ -30,24 +30,23 @@ export interface OpeningConfig {
   readonly openMs: number;
 }
 
-/** Group multiplications (roughly) after which a step hands back and asks for another one with `proceed`. */
+/** Approximate number of group multiplications after which a step yields and requests another with `proceed`. */
 export const STEP_WORK_MAX = 1_024;
-/** Blocks held at once. When there is no room, the one of the lowest view that is not final gives way; when all are final, a newcomer is
- *  not taken. */
+/** Blocks held at once. At the limit the non-final block with the lowest view is evicted; if all are final, the new block is refused. */
 export const HELD_BLOCKS_MAX = 64;
-/** Opened blocks whose openings are still answered for after `forget`, oldest dropped first. */
+/** Blocks whose openings are still served after `forget`. The oldest is dropped first. */
 export const RECENT_BLOCKS_MAX = 32;
-/** Messages kept for blocks that are not held yet, of each validator: number and encoded bytes, roughly. The oldest gives way. */
+/** Per-validator limits (count, approximate encoded bytes) on messages for blocks not yet held. The oldest message is evicted. */
 export const EARLY_MESSAGES_MAX = 8;
 export const EARLY_BYTES_MAX = 256 * 1024;
-/** Repetition in the fall-back waits openMs, then twice as long each time, up to this many times openMs. */
+/** Retries in the fallback wait openMs, then twice as long each time, up to this multiple of openMs. */
 export const BACK_OFF_MAX = 16;
 
-/** What a validator did that no honest one does. The driver counts it against the peer. */
+/** Misbehaviour that no honest validator commits. The driver penalizes the peer for it. */
 export type OpeningOffence =
   /** A share that its sender's own proof, or its failing proof, shows to be wrong. */
   | "invalidShare"
-  /** A seed that does not give back U. */
+  /** A seed that does not reproduce the ciphertext's point U. */
   | "invalidSeed"
   /** A failed opening without threshold proven shares, or whose shares do combine to a seed. */
   | "falseFailure"
@@ -57,12 +56,12 @@ export type OpeningOffence =
   | "conflictingShare";
 
 export type OpeningEffect =
-  /** On disk before any later effect of the same list is carried out. */
+  /** Must be on disk before any later effect of the same list is carried out. */
   | { readonly type: "storeShares"; readonly blockHash: BlockHash; readonly bytes: Uint8Array }
   | { readonly type: "send"; readonly to: ValidatorIndex; readonly message: OpeningMessage }
   /** To every other validator. */
   | { readonly type: "broadcast"; readonly message: OpeningMessage }
-  /** `openingsOf` and `resultsOf` of this block are complete. Once per block; final or not. */
+  /** `openingsOf` and `resultsOf` are complete for this block. Emitted once per block, final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
   | { readonly type: "penalize"; readonly validator: ValidatorIndex; readonly offence: OpeningOffence }
   /** Work is left: call `proceed` after other inputs had their turn. */
@@ -75,44 +74,46 @@ export interface OpeningStatus {
   readonly isFinal: boolean;
   readonly positionCount: number;
   readonly openedCount: number;
-  /** Whose share we lack for a position that we combine, and who combines the unopened others. */
+  /** Validators whose shares are missing at positions that we combine, and the openers of the other unopened positions. */
   readonly waitingFor: readonly ValidatorIndex[];
 }
 
 export interface Openings {
-  /** The block's body is here. `false`: no room (see HELD_BLOCKS_MAX); offer it again when blocks were forgotten. Held already: true. */
+  /** Registers a block whose body has arrived. `isHeld` is false at HELD_BLOCKS_MAX; offer the block again after others were forgotten.
+   *  It is true for a block that is already held. */
   hold(block: HeldBlock): { readonly isHeld: boolean; readonly effects: readonly OpeningEffect[] };
   isHeld(blockHash: BlockHash): boolean;
-  /** A CC of the block or of a descendant is held: the only way shares ever come out. `secretShare` is
-   *  undefined when we hold no share of the key. Not held, or released before: nothing happens. */
+  /** Releases our shares; nothing else does. Call it once a commit certificate (CC) of the block or a descendant is held. `secretShare`
+   *  is undefined if we hold no share of the key. Does nothing if the block is not held or was already released. */
   release(given: { readonly blockHash: BlockHash; readonly secretShare: Uint8Array | undefined }): readonly OpeningEffect[];
-  /** The block is final: from now on its openings are waited for. Not held: nothing happens. */
+  /** Marks the block as final, which starts the timeout for its openings. Does nothing if the block is not held. */
   finalize(given: { readonly blockHash: BlockHash; readonly nowMs: number }): readonly OpeningEffect[];
   /** A decoded message over an authenticated link from validator `from`. */
   receive(given: { readonly from: ValidatorIndex; readonly message: OpeningMessage; readonly nowMs: number }): readonly OpeningEffect[];
   /** The driver calls this at `dueMs` or later. */
   timer(nowMs: number): readonly OpeningEffect[];
   readonly dueMs: number | undefined;
-  /** Carries on with work that a step left; asked for by the effect of this name. */
+  /** Continues the work that a step left over, as requested by the `proceed` effect. */
   proceed(): readonly OpeningEffect[];
-  /** Openings from elsewhere (sync): judged, and taken when they are right. */
+  /** Validates openings obtained through block sync, and accepts them if they are correct. */
   adopt(given: { readonly blockHash: BlockHash; readonly openings: readonly Opening[] }): {
     readonly ok: boolean;
     readonly effects: readonly OpeningEffect[];
   };
-  /** After a restart, for a held block: stored shares count as released and go out again. Bytes that are no shares of this block: nothing. */
+  /** Restores a held block's stored shares after a restart: they count as released and are resent. Bytes that are not shares of this
+   *  block are ignored. */
   restoreShares(given: {
     readonly blockHash: BlockHash;
     readonly bytes: Uint8Array;
     readonly secretShare: Uint8Array | undefined;
   }): readonly OpeningEffect[];
-  /** After a restart: openings of an executed block come back to be answered for. */
+  /** Restores the openings of an executed block after a restart, so that they can be served again. */
   restoreOpenings(given: { readonly blockHash: BlockHash; readonly openings: readonly Opening[] }): void;
   /** All openings in lane order, also of recently forgotten blocks; undefined while one is missing or the block is unknown. */
   openingsOf(blockHash: BlockHash): readonly Opening[] | undefined;
-  /** What the held block's sealed transactions turned out to be, in lane order; undefined while an opening is missing. */
+  /** The decryption results of a held block, in lane order; undefined while an opening is missing. */
   resultsOf(blockHash: BlockHash): readonly OpenResult[] | undefined;
-  /** Executed, or never to be final: drops everything but the openings of a complete block. */
+  /** Drops a block that was executed or can never be final. Only the openings of a complete block are kept. */
   forget(blockHash: BlockHash): void;
   /** Held blocks by height, then hash. */
   status(): readonly OpeningStatus[];

@@ -1,9 +1,10 @@
-/** Opens the sealed lanes of ordered blocks: hands out our shares, combines those of others, checks and tells seeds, settles disputes.
- *  Pure: no clock, network, key or storage; the suite is injected. It never decides what is final and never skips a position.
- *
- *  O1 a share leaves only after `release`, and is handed out for storing before the effect that sends it. O2 what is open is a function of the
- *  sealed transaction: seeds prove themselves, failures need threshold proven shares. O3 no honest validator is ever penalized.
- *  O4 no peer can make it hold or compute more than the limits in `interface.ts` allow. O5 nothing is computed twice, or without need. */
+/** Decrypts the sealed lanes of ordered blocks: sends our shares, combines those of others, verifies and broadcasts seeds, and settles
+ *  disputes. Pure: no clock, network, key or storage; the suite is injected. It never decides finality and never skips a position.
+ *  O1 A share is sent only after `release`, and the effect that stores it precedes the one that sends it.
+ *  O2 The result depends only on the sealed transaction: seeds are self-verifying, and a failure needs a threshold of proven shares.
+ *  O3 No honest validator is ever penalized.
+ *  O4 No peer can make it hold or compute more than the limits in `interface.ts` allow.
+ *  O5 Nothing is computed twice, or without need. */
 
 import { assert } from "../../../types/assert.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
@@ -98,7 +99,7 @@ class BoundedOpenings implements Openings {
     if (state === undefined || state.isReleased) return [];
     state.isReleased = true;
     state.secretShare = secretShare;
-    // What is open already needs no share of ours.
+    // A block that is already open needs no shares from us.
     if (secretShare === undefined || isComplete(state)) return [];
     const ownShares = state.positions.map(({ item }) => item.share ?? this.#shop.suite.shareOf(secretShare, item.sealed));
     this.#shop.effects.push({ type: "storeShares", blockHash, bytes: storedSharesCodec.encode(ownShares) });
@@ -159,7 +160,7 @@ class BoundedOpenings implements Openings {
   }
 
   #take(state: BlockState, { from, message, nowMs }: Parameters<Openings["receive"]>[0]): void {
-    // Positions are ascending, so the last one tells of all; proofs are matched with what was asked for.
+    // Positions are ascending, so checking the last one covers all. Proofs are matched against our requests instead.
     const last = lastPositionOf(message);
     if (last !== undefined && last >= state.positions.length) {
       penalize(this.#shop, from, "wrongPosition");
@@ -205,7 +206,7 @@ class BoundedOpenings implements Openings {
     if (shares.length > 0) this.#shop.effects.push({ type: "send", to: from, message: { type: "shares", blockHash, shares } });
   }
 
-  /** Whoever still asks about a block that we have opened gets its openings, also instead of proofs. */
+  /** A peer that asks about a block we have already opened gets its openings, even if it asked for proofs. */
   #answerRecent(given: Parameters<Openings["receive"]>[0]): void {
     const { from, message } = given;
     const recent = this.#recent.get(message.blockHash);
@@ -254,7 +255,7 @@ class BoundedOpenings implements Openings {
     return this.#run();
   }
 
-  /** Does jobs until none is left or the step's work is done, then sends what came of them. */
+  /** Runs jobs until none is left or the step's work limit is reached, then sends the results. */
   #run(): readonly OpeningEffect[] {
     const { jobs } = this.#shop;
     let work = 0;
@@ -344,11 +345,11 @@ class BoundedOpenings implements Openings {
   #drop(state: BlockState): void {
     state.isDropped = true;
     this.#held.delete(state.block.blockHash);
-    // A suspicion that nobody cleared up: no offence, but their shares are used last.
+    // Suspects that never proved their shares are not penalized, but their shares are used last.
     for (const { suspects } of state.positions) for (const validator of suspects) this.#shop.distrusted.add(validator);
   }
 
-  /** The newest block is taken in; of those that are not final the lowest view gives way. */
+  /** Makes space for a new block by evicting the non-final block with the lowest view. */
   #makeRoom(): boolean {
     if (this.#held.size < HELD_BLOCKS_MAX) return true;
     let victim: BlockState | undefined;

@@ -1,5 +1,5 @@
-/** The state of one block whose sealed lane is being opened, and the questions that are asked of it. Changes of more than one field
- *  belong to `work.ts` and `dispute.ts`. */
+/** The state of one block whose sealed lane is being opened, and queries on it. Updates of more than one field belong in `work.ts` and
+ *  `dispute.ts`. */
 
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedOpening, PositionedShare, ProofBatch, ProofRequest } from "../../../types/sealing/opening_message.ts";
@@ -10,20 +10,20 @@ export interface HeldShare {
   readonly share: Uint8Array;
   /** Its sender proved it, alone or in a batch. */
   isProven: boolean;
-  /** A proof of this share alone, fit for a failed opening. */
+  /** A proof of this share alone, as a failed opening requires. */
   proof: Uint8Array | undefined;
 }
 
 export interface PositionState {
   readonly position: number;
   readonly item: SealedItem;
-  /** Combines the shares and tells everybody. */
+  /** The validator that combines the shares and broadcasts the seed. */
   readonly opener: ValidatorIndex;
   opening: Opening | undefined;
   result: OpenResult | undefined;
   /** One share per validator; emptied when the position is open and nobody is under suspicion. */
   readonly shares: Map<ValidatorIndex, HeldShare>;
-  /** A combination waits among the jobs. */
+  /** A combination is in the job queue. */
   isQueued: boolean;
   /** A combination gave no seed: from now on only proven shares are combined. */
   isDisputed: boolean;
@@ -31,7 +31,7 @@ export interface PositionState {
   isUnsealable: boolean;
   /** Validators of the wrong combination that have not proven their share. */
   readonly suspects: Set<ValidatorIndex>;
-  /** Somebody was caught whose share was, or may have been, what made the combination wrong. */
+  /** A validator was caught whose share caused, or may have caused, the failed combination. */
   isExplained: boolean;
 }
 
@@ -41,7 +41,7 @@ export interface AskedProof {
   readonly answered: Set<ValidatorIndex>;
 }
 
-/** What was answered to one peer in the running window. */
+/** How much was served to one peer in the current window. */
 export interface Allowance {
   windowStartMs: number;
   positions: number;
@@ -62,16 +62,16 @@ export interface BlockState {
   dueMs: number | undefined;
   backOff: number;
   isDropped: boolean;
-  /** Validators whose share was shown to be wrong: only proven ones are taken of them. */
+  /** Validators that sent a provably wrong share. Only proven shares are accepted from them. */
   readonly caught: Set<ValidatorIndex>;
-  /** Validators that sent a wrong seed or a false failure: no more openings are taken of them. */
+  /** Validators that sent a wrong seed or a false failure. No more openings are accepted from them. */
   readonly liars: Set<ValidatorIndex>;
-  /** Claims among the jobs, by `claimKeyOf`. */
+  /** Claimed openings in the job queue, by `claimKeyOf`. */
   readonly claims: Set<number>;
   /** By `keyOfPositions`. */
   readonly asked: Map<string, AskedProof>;
   readonly requests: ProofRequest[];
-  /** Gathered during a step, sent at its end. */
+  /** Positions whose combination failed in this step. Proofs are requested at its end. */
   wrong: number[];
   unsealable: number[];
   found: PositionedOpening[];
@@ -79,7 +79,7 @@ export interface BlockState {
   readonly proofs: Map<string, ProofBatch>;
   readonly provenFor: Map<ValidatorIndex, number>;
   readonly allowances: Map<ValidatorIndex, Allowance>;
-  /** Proof requests of each peer among the jobs. */
+  /** The number of queued proof requests per peer. */
   readonly answering: Map<ValidatorIndex, number>;
 }
 
@@ -89,13 +89,14 @@ export type Job =
   | { readonly type: "verify"; readonly state: BlockState; readonly from: ValidatorIndex; readonly batch: ProofBatch }
   | { readonly type: "prove"; readonly state: BlockState; readonly from: ValidatorIndex; readonly request: ProofRequest };
 
-/** What the parts of the machine share. */
+/** State shared by all parts of the opening machine. */
 export interface Shop {
   readonly suite: SealingSuite;
   readonly self: ValidatorIndex | undefined;
   readonly validatorCount: number;
   readonly config: OpeningConfig;
-  /** Caught in some block, or left a suspicion standing: used last, and only in the fall-back, until a share of theirs is right. */
+  /** Validators that were caught in some block or never cleared a suspicion. Their shares are used last, and only in the fallback, until
+   *  one proves correct. */
   readonly distrusted: Set<ValidatorIndex>;
   readonly jobs: Job[];
   effects: OpeningEffect[];
@@ -154,8 +155,8 @@ export function ownSharesOf(state: BlockState, positions: readonly PositionState
     .map(({ position }) => ({ position, share: ownShares[position] as Uint8Array }));
 }
 
-/** The shares to combine, as many as the threshold: proven ones first, then those nobody doubts, then (in the fall-back) those of
- *  distrusted validators; within each by validator. Undefined while there are not enough. */
+/** Picks a threshold of shares to combine: proven ones first, then those of trusted validators, then (in the fallback) those of
+ *  distrusted ones; ties by validator index. Undefined while there are too few. */
 export function chooseShares(shop: Shop, state: BlockState, position: PositionState): readonly Share[] | undefined {
   const { threshold } = state.block.key;
   if (position.shares.size < threshold) return undefined;

@@ -1,5 +1,5 @@
-/** Is an opening right? Asked of openings that come from peers and of those that sync brings with final blocks. It believes nobody: a seed
- *  proves itself, a failure needs as many proven shares of different validators as the threshold. */
+/** Validates openings, whether from peers or from block sync, without trusting the source. A seed is self-verifying; a failure needs a
+ *  threshold of proven shares from different validators. */
 
 import type { Opening, OpenResult, ProvenShare, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
 import type { SealedItem } from "./interface.ts";
@@ -10,7 +10,7 @@ interface Judged {
   readonly item: SealedItem;
 }
 
-/** `seed`: the shares of a claimed failure do combine to one. */
+/** `seed` means that the shares of a claimed failure do combine to a seed. */
 export type FailureVerdict =
   | { readonly type: "failed" }
   | { readonly type: "unproven" }
@@ -22,7 +22,7 @@ export function isSeedRight({ suite, key, item, seed }: Judged & { readonly seed
 
 export function validateFailure({ suite, key, item, shares }: Judged & { readonly shares: readonly ProvenShare[] }): FailureVerdict {
   if (shares.length !== key.threshold) return { type: "unproven" };
-  // Ascending, so that nobody counts twice.
+  // Validators must be ascending, so that none counts twice.
   let previous = -1;
   for (const { validator } of shares) {
     if (validator <= previous || validator >= key.shareKeys.length) return { type: "unproven" };
@@ -41,7 +41,7 @@ export function isOpeningRight({ suite, key, item, opening }: Judged & { readonl
   return validateFailure({ suite, key, item, shares: opening.shares }).type === "failed";
 }
 
-/** All openings of a block, in lane order, against the items that the block executes. */
+/** Validates all openings of a block, in lane order, against the items that the block executes. */
 export function validateOpenings(given: {
   readonly suite: SealingSuite;
   readonly key: SealingKey;
@@ -53,7 +53,7 @@ export function validateOpenings(given: {
   return items.every((item, position) => isOpeningRight({ suite, key, item, opening: openings[position] as Opening }));
 }
 
-/** What a sealed transaction is under an opening that was judged right. */
+/** Decrypts a sealed transaction with an opening that was already validated. */
 export function resultOf({ suite, key, item, opening }: Judged & { readonly opening: Opening }): OpenResult {
   if (opening.type === "failed") return { ok: false, reason: opening.shares.length === 0 ? "returned" : "badSeed" };
   return suite.open({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed: opening.seed });

@@ -1,8 +1,7 @@
-/** How positions become open: shares come in and are combined, claims are checked, whoever is shown to be wrong is blamed.
- *
- *  Blame is exact. A wrong seed, a failing proof, and a share other than the one its sender proved are the sender's own doing. One step is
- *  deduction: a combination that gave no seed although one exists (the suite's `isSeedOf` accepts only the seed that the right shares combine
- *  to) holds a wrong share, so when all but one validator of it have proven theirs, it was that one. */
+/** Opens positions: collects and combines shares, checks claimed openings, and blames validators that are proven wrong.
+ *  Blame is exact. A wrong seed, an invalid proof, and a share that differs from the proven one are direct evidence against the sender.
+ *  One case is deduced. If a combination gave no seed although one exists, it contained a wrong share (the suite's `isSeedOf` accepts
+ *  only the seed that correct shares give). So once all but one of its validators have proven their shares, the last one is at fault. */
 
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
@@ -16,7 +15,7 @@ export function penalize(shop: Shop, validator: ValidatorIndex, offence: Opening
   shop.effects.push({ type: "penalize", validator, offence });
 }
 
-/** Asks for a combination when there is something to combine and it is ours to do. */
+/** Queues a combination if there are enough shares and we combine this position. */
 export function queueCombination(shop: Shop, state: BlockState, position: PositionState): void {
   if (position.opening !== undefined || position.isQueued || position.isUnsealable) return;
   if (!isGathering(shop, state, position) || chooseShares(shop, state, position) === undefined) return;
@@ -65,7 +64,7 @@ function suspect(state: BlockState, position: PositionState, shares: readonly Sh
   state.wrong.push(position.position);
 }
 
-/** The opener tells everybody. Where everybody has the shares nobody needs it, unless there was a dispute. */
+/** The opener broadcasts the opening. If all validators received the shares, that is needed only after a dispute. */
 function announce(shop: Shop, state: BlockState, position: PositionState, opening: Opening): void {
   if (position.opener === shop.self && (!state.isFew || position.isDisputed)) state.found.push({ position: position.position, opening });
   settle(shop, state, position, opening);
@@ -93,7 +92,7 @@ export function settleFailure(shop: Shop, state: BlockState, position: PositionS
   announce(shop, state, position, { type: "failed", shares: proven.slice(0, threshold) });
 }
 
-/** The last suspect of a combination that should have given the seed did it. */
+/** Blames the last remaining suspect of a combination that should have given the seed. */
 export function deduce(shop: Shop, state: BlockState, position: PositionState): void {
   if (position.opening === undefined) return;
   const [last] = position.suspects;
@@ -117,7 +116,7 @@ export function catchSender(shop: Shop, state: BlockState, validator: ValidatorI
   }
 }
 
-/** Openings that a peer claims. What is known already is compared, the rest is checked when its turn comes. */
+/** Handles openings that a peer claims. Known ones are compared at once; the rest are queued for verification. */
 export function takeClaims(shop: Shop, state: BlockState, from: ValidatorIndex, claims: readonly PositionedOpening[]): void {
   for (const claim of claims) {
     if (state.liars.has(from)) return;
